@@ -12,6 +12,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use clap::{Args, ValueEnum};
+use harness::{Process, is_open, wait_until};
 use xtask_play::{
     app,
     files::files_below,
@@ -22,12 +23,7 @@ use xtask_play::{
 };
 
 use self::pebble::Pebble;
-use crate::{
-    counterparts, dist,
-    e2e::Setup,
-    running::{Running, is_open, wait_until_closed},
-    suite::Suite,
-};
+use crate::{counterparts, dist, e2e::Setup, suite::Suite};
 
 /// The host name that the tests' browsers resolve to this machine.
 const NAME: &str = "seesaw.test";
@@ -40,6 +36,9 @@ const SERVED_WASM_BYTES: u64 = 2_000_000;
 
 /// How soon the signalling server must be gone after trunk.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A command of the README may first build everything, on a busy machine.
+const BUILD_TIMEOUT: Duration = Duration::from_secs(1_800);
 
 /// The selection of ways.
 #[derive(Args)]
@@ -139,7 +138,7 @@ impl Trial<'_> {
         let pebble = Pebble::start(&pebble, &self.setup.server, self.folder)?;
         let mut server = self.server(&self.setup.server);
         server.args(["--domain", NAME, "--state", "state"]).args(&pebble.options);
-        let mut server = Running::start(server, self.folder)?;
+        let server = Process::start(&mut server)?;
         let address = server.wait_for_line("Players can open:\n")?;
         server.wait_for_line("a new certificate is served")?;
         let mut round = self.round(&address);
@@ -156,7 +155,7 @@ impl Trial<'_> {
     fn without_game(&self) -> Result<()> {
         const WORDS: &str = "This server has no game";
         let program = self.install_from_git("--features without-game")?;
-        let mut bare = Running::start(self.server(&program), self.folder)?;
+        let bare = Process::start(&mut self.server(&program))?;
         bare.wait_for_line(WORDS)?;
         let mut curl = command("curl", "--silent --show-error --noproxy *");
         curl.arg(bare.wait_for_line("listening on")?);
@@ -192,7 +191,8 @@ impl Trial<'_> {
         for port in [trunk_hook::PORT, TRUNK_PORT] {
             ensure!(!is_open(port), "another program listens on port {port}");
         }
-        let mut trunk = Running::start(self.as_in_readme(readme::TRUNK_SERVE)?, self.folder)?;
+        let trunk = Process::start(&mut self.as_in_readme(readme::TRUNK_SERVE)?)?
+            .with_timeout(BUILD_TIMEOUT);
         trunk.wait_for_line("listening on")?;
         trunk.wait_for_port(TRUNK_PORT)?;
         self.check_first_download()?;
@@ -200,7 +200,8 @@ impl Trial<'_> {
         // Friends on other machines open the port of the server.
         run_openly(self.round(&format!("http://{NAME}:{}/", trunk_hook::PORT)))?;
         drop(trunk);
-        wait_until_closed(trunk_hook::PORT, END_TIMEOUT)
+        wait_until(END_TIMEOUT, || Ok((!is_open(trunk_hook::PORT)).then_some(())))?
+            .context("the server still listens after the end of trunk")
     }
 
     /// Downloads the app as the first friend does. Over plain HTTP, browsers accept no brotli.
@@ -245,8 +246,8 @@ impl Trial<'_> {
     }
 
     /// Plays a round at an address that is not a secure context, like an address in a local network.
-    fn play_on(&self, server: Command) -> Result<()> {
-        let mut server = Running::start(server, self.folder)?;
+    fn play_on(&self, mut server: Command) -> Result<()> {
+        let server = Process::start(&mut server)?.with_timeout(BUILD_TIMEOUT);
         run_openly(self.round(&server.wait_for_line("listening on")?.replace("127.0.0.1", NAME)))
     }
 

@@ -3,18 +3,15 @@
 //!
 //! The score of speed depends on the machine, so only `cargo xtask lighthouse` requires it, and the test command does not.
 
-use std::{
-    io::{BufRead, BufReader},
-    path::Path,
-    process::{Child, Command, Stdio},
-};
+use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
+use harness::Process;
 use serde_json::Value;
 use xtask_play::{
     app,
-    process::run_quietly,
+    process::{command, run_quietly},
     progress::{self, Step},
     tools::{LIGHTHOUSE, Toolbox},
     workspace::Workspace,
@@ -70,8 +67,9 @@ pub(crate) fn check(
     speed: Speed,
 ) -> Result<String> {
     let tools = Toolbox::obtain(step, workspace, &[&LIGHTHOUSE])?;
-    let serving = Serving::start(server)?;
-    verdict(&audit(step, workspace, &tools, &serving.address, chromium)?, speed)
+    let serving = Process::start(&mut command(server, "--port 0 --listen 127.0.0.1"))?;
+    let address = serving.wait_for_line("listening on")?;
+    verdict(&audit(step, workspace, &tools, &address, chromium)?, speed)
 }
 
 /// Loads the page at `address` as a phone would, and returns Lighthouse's report.
@@ -151,36 +149,6 @@ fn percent(score: &Value) -> Option<u64> {
         reason = "it is a whole number from 0 to 100"
     )]
     Some((score * 100.0).round() as u64)
-}
-
-/// A server that runs until this is dropped.
-struct Serving {
-    child: Child,
-    address: String,
-}
-
-impl Serving {
-    fn start(server: &Path) -> Result<Self> {
-        let mut command = Command::new(server);
-        command.args(["--port", "0", "--listen", "127.0.0.1"]);
-        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut child = command.spawn().context("can't start the server")?;
-        let stdout = child.stdout.take().expect("the command above pipes it");
-        let mut serving = Self { child, address: String::new() };
-        let mut line = String::new();
-        BufReader::new(stdout).read_line(&mut line)?;
-        let address = line.trim().strip_prefix("listening on ");
-        serving.address = address.context("the server does not print its address")?.to_owned();
-        Ok(serving)
-    }
-}
-
-impl Drop for Serving {
-    fn drop(&mut self) {
-        // It fails only if the server has ended by itself.
-        drop(self.child.kill());
-        drop(self.child.wait());
-    }
 }
 
 #[cfg(test)]

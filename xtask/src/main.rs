@@ -6,7 +6,7 @@
 //! | `test`, `stories`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup` | the commands |
 //! | `packages`, `browser`, `counterparts` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
-//! | `running`, `suite`, `table`, `report` | shared helpers |
+//! | `suite`, `table`, `report` | shared helpers |
 //!
 //! The commands `play`, `app` and `trunk`, and further helpers, are in the package [`xtask_play`].
 
@@ -25,7 +25,6 @@ mod mutation;
 mod packages;
 mod release;
 mod report;
-mod running;
 mod setup;
 mod sim;
 mod size;

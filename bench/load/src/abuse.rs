@@ -80,7 +80,7 @@ async fn run_one(
     plan: Plan,
     attack: Attack,
 ) -> Result<(Result<String>, f64, Experience)> {
-    let server = program.start().await?;
+    let server = program.start()?;
     let watch = Watch::start(server.address).await?;
     let target = Target { address: server.address, time: plan.time, divisor: plan.divisor };
     let (started, used) = (Instant::now(), server.processor_time()?);
@@ -88,7 +88,7 @@ async fn run_one(
     let used = server.processor_time()? - used;
     let load = used.as_secs_f64() / started.elapsed().as_secs_f64();
     let experience = watch.stop()?;
-    server.stop().await?;
+    drop(server);
     Ok((got, load, experience))
 }
 

@@ -5,15 +5,14 @@ mod element;
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use harness::Nats;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::process::{Child, Command};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout, timeout_at};
@@ -191,7 +190,7 @@ async fn compare(ours_path: &Path, redis_path: &Path, webdis_path: Option<&Path>
 /// Counts for some time. Each connection sends its next request when it has the answer. At the end
 /// the server's count must be the number of answers.
 async fn count(program: &Program, way: Way, connections: usize) -> Result<Counting> {
-    let server = program.start().await?;
+    let server = program.start()?;
     let mut streams = Vec::with_capacity(connections);
     for number in 0..connections {
         streams.push(connect(address(number), server.address).await?);
@@ -224,7 +223,7 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
     };
     let answered = delays.len() as u64;
     ensure!(counted == answered, "{answered} were answered, but the server says {counted}");
-    server.stop().await?;
+    drop(server);
     Ok(Counting {
         per_second: delays.len() as f64 / seconds,
         p50_ms: delays.percentile_ms(50),
@@ -271,7 +270,7 @@ async fn fan_out(ours_path: &Path, redis_path: &Path, subscribers: usize) -> Res
     let folder = tempfile::tempdir()?;
     let mut tasks = JoinSet::new();
     let (sender, updates) = mpsc::unbounded_channel();
-    let server = ours(ours_path, &folder, &[]).start().await?;
+    let server = ours(ours_path, &folder, &[]).start()?;
     for number in 0..subscribers {
         let path = "/counters/world/live";
         let client = Client::open_path(address(number), server.address, path).await?;
@@ -279,9 +278,9 @@ async fn fan_out(ours_path: &Path, redis_path: &Path, subscribers: usize) -> Res
     }
     let ours = spread("Seesaw", &server, HTTP, subscribers, updates).await?;
     tasks.shutdown().await;
-    server.stop().await?;
+    drop(server);
     let (sender, updates) = mpsc::unbounded_channel();
-    let server = redis(redis_path, &folder, "no").start().await?;
+    let server = redis(redis_path, &folder, "no").start()?;
     for number in 0..subscribers {
         let mut stream = connect(address(number), server.address).await?;
         stream.write_all(b"SUBSCRIBE world\r\n").await?;
@@ -289,7 +288,7 @@ async fn fan_out(ours_path: &Path, redis_path: &Path, subscribers: usize) -> Res
     }
     let theirs = spread("Redis", &server, PUBLISH, subscribers, updates).await?;
     tasks.shutdown().await;
-    server.stop().await?;
+    drop(server);
     let columns = [
         "time until subscribers know of a change",
         "median, in ms",
@@ -359,29 +358,26 @@ async fn follow_redis(mut stream: TcpStream, updates: mpsc::UnboundedSender<Inst
 /// Measures how long it takes until three nodes are equal after NATS was stopped for some time, while
 /// all of them counted.
 async fn equality(path: &Path, nats: &Path) -> Result<()> {
-    let bus = Bus::start(nats).await?;
+    let bus = Nats::start(nats, &[])?;
     let mut nodes = Vec::new();
     for _ in 0..3 {
         let folder = tempfile::tempdir()?;
         let url = format!("--nats=nats://{}", bus.address);
-        nodes.push((ours(path, &folder, &[&url]).start().await?, folder));
+        nodes.push((ours(path, &folder, &[&url]).start()?, folder));
     }
     let mut expected = count_at_each(&nodes).await?;
     until_equal(&nodes, expected).await?;
     let mut times = Delays::default();
     for _ in 0..PARTINGS {
-        bus.signal("STOP").await?;
+        bus.process.signal("STOP")?;
         let end = Instant::now() + PARTED;
         while Instant::now() < end {
             expected += count_at_each(&nodes).await?;
         }
-        bus.signal("CONT").await?;
+        bus.process.signal("CONT")?;
         let healed = Instant::now();
         until_equal(&nodes, expected).await?;
         times.add(healed.elapsed());
-    }
-    for (node, _) in nodes {
-        node.stop().await?;
     }
     let name = format!("after {} s without NATS, {PARTINGS} times", PARTED.as_secs());
     let row = json!([name, times.percentile_ms(50), times.percentile_ms(100)]);
@@ -416,31 +412,4 @@ pub(crate) async fn read(node: SocketAddr, name: &str) -> Result<u64> {
     let text = ask(&mut connect(address(0), node).await?, reading, &mut Vec::new()).await?;
     let value = text.split(r#""value":""#).nth(1).and_then(|rest| rest.split('"').next());
     Ok(value.context("no value")?.parse()?)
-}
-
-/// A NATS server. It is killed when this is dropped.
-pub(crate) struct Bus {
-    process: Child,
-    pub(crate) address: SocketAddr,
-}
-
-impl Bus {
-    pub(crate) async fn start(program: &Path) -> Result<Self> {
-        let address = std::net::TcpListener::bind(("127.0.0.1", 0))?.local_addr()?;
-        let mut command = Command::new(program);
-        command.args(["--addr", "127.0.0.1", "--port", &address.port().to_string()]);
-        command.kill_on_drop(true).stdout(Stdio::null()).stderr(Stdio::null());
-        let process = command.spawn().context("nats-server")?;
-        let listening = async { while TcpStream::connect(address).await.is_err() {} };
-        timeout(TIMEOUT, listening).await?;
-        Ok(Self { process, address })
-    }
-
-    /// Sends a signal to the process.
-    async fn signal(&self, name: &str) -> Result<()> {
-        let id = self.process.id().context("nats-server has ended")?.to_string();
-        let status = Command::new("kill").args([&format!("-{name}"), &id]).status().await?;
-        ensure!(status.success(), "kill fails");
-        Ok(())
-    }
 }

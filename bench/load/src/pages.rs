@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use harness::Nats;
 use serde_json::{Value, json};
 use tempfile::tempdir;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
@@ -18,7 +19,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use crate::client::connect;
-use crate::counter::{Bus, Dialogue, HTTP, REDIS, ask, ours, read, redis};
+use crate::counter::{Dialogue, HTTP, REDIS, ask, ours, read, redis};
 use crate::delays::Delays;
 use crate::report::{median, print_table};
 use crate::server::{Program, Server};
@@ -81,8 +82,8 @@ pub(crate) async fn measure(ours: &Path, redis: &Path, nats: &Path) -> Result<()
 async fn compare(ours_path: &Path, redis_path: &Path, pages: usize) -> Result<()> {
     let folders = [tempdir()?, tempdir()?];
     let servers = [
-        ("Seesaw", SEESAW, ours(ours_path, &folders[0], &OPTIONS).start().await?),
-        ("Redis, fsync always", INCR, redis(redis_path, &folders[1], "always").start().await?),
+        ("Seesaw", SEESAW, ours(ours_path, &folders[0], &OPTIONS).start()?),
+        ("Redis, fsync always", INCR, redis(redis_path, &folders[1], "always").start()?),
     ];
     let (mut measured, mut answered) = ([Vec::new(), Vec::new()], [0; 2]);
     for round in 0..=ROUNDS {
@@ -183,15 +184,14 @@ async fn until<T: PartialEq>(expected: T, read: impl AsyncFn() -> Result<T>) -> 
 
 /// A row of the table for three nodes.
 async fn three_nodes(path: &Path, nats: &Path, pages: usize) -> Result<Value> {
-    let bus = Bus::start(nats).await?;
+    let bus = Nats::start(nats, &[])?;
     let (traffic, mut listening) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
     listening.spawn(listen(bus.address, Arc::clone(&traffic)));
     let url = format!("--nats=nats://{}", bus.address);
     let folders = [tempdir()?, tempdir()?, tempdir()?, tempdir()?];
     let programs: [Program; 4] =
         folders.each_ref().map(|it| ours(path, it, &[OPTIONS[0], OPTIONS[1], &url]));
-    let nodes =
-        [programs[0].start().await?, programs[1].start().await?, programs[2].start().await?];
+    let nodes = [programs[0].start()?, programs[1].start()?, programs[2].start()?];
     for node in &nodes {
         count(node.address, SEESAW, pages, None).await?;
     }
@@ -207,18 +207,18 @@ async fn three_nodes(path: &Path, nats: &Path, pages: usize) -> Result<Value> {
     let [first, _second, away] = nodes;
     // By now it has stored what it has learned.
     sleep(IDLE).await;
-    away.stop().await?;
+    drop(away);
     count(first.address, SEESAW, MISSED, None).await?;
     sleep(IDLE).await;
     let started = Instant::now();
-    let back = programs[2].start().await?;
+    let back = programs[2].start()?;
     let start = started.elapsed().as_secs_f64() * 1e3;
     traffic.store(0, Ordering::Relaxed);
     let expected = 3 * pages + CHANGES + MISSED;
     until(expected, async || sum(back.address).await).await?;
     let fetched = traffic.load(Ordering::Relaxed) as f64 / 1e3;
 
-    let new = programs[3].start().await?;
+    let new = programs[3].start()?;
     let complete = until(expected, async || sum(new.address).await).await?;
     Ok(json!([pages, memory, start, idle, longest, fetched, complete]))
 }

@@ -30,17 +30,17 @@ pub(crate) async fn measure(ours: &Path) -> Result<()> {
     let options = WITHOUT_LIMITS.map(str::to_owned).into_iter().chain(keep).collect();
     let program = Program::Ours { path: ours.to_owned(), options };
 
-    let server = program.start().await?;
+    let server = program.start()?;
     let (empty, started) = (server.memory()?, Instant::now());
     for piece in 0..PIECES.len() {
         visit_all(server.address, piece, true).await?;
     }
     let rate = f64::from(ROOMS) * PIECES.len() as f64 / started.elapsed().as_secs_f64();
     let filled = server.memory()?;
-    server.stop().await?;
+    drop(server);
 
     let started = Instant::now();
-    let server = program.start().await?;
+    let server = program.start()?;
     let restart = started.elapsed();
     visit_all(server.address, PIECES.len(), false).await?;
 
@@ -57,7 +57,7 @@ pub(crate) async fn measure(ours: &Path) -> Result<()> {
         json!(["start after kill -9, in ms", restart.as_secs_f64() * 1e3]),
     ];
     print_table(&[&format!("{ROOMS} kept rooms"), "figure"], &rows);
-    server.stop().await
+    Ok(())
 }
 
 /// Checks that each room has its first `stored` pieces. With `adds`, the request knows them and adds the next piece.

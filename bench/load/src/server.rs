@@ -1,26 +1,16 @@
 //! A server under test, as a process of its own.
 
-use std::ffi::OsStr;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use harness::{Process, free_address};
 use serde_json::json;
-use tokio::io::{AsyncBufReadExt, BufReader};
-use tokio::net::TcpStream;
-use tokio::process::{Child, Command};
-use tokio::time::{sleep, timeout};
-
-/// How long a server may take to start.
-const START_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The processor that the server is pinned to; the load comes from others.
 const PROCESSOR: &str = "0";
-
-/// How often the official server is asked whether it has started.
-const POLL: Duration = Duration::from_millis(20);
 
 /// The program of a server.
 #[derive(Clone, Debug)]
@@ -38,94 +28,56 @@ pub(crate) enum Program {
 /// A running server. It is killed when this is dropped.
 pub(crate) struct Server {
     pub(crate) address: SocketAddr,
-    process: Child,
+    process: Process,
     /// The server to which this one passes its requests. The two share a processor, and are measured as one.
     backend: Option<Box<Server>>,
 }
 
 impl Program {
     /// Starts the server on a free port of the loopback network.
-    pub(crate) async fn start(&self) -> Result<Server> {
-        let started = match self {
-            Self::Ours { path, options } => start_ours(path, options).await,
-            Self::Official { script } => start_official(script).await,
-            Self::Redis { path, options } => start_redis(path, options).await,
+    pub(crate) fn start(&self) -> Result<Server> {
+        let (address, mut backend) = (free_address(), None);
+        let port = address.port().to_string();
+        let mut command = Command::new("taskset");
+        command.args(["-c", PROCESSOR]);
+        match self {
+            Self::Ours { path, options } => command
+                .arg(path)
+                .args(["--listen=127.0.0.1", "--log=warn", "--port", &port])
+                .args(options),
+            Self::Official { script } => {
+                command.arg("node").arg(script).args(["--host", "127.0.0.1", "--port", &port]);
+                command.args(["--concurrent_limit", "1000000", "--alive_timeout", "600000"])
+            }
+            Self::Redis { path, options } => {
+                command.arg(path).args(["--bind", "127.0.0.1", "--port", &port]).args(options)
+            }
             Self::Webdis { path, folder, redis } => {
-                start_webdis(path, folder, Box::pin(redis.start()).await?).await
+                let redis = backend.insert(Box::new(redis.start()?));
+                let configuration = json!({
+                    "redis_host": "127.0.0.1", "redis_port": redis.address.port(),
+                    "http_host": "127.0.0.1", "http_port": address.port(),
+                    "threads": 1, "daemonize": false, "verbosity": 0, "logfile": folder.join("webdis.log"),
+                });
+                let file = folder.join("webdis.json");
+                std::fs::write(&file, configuration.to_string())?;
+                command.arg(path).arg(file)
             }
         };
-        started.with_context(|| format!("can't start {self:?}"))
+        let process = Process::start_openly(&mut command)?;
+        let started = match self {
+            Self::Ours { .. } => process.wait_for_line("listening on").map(drop),
+            _ => process.wait_for_port(address.port()),
+        };
+        started.with_context(|| format!("can't start {self:?}"))?;
+        Ok(Server { address, process, backend })
     }
-}
-
-/// A command that runs a program on one processor.
-fn pinned(program: impl AsRef<OsStr>) -> Command {
-    let mut command = Command::new("taskset");
-    command.args(["-c", PROCESSOR]).arg(program).kill_on_drop(true).stdin(Stdio::null());
-    command
-}
-
-async fn start_ours(path: &PathBuf, options: &[String]) -> Result<Server> {
-    let mut command = pinned(path);
-    command.args(["--listen", "127.0.0.1", "--port", "0", "--log", "warn"]).args(options);
-    let mut process = command.stdout(Stdio::piped()).spawn()?;
-    let stdout = process.stdout.take().context("the output is a pipe")?;
-    let mut lines = BufReader::new(stdout).lines();
-    let line = timeout(START_TIMEOUT, lines.next_line()).await??.context("no output")?;
-    let port = line.trim_end_matches('/').rsplit(':').next().and_then(|port| port.parse().ok());
-    let port = port.with_context(|| format!("no port in {line:?}"))?;
-    Ok(Server::new(process, port))
-}
-
-async fn start_official(script: &PathBuf) -> Result<Server> {
-    // Free until the server takes it, which nobody else here tries.
-    let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
-    let mut command = pinned("node");
-    command.arg(script).args(["--host", "127.0.0.1", "--port", &port.to_string()]);
-    command.args(["--concurrent_limit", "1000000", "--alive_timeout", "600000"]);
-    wait_for(Server::new(command.stdout(Stdio::null()).spawn()?, port)).await
-}
-
-async fn start_redis(path: &Path, options: &[String]) -> Result<Server> {
-    let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
-    let mut command = pinned(path);
-    command.args(["--bind", "127.0.0.1", "--port", &port.to_string()]).args(options);
-    wait_for(Server::new(command.stdout(Stdio::null()).spawn()?, port)).await
-}
-
-async fn start_webdis(path: &Path, folder: &Path, redis: Server) -> Result<Server> {
-    let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
-    let configuration = json!({
-        "redis_host": "127.0.0.1", "redis_port": redis.address.port(),
-        "http_host": "127.0.0.1", "http_port": port,
-        "threads": 1, "daemonize": false, "verbosity": 0, "logfile": folder.join("webdis.log"),
-    });
-    let file = folder.join("webdis.json");
-    std::fs::write(&file, configuration.to_string())?;
-    let process = pinned(path).arg(file).stdout(Stdio::null()).spawn()?;
-    wait_for(Server { backend: Some(Box::new(redis)), ..Server::new(process, port) }).await
-}
-
-/// Waits until a server accepts connections.
-async fn wait_for(server: Server) -> Result<Server> {
-    let started = async {
-        while TcpStream::connect(server.address).await.is_err() {
-            sleep(POLL).await;
-        }
-    };
-    timeout(START_TIMEOUT, started).await?;
-    Ok(server)
 }
 
 impl Server {
-    fn new(process: Child, port: u16) -> Self {
-        Self { address: (Ipv4Addr::LOCALHOST, port).into(), process, backend: None }
-    }
-
     /// The content of a file in the process's folder below `/proc`.
     fn read(&self, file: &str) -> Result<String> {
-        let id = self.process.id().context("the server has ended")?;
-        Ok(std::fs::read_to_string(format!("/proc/{id}/{file}"))?)
+        Ok(std::fs::read_to_string(format!("/proc/{}/{file}", self.process.id()))?)
     }
 
     /// The memory that the server occupies, in bytes.
@@ -152,14 +104,5 @@ impl Server {
         let of_backend = self.backend.as_ref().map(|it| it.processor_time()).transpose()?;
         let own = Duration::from_millis((user + system) * 1_000 / per_second);
         Ok(own + of_backend.unwrap_or_default())
-    }
-
-    /// Stops the server.
-    pub(crate) async fn stop(mut self) -> Result<()> {
-        self.process.kill().await?;
-        if let Some(backend) = &mut self.backend {
-            backend.process.kill().await?;
-        }
-        Ok(())
     }
 }

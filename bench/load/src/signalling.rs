@@ -126,7 +126,7 @@ pub(crate) fn address(number: usize) -> Ipv4Addr {
 
 /// Connects up to `clients` idle clients to a new server; fewer if it refuses more.
 async fn idle(program: &Program, clients: usize) -> Result<Idle> {
-    let server = program.start().await?;
+    let server = program.start()?;
     // Memory that the server allocates for the first client only is not part of an idle client.
     let _first = Client::register(address(0), server.address, "first").await?;
     sleep(SETTLE).await;
@@ -139,7 +139,7 @@ async fn idle(program: &Program, clients: usize) -> Result<Idle> {
     let count = connected.len();
     ensure!(count > 0, "no client could connect");
     drop(connected);
-    server.stop().await?;
+    drop(server);
     Ok(Idle {
         clients: count,
         bytes_per_client: taken as f64 / count as f64,
@@ -173,7 +173,7 @@ async fn connect_all(server: &Server, clients: usize) -> Result<Vec<Client>> {
 /// Relays messages between pairs of clients. In each pair one message is on its way
 /// at any time: the second client answers as soon as it receives the offer of the first.
 async fn relay(program: &Program) -> Result<Relay> {
-    let server = program.start().await?;
+    let server = program.start()?;
     let mut clients = Vec::new();
     for pair in 0..PAIRS {
         let names = [format!("left-{pair}"), format!("right-{pair}")];
@@ -199,7 +199,7 @@ async fn relay(program: &Program) -> Result<Relay> {
         .await?;
     let seconds = started.elapsed().as_secs_f64();
     let used = server.processor_time()? - used_before;
-    server.stop().await?;
+    drop(server);
     ensure!(delays.len() > 0, "nothing was relayed");
     Ok(Relay {
         per_second: delays.len() as f64 / seconds,

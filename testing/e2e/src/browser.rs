@@ -14,6 +14,7 @@ mod webkit;
 use std::{cell::Cell, fs, path::Path};
 
 use anyhow::{Context, Result, bail};
+use harness::Process;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use thirtyfour::{
@@ -34,7 +35,6 @@ pub(crate) use self::launch::Motion;
 pub use self::launch::{Device, Engine};
 use crate::{
     console::{ConsoleLog, ConsoleMessage, Level},
-    process::Process,
     wait::{Poll, until},
 };
 
@@ -391,17 +391,17 @@ impl Browser {
 
     /// The id of the process group of the browser and its driver.
     pub(crate) fn process_group(&self) -> u32 {
-        self.process.group()
+        self.process.id()
     }
 
     /// Suspends the browser with all its processes, as a machine that goes to sleep does.
     pub fn suspend(&self) -> Result<()> {
-        self.process.suspend()
+        self.process.signal("STOP")
     }
 
     /// Resumes the browser after [`suspend`](Self::suspend).
     pub fn resume(&self) -> Result<()> {
-        self.process.resume()
+        self.process.signal("CONT")
     }
 
     /// Makes it possible to cut off the network. Chromium decides for each connection when it

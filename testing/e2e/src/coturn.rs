@@ -7,8 +7,9 @@ use std::{
 };
 
 use anyhow::Result;
+use harness::Process;
 
-use crate::process::Process;
+use crate::wait::until_line;
 
 /// The environment variable with the path of coturn's program.
 const PATH_VARIABLE: &str = "TURNSERVER";
@@ -68,9 +69,9 @@ impl Coturn {
             format!("--userdb={}", folder.join("database").display()),
         ];
         let arguments = FLAGS.into_iter().chain(settings.iter().map(String::as_str));
-        let process = Process::start(program, arguments, folder)?;
+        let process = Process::start_group(program, arguments, folder)?;
         let listens = |line: &str| line.contains("UDP listener opened on").then_some(());
-        process.wait_for_line(listens).await?;
+        until_line(&process, listens).await?;
         Ok(Self { process, port })
     }
 

@@ -3,12 +3,12 @@
 use std::{env, fs, path::PathBuf};
 
 use anyhow::{Context, Result};
+use harness::Process;
 use serde::Deserialize;
 
 use crate::{
-    process::Process,
     testbed::Testbed,
-    wait::{Poll, until},
+    wait::{Poll, until, until_line},
 };
 
 /// The environment variable with the path of the program.
@@ -72,13 +72,13 @@ impl Crowd {
         let (bots, path) = (bots.to_string(), report.display().to_string());
         let more = ["--rounds", "1", "--players", &bots, "--report", &path, link];
         let arguments = options.iter().chain(&more);
-        Ok(Self { process: Process::start(program, arguments, &folder)?, report })
+        Ok(Self { process: Process::start_group(program, arguments, &folder)?, report })
     }
 
     /// Waits for the link of the game that the bots host.
     pub async fn link(&self) -> Result<String> {
         let link = |line: &str| line.starts_with("http").then(|| line.to_owned());
-        self.process.wait_for_line(link).await
+        until_line(&self.process, link).await
     }
 
     /// Waits for the report of the round.

@@ -48,7 +48,6 @@ pub mod pages;
 mod peer_server;
 mod player;
 mod players;
-mod process;
 mod recorders;
 pub mod round_length;
 mod screenshot;

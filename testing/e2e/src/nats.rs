@@ -3,8 +3,9 @@
 use std::path::Path;
 
 use anyhow::Result;
+use harness::Process;
 
-use crate::process::Process;
+use crate::wait::until_line;
 
 /// A running NATS server, which is killed when this is dropped.
 #[derive(Debug)]
@@ -18,11 +19,11 @@ impl Nats {
     pub async fn start(folder: &Path) -> Result<Self> {
         let store = format!("--store_dir={}", folder.display());
         let arguments = ["--addr=127.0.0.1", "--port=-1", "--jetstream", &store];
-        let process = Process::start("nats-server", arguments, folder)?;
+        let process = Process::start_group("nats-server", arguments, folder)?;
         let parse = |line: &str| {
             Some(format!("nats://{}", line.split_once("client connections on ")?.1.trim()))
         };
-        let address = process.wait_for_line(parse).await?;
+        let address = until_line(&process, parse).await?;
         Ok(Self { _process: process, address })
     }
 

@@ -3,8 +3,9 @@
 use std::{env, path::Path};
 
 use anyhow::Result;
+use harness::Process;
 
-use crate::process::Process;
+use crate::wait::until_line;
 
 /// The environment variable with the path of its program.
 const PATH_VARIABLE: &str = "PEER_SERVER";
@@ -32,8 +33,8 @@ impl PeerServer {
         // As an option it does not accept port 0.
         let arguments =
             ["PORT=0", &program, "--host=127.0.0.1", "--path", Self::PATH, "--key", Self::KEY];
-        let process = Process::start("env", arguments, folder)?;
-        let port = process.wait_for_line(parse_port).await?;
+        let process = Process::start_group("env", arguments, folder)?;
+        let port = until_line(&process, parse_port).await?;
         Ok(Self { _process: process, port })
     }
 

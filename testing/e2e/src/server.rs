@@ -8,6 +8,7 @@ use std::{
 };
 
 use anyhow::{Result, bail};
+use harness::Process;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpStream,
@@ -15,8 +16,7 @@ use tokio::{
 
 use crate::{
     drawing::processor_time,
-    process::Process,
-    wait::{Poll, until},
+    wait::{Poll, until, until_line},
 };
 
 /// The environment variable with the path of the server's binary.
@@ -39,8 +39,8 @@ impl Server {
     pub(crate) async fn start(host: &str, options: &[String], folder: &Path) -> Result<Self> {
         let address = ["--port=0", "--listen", host];
         let arguments = address.into_iter().chain(options.iter().map(String::as_str));
-        let process = Process::start(program()?, arguments, folder)?;
-        let address = process.wait_for_line(parse_address).await?;
+        let process = Process::start_group(program()?, arguments, folder)?;
+        let address = until_line(&process, parse_address).await?;
         Ok(Self { process, address })
     }
 
@@ -57,7 +57,7 @@ impl Server {
 
     /// The processor time that it has used.
     pub fn processor_time(&self) -> Result<Duration> {
-        processor_time(self.process.group())
+        processor_time(self.process.id())
     }
 
     /// Waits until it is ready, which a node is when it has reached NATS.
@@ -80,12 +80,12 @@ impl Server {
     /// Suspends the process, as if the machine were overloaded: the operating system still accepts
     /// connections, but no request gets a response.
     pub fn suspend(&self) -> Result<()> {
-        self.process.suspend()
+        self.process.signal("STOP")
     }
 
     /// Resumes the process after [`suspend`](Self::suspend).
     pub fn resume(&self) -> Result<()> {
-        self.process.resume()
+        self.process.signal("CONT")
     }
 
     /// Kills the process, without a clean shutdown.

@@ -7,6 +7,7 @@ use std::{
 };
 
 use anyhow::{Result, bail};
+use harness::Process;
 use tokio::time::sleep;
 
 /// The time limit of every wait. The longest correct wait is for the result of a round of 60 s,
@@ -54,6 +55,18 @@ pub async fn until<T>(
             Poll::Pending(_) => sleep((start.elapsed() / 8).clamp(shortest, longest)).await,
         }
     }
+}
+
+/// Waits for the line of a program's output for which `parse` returns a value, while the story's other tasks go on.
+pub(crate) async fn until_line<T>(
+    process: &Process,
+    parse: impl Fn(&str) -> Option<T>,
+) -> Result<T> {
+    until("a program to start", async || {
+        let found = process.find(|log| log.lines().find_map(&parse))?;
+        Ok(found.map_or(Poll::Pending(process.log()?), Poll::Ready))
+    })
+    .await
 }
 
 /// Waits until an expression of JavaScript is truthy in a player's page.

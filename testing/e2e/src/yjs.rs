@@ -3,8 +3,9 @@
 use std::{env, fs, rc::Rc};
 
 use anyhow::{Context, Result};
+use harness::Process;
 
-use crate::{comparison::Build, process::Process, server::Server, testbed::Testbed};
+use crate::{comparison::Build, server::Server, testbed::Testbed, wait::until_line};
 
 const PAGE: &str = include_str!("../../../bench/library/yjs.html");
 
@@ -22,8 +23,9 @@ const LAUNCHER: &str = "const server = require('http').Server.prototype, { liste
 pub async fn serve(testbed: &Testbed) -> Result<Rc<Server>> {
     let path = |name| env::var(name).context("run this by `cargo xtask`, which bundles Yjs");
     let (arguments, folder) = (["--eval", LAUNCHER, &path("YJS_SIGNALLING")?], testbed.path("yjs"));
-    let signalling = testbed.keep(Process::start("node", arguments, &folder.join("signalling"))?);
-    let port = signalling.wait_for_line(|line| line.strip_prefix("port ")?.parse::<u16>().ok());
+    let signalling =
+        testbed.keep(Process::start_group("node", arguments, &folder.join("signalling"))?);
+    let port = until_line(&signalling, |line| line.strip_prefix("port ")?.parse::<u16>().ok());
     let page = PAGE.replace("SIGNALLING", &format!("ws://127.0.0.1:{}", port.await?));
     fs::write(folder.join("index.html"), page.replace("SCRIPT", SCRIPT))?;
     fs::copy(path("YJS_BUNDLE")?, folder.join(SCRIPT))?;

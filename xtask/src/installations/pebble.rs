@@ -4,14 +4,13 @@ use std::{path::Path, process::Command};
 
 use anyhow::Result;
 use fs_err as fs;
+use harness::{Process, free_address};
 use serde_json::json;
 use xtask_play::process::command;
 
-use crate::running::{Running, free_port};
-
 /// The authority, which ends when this is dropped.
 pub(super) struct Pebble {
-    _programs: [Running; 2],
+    _programs: [Process; 2],
     /// The options with which a server uses it.
     pub(super) options: Vec<String>,
 }
@@ -23,14 +22,14 @@ impl Pebble {
             ["crt", "key", "pebble.json"].map(|name| folder.join(name));
         let mut signer = command(server, "--listen 127.0.0.1 --port 0 --self-signed --tls-cert");
         signer.arg(&certificate).arg("--tls-key").arg(&key);
-        Running::start(signer, folder)?.wait_for_line("listening on")?;
+        Process::start(&mut signer)?.wait_for_line("listening on")?;
 
-        let (dns, directory, http) = (free_port()?, free_port()?, free_port()?);
+        let [dns, directory, http] = [(); 3].map(|()| free_address().port());
         let only_dns = format!(
             "-http01= -https01= -tlsalpn01= -defaultIPv6= -management=127.0.0.1:0 -dns01=127.0.0.1:{dns}"
         );
-        let names = command(pebble.with_file_name("pebble-challtestsrv"), &only_dns);
-        let mut names = Running::start(names, folder)?;
+        let mut names = command(pebble.with_file_name("pebble-challtestsrv"), &only_dns);
+        let names = Process::start(&mut names)?;
         names.wait_for_port(dns)?;
 
         let settings = json!({ "pebble": {
@@ -42,7 +41,7 @@ impl Pebble {
         authority.arg(format!("-dnsserver=127.0.0.1:{dns}")).arg("-config").arg(config);
         // By default it pauses and refuses requests at random.
         authority.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
-        let mut authority = Running::start(authority, folder)?;
+        let authority = Process::start(&mut authority)?;
         authority.wait_for_port(directory)?;
         let options = vec![
             format!("--acme-directory=https://127.0.0.1:{directory}/dir"),

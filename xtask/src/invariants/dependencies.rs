@@ -11,6 +11,7 @@ use super::SANS_IO;
 /// that is not in the table is a violation, and so is a row without a package.
 const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
+    ("harness", &[]),
     ("left-out", &[]),
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
@@ -22,7 +23,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("seesaw-protocol", &["seesaw-proof"]),
     ("proof", &["seesaw-proof"]),
     ("protocol", &["seesaw-protocol"]),
-    ("load", &["seesaw-protocol"]),
+    ("load", &["harness", "seesaw-protocol"]),
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("tutorial", &["seesaw-yew"]),
@@ -51,7 +52,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ),
     ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
-    ("server", &["left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
+    ("server", &["harness", "left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
     ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "server"]),
     (
         "seesaw",
@@ -68,7 +69,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "seesaw-lab",
         ],
     ),
-    ("e2e", &["left-out"]),
+    ("e2e", &["harness", "left-out"]),
     (
         "fuzz",
         &[
@@ -83,7 +84,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         ],
     ),
     ("xtask-play", &[]),
-    ("xtask", &["left-out", "xtask-play"]),
+    ("xtask", &["harness", "left-out", "xtask-play"]),
 ];
 
 /// Crates that bring a clock, the system's randomness, a socket, a thread or the browser with them.

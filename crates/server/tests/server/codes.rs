@@ -7,7 +7,7 @@ use protocol::signalling::{CODE_PREFIX, TOO_MANY_CODES};
 use serde_json::{Value, json};
 use server::Config;
 
-use crate::nodes::{Nats, introduce, node};
+use crate::nodes::{NATS, introduce, node, start_nats};
 use crate::support::{Client, TestServer, lacks_loopback_addresses, within};
 
 /// The addresses of those who do not guess.
@@ -74,7 +74,7 @@ async fn a_code_works_at_all_nodes_and_guesses_at_one_count_at_the_others() {
     if lacks_loopback_addresses() {
         return;
     }
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let mut host = first.client_from(HOST, &code(0)).await;
     let mut friend = second.client_from(FRIEND, "friend").await;

@@ -15,7 +15,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::process::Child;
 use tokio::task::JoinSet;
 
-use crate::nodes::Nats;
+use crate::nodes::{NATS, start_nats};
 use crate::program::{program, start_at};
 use crate::support::{request, try_request, within};
 
@@ -127,7 +127,7 @@ async fn until_equal(nodes: &[Node], expected: u64) {
 
 #[tokio::test]
 async fn crashes_a_lost_bus_and_a_lost_disk_change_no_count() {
-    let Some(mut nats) = Nats::start() else { return };
+    let Some(mut nats) = start_nats(NATS, &[]) else { return };
     let folder = tempfile::tempdir().expect("a temporary folder");
     let store = |number: usize| folder.path().join(number.to_string());
     let mut nodes = Vec::new();
@@ -145,12 +145,12 @@ async fn crashes_a_lost_bus_and_a_lost_disk_change_no_count() {
     nodes[0].kill().await;
     nodes[0].restart().await;
     ledger.grow(500).await;
-    nats.kill();
+    nats.process.kill().expect("it runs");
     ledger.grow(500).await;
     nodes[1].kill().await;
     nodes[1].restart().await;
     ledger.grow(500).await;
-    nats.restart();
+    nats.restart().expect("it starts");
     ledger.grow(500).await;
     ledger.is_closed.store(true, Ordering::Relaxed);
     while let Some(ended) = clients.join_next().await {

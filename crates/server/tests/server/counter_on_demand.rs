@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use server::{Config, FORWARDED_FOR, NatsConfig, TrustedProxies};
 
 use crate::counter::{self, json, post};
-use crate::nodes::Nats;
+use crate::nodes::{NATS, start_nats};
 use crate::support::{Client, TestServer, within};
 
 /// `world`, `visits` and `page-*`.
@@ -117,7 +117,7 @@ async fn the_short_paths_mean_the_first_counter() {
 
 #[tokio::test]
 async fn a_node_that_was_away_catches_up_over_nats() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let folders = [(); 2].map(|()| tempfile::tempdir().expect("a temporary folder"));
     let start = |at: usize| {
         let servers = vec![nats.address.to_string().parse().expect("an address")];

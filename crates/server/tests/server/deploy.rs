@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command};
+use std::process::Command;
 
 use clap::CommandFactory;
 use futures_util::{SinkExt, StreamExt};
+use harness::Process;
 use protocol::peer::Channel;
 use serde_json::Value;
 use server::cli::Cli;
@@ -22,7 +23,8 @@ use tokio_tungstenite::{WebSocketStream, client_async};
 use crate::program::start_with;
 use crate::relay::frame;
 use crate::support::{
-    TestServer, connect_from, free_address, lacks_loopback_addresses, over_tls, request, within,
+    TestServer, connect_from, find, free_address, lacks_loopback_addresses, over_tls, request,
+    within,
 };
 
 const SECRET: &str = "0123456789abcdef";
@@ -165,27 +167,15 @@ fn systemd_accepts_the_unit() {
 
 /// nginx with our configuration, killed when this is dropped.
 struct Nginx {
-    process: Child,
+    _process: Process,
     address: SocketAddr,
     certificate: PathBuf,
     folder: tempfile::TempDir,
 }
 
-impl Drop for Nginx {
-    fn drop(&mut self) {
-        // The master ends its worker at SIGTERM; a kill would leave it.
-        let pid = self.process.id().to_string();
-        let _ = Command::new("kill").args(["-TERM", &pid]).status();
-        let _ = self.process.wait();
-    }
-}
-
 /// Starts nginx in front of a server; `None`, with a message, if there is no nginx.
 async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<Nginx> {
-    let program = ["nginx", "/usr/sbin/nginx"]
-        .into_iter()
-        .find(|program| cfg!(unix) && Command::new(program).arg("-v").output().is_ok());
-    let Some(program) = program else {
+    let Some((program, _)) = find("nginx", "-v").filter(|_| cfg!(unix)) else {
         left_out::because("there is no nginx for Unix on PATH");
         return None;
     };
@@ -212,13 +202,10 @@ async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<
          events {{}}\nhttp {{\naccess_log {log};\n{temporary}{site}\n}}\n"
     );
     fs::write(path("nginx.conf"), config).expect("the folder is writable");
-    let mut command = Command::new(program);
-    command.arg("-c").arg(path("nginx.conf")).arg("-p").arg(folder.path());
-    let process = command.spawn().expect("it was found");
-    let certificate = path("crt");
-    let nginx = Nginx { process, address, certificate, folder };
-    within(async { while TcpStream::connect(nginx.address).await.is_err() {} }).await;
-    Some(nginx)
+    let arguments = ["-c".into(), path("nginx.conf"), "-p".into(), path("")];
+    let process = Process::start_group(program, arguments, folder.path()).expect("it was found");
+    process.wait_for_port(address.port()).expect("nginx starts");
+    Some(Nginx { _process: process, address, certificate: path("crt"), folder })
 }
 
 /// A TLS connection from an address of this machine.

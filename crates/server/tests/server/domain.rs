@@ -4,10 +4,11 @@ use std::fs;
 use std::future::ready;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
-use std::process::Stdio;
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use harness::Process;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -15,15 +16,15 @@ use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use serde_json::json;
 use tempfile::TempDir;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::process::{Child, ChildStderr, Command};
+use tokio::process::Child;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ring};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-use crate::program::{program, start_with};
+use crate::program::{log_until, program, start_with};
 use crate::support::{request, within};
 
 const DOMAIN: &str = "seesaw.test";
@@ -40,20 +41,19 @@ struct World {
     /// Where the authority looks for the answer to its challenge.
     http: SocketAddr,
     /// pebble, and the name server that tells it that all names lead to this machine.
-    programs: Vec<Child>,
+    programs: Vec<Process>,
 }
 
 /// A running server.
 struct Public {
     process: Child,
     address: SocketAddr,
-    log: Lines<BufReader<ChildStderr>>,
 }
 
 impl World {
     /// `None`, with a message, if there is no pebble.
     fn new() -> Option<Self> {
-        if !cfg!(unix) || std::process::Command::new("pebble").arg("-h").output().is_err() {
+        if !cfg!(unix) || Command::new("pebble").arg("-h").output().is_err() {
             left_out::because("there is no pebble for Unix on PATH");
             return None;
         }
@@ -86,12 +86,12 @@ impl World {
         let mut names = Command::new("pebble-challtestsrv");
         names.args(["-http01=", "-https01=", "-tlsalpn01=", "-defaultIPv6="]);
         names.arg("-management=127.0.0.1:0").arg(format!("-dns01={dns}"));
-        self.spawn(names, &[dns]).await;
+        self.spawn(names, &[dns]);
         let mut pebble = Command::new("pebble");
         pebble.arg("-config").arg(self.path("pebble.json")).arg(format!("-dnsserver={dns}"));
         // By default it pauses and refuses requests at random.
         pebble.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
-        self.spawn(pebble, &[self.directory, self.management]).await;
+        self.spawn(pebble, &[self.directory, self.management]);
         let own = CertificateDer::from_pem_file(self.path("crt")).expect("it is PEM");
         let (_, root) = get(self.management, "127.0.0.1", &own, "/roots/0").await;
         CertificateDer::from_pem_slice(root.as_bytes()).expect("the response has the root")
@@ -121,18 +121,16 @@ impl World {
         });
     }
 
-    async fn spawn(&mut self, mut command: Command, listens_at: &[SocketAddr]) {
-        command.stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
-        self.programs.push(command.spawn().expect("it comes with pebble"));
+    fn spawn(&mut self, mut command: Command, listens_at: &[SocketAddr]) {
+        let process = Process::start(&mut command).expect("it comes with pebble");
         for address in listens_at {
-            within(async { while TcpStream::connect(address).await.is_err() {} }).await;
+            process.wait_for_port(address.port()).expect("it starts");
         }
+        self.programs.push(process);
     }
 
-    async fn stop_authority(&mut self) {
-        for mut program in self.programs.drain(..) {
-            program.kill().await.expect("it runs");
-        }
+    fn stop_authority(&mut self) {
+        self.programs.clear();
     }
 
     async fn start_server(&self) -> Public {
@@ -140,7 +138,7 @@ impl World {
     }
 
     async fn start_server_at(&self, http_port: u16) -> Public {
-        let (mut process, address) = start_with(&[
+        let (process, address) = start_with(&[
             "--listen=127.0.0.1",
             &format!("--domain={DOMAIN}"),
             &format!("--http-port={http_port}"),
@@ -150,22 +148,14 @@ impl World {
             "--acme-email=operator@seesaw.test",
         ])
         .await;
-        let log = BufReader::new(process.stderr.take().expect("it is piped")).lines();
-        Public { process, address, log }
+        Public { process, address }
     }
 }
 
 impl Public {
     /// The log up to the next line with this text.
     async fn log_until(&mut self, text: &str) -> String {
-        let mut log = String::new();
-        while !log.contains(text) {
-            let line = within(self.log.next_line()).await.expect("a log is text");
-            let line = line.unwrap_or_else(|| panic!("the server has ended: {log}"));
-            println!("{line}");
-            log += &(line + "\n");
-        }
-        log
+        log_until(&mut self.process, text).await
     }
 
     /// The server's certificate, which must be valid for the domain below this root.
@@ -258,14 +248,14 @@ async fn a_certificate_is_renewed_before_it_ends_and_the_new_one_is_kept() {
     let mut server = world.start_server().await;
     server.log_until("a new certificate is served").await;
     // Each run of pebble has a root of its own, and knows no account.
-    world.stop_authority().await;
+    world.stop_authority();
     server.log_until("the authority can't be reached").await;
     let root = world.start_authority(LONG_S).await;
     server.log_until("a new certificate is served").await;
     let renewed = server.certificate(&root).await;
     server.stop().await;
 
-    world.stop_authority().await;
+    world.stop_authority();
     assert_eq!(world.start_server().await.certificate(&root).await, renewed);
 }
 

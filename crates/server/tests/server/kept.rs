@@ -15,10 +15,9 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::process::Stdio;
 
 use protocol::kept::{Piece, PieceId, ROUTE, Refusal, Request, Response};
-use tokio::io::{AsyncBufReadExt, BufReader, Lines};
-use tokio::process::{Child, ChildStderr, Command};
+use tokio::process::{Child, Command};
 
-use crate::program::{program, started};
+use crate::program::{log_until, program, started};
 use crate::support::{self, free_address, request, try_request, within};
 
 /// The tests ask in loops, from the address of all clients.
@@ -29,7 +28,6 @@ struct Node {
     process: Child,
     address: SocketAddr,
     metrics: SocketAddr,
-    log: Lines<BufReader<ChildStderr>>,
 }
 
 impl Node {
@@ -46,9 +44,8 @@ impl Node {
         command.args(["--port=0", "--listen=127.0.0.1", &format!("--metrics={metrics}")]);
         command.args(WITHOUT_RATES).args(options).kill_on_drop(true);
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
-        let (mut process, address) = started(command).await;
-        let log = BufReader::new(process.stderr.take().expect("stderr is piped")).lines();
-        Self { process, address, metrics, log }
+        let (process, address) = started(command).await;
+        Self { process, address, metrics }
     }
 
     async fn until_ready(&self) {
@@ -61,12 +58,7 @@ impl Node {
 
     /// Returns the log up to the line with this text.
     async fn until_logged(&mut self, text: &str) -> String {
-        let mut next = async || within(self.log.next_line()).await.expect("text").expect(text);
-        let mut log = String::new();
-        while !log.contains(text) {
-            log += &next().await;
-        }
-        log
+        log_until(&mut self.process, text).await
     }
 
     /// Ends the server as `kill -9` does.

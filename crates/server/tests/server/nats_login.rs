@@ -7,7 +7,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
 use crate::domain::acceptor;
-use crate::program::start_with;
+use crate::program::{log, start_with};
 use crate::support::within;
 
 /// The seed of a user whose private key is 32 zeros, and its public key.
@@ -21,7 +21,7 @@ async fn greeted(options: &[&str]) -> (Vec<u8>, String) {
     let address = listener.local_addr().expect("it is bound").to_string();
     let options = options.iter().chain(&["--log=trace,async_nats=trace"]);
     let options: Vec<_> = options.map(|option| option.replace("ADDRESS", &address)).collect();
-    let (mut child, _) = start_with(&options.iter().map(String::as_str).collect::<Vec<_>>()).await;
+    let (child, _) = start_with(&options.iter().map(String::as_str).collect::<Vec<_>>()).await;
     let mut stream = BufReader::new(within(listener.accept()).await.expect("it connects").0);
     let info = b"INFO {\"auth_required\":true,\"nonce\":\"once\"}\r\n";
     stream.write_all(info).await.expect("it is open");
@@ -30,9 +30,7 @@ async fn greeted(options: &[&str]) -> (Vec<u8>, String) {
     if sent == b"C" {
         within(stream.read_until(b'\n', &mut sent)).await.expect("it is open");
     }
-    child.start_kill().expect("it runs");
-    let log = within(child.wait_with_output()).await.expect("it can be waited for").stderr;
-    (sent, String::from_utf8(log).expect("a log is text"))
+    (sent, log(child).await)
 }
 
 async fn login(options: &[&str]) -> Value {
@@ -84,15 +82,13 @@ async fn the_cause_of_a_failed_handshake_is_logged_once() {
         std::fs::write(&key, pair.serialize_pem()).expect("a file");
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
         let url = format!("--nats=tls://{}", listener.local_addr().expect("it is bound"));
-        let (mut child, _) = start_with(&[&url, "--nats-ca", &crt]).await;
+        let (child, _) = start_with(&[&url, "--nats-ca", &crt]).await;
         for _ in 0..4 {
             let mut stream = within(listener.accept()).await.expect("it connects").0;
             stream.write_all(b"INFO {\"tls_required\":true}\r\n").await.expect("it is open");
             assert!(within(acceptor(&crt, &key).accept(stream)).await.is_err());
         }
-        child.start_kill().expect("it runs");
-        let log = within(child.wait_with_output()).await.expect("it can be waited for").stderr;
-        let log = String::from_utf8_lossy(&log);
+        let log = log(child).await;
         assert_eq!(log.matches(cause).count(), 1, "{log}");
     }
 }

@@ -2,11 +2,11 @@
 //! message, where there is no `nats-server`; the test command installs it.
 
 use std::net::{Ipv4Addr, SocketAddr};
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use broker::Rate;
+use harness::Nats;
 use protocol::signalling::CLOSE_REPLACED;
 use serde_json::{Value, json};
 use server::{Config, NatsConfig};
@@ -15,7 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::support::{Client, TestServer, free_address, request, within};
+use crate::support::{Client, TestServer, find, request, within};
 use crate::{program, relay};
 
 /// The nodes have recovered from a fault within this time. The promise is 5 s, which the tests of `broker` check
@@ -32,70 +32,18 @@ pub(crate) fn newest_nats() -> &'static str {
 
 /// The numbers of a NATS server's version, or none if the program is missing.
 pub(crate) fn version_of(program: &str) -> Vec<u32> {
-    let ask = |path| Command::new(path).arg("--version").output().ok();
-    let Some(output) = paths(program).into_iter().find_map(ask) else { return Vec::new() };
-    let text = String::from_utf8_lossy(&output.stdout);
+    let Some((_, output)) = find(program, "--version") else { return Vec::new() };
+    let text = String::from_utf8_lossy(&output);
     text.split(|c: char| !c.is_ascii_digit()).filter_map(|it| it.parse().ok()).collect()
 }
 
-/// Debian has NATS where only administrators look for programs.
-fn paths(program: &str) -> [String; 2] {
-    [program.to_owned(), format!("/usr/sbin/{program}")]
-}
-
-/// A NATS server, killed when this is dropped.
-pub(crate) struct Nats {
-    program: &'static str,
-    process: Child,
-    pub(crate) address: SocketAddr,
-    options: Vec<String>,
-}
-
-impl Nats {
-    /// Starts a server on a free port; `None` if the program is missing.
-    pub(crate) fn start() -> Option<Self> {
-        Self::start_with(Vec::new())
-    }
-
-    /// As [`Nats::start`], with further options.
-    pub(crate) fn start_with(options: Vec<String>) -> Option<Self> {
-        Self::start_program(NATS, options)
-    }
-
-    pub(crate) fn start_program(program: &'static str, options: Vec<String>) -> Option<Self> {
-        let address = free_address();
-        Some(Self { program, process: spawn(program, address, &options)?, address, options })
-    }
-
-    pub(crate) fn kill(&mut self) {
-        self.process.kill().expect("it runs");
-        self.process.wait().expect("it can be waited for");
-    }
-
-    pub(crate) fn restart(&mut self) {
-        self.process =
-            spawn(self.program, self.address, &self.options).expect("the program exists");
-    }
-}
-
-impl Drop for Nats {
-    fn drop(&mut self) {
-        self.kill();
-    }
-}
-
-fn spawn(program: &str, address: SocketAddr, options: &[String]) -> Option<Child> {
-    let port = address.port().to_string();
-    let start = |program| {
-        let mut command = Command::new(program);
-        command.args(["--addr", "127.0.0.1", "--port", &port]).args(options);
-        command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
-    };
-    let started = paths(program).into_iter().find_map(start);
-    if started.is_none() {
+/// Starts a NATS server; `None`, with a message, if the program is missing.
+pub(crate) fn start_nats(program: &str, options: &[String]) -> Option<Nats> {
+    let Some((program, _)) = find(program, "--version") else {
         left_out::because("there is no nats-server on PATH");
-    }
-    started
+        return None;
+    };
+    Some(Nats::start(program, options).expect("NATS starts"))
 }
 
 fn config(nats: SocketAddr) -> Config {
@@ -140,7 +88,7 @@ pub(crate) async fn introduce(from: &mut Client, to: &mut Client, name: &str) ->
 
 #[tokio::test]
 async fn players_of_different_nodes_exchange_frames() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let (mut one, mut two) = (relay::player(&first, 1).await, relay::player(&second, 2).await);
     // Players meet by an offer and an answer, so their nodes know of both.
@@ -151,7 +99,7 @@ async fn players_of_different_nodes_exchange_frames() {
 
 #[tokio::test]
 async fn peers_of_different_nodes_find_each_other_and_an_id_is_held_once() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let mut alice = first.client("alice").await;
     let mut bob = second.client("bob").await;
@@ -193,7 +141,7 @@ async fn peers_of_different_nodes_find_each_other_and_an_id_is_held_once() {
 
 #[tokio::test]
 async fn a_message_between_two_nodes_is_counted_once() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);
     introduce(&mut alice, &mut bob, "bob").await;
@@ -225,7 +173,7 @@ async fn the_password_in_the_address_reaches_nats() {
 
 #[tokio::test]
 async fn a_message_to_a_peer_that_no_node_has_expires() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let mut short = config(nats.address);
     short.realm.expire_timeout = Duration::from_millis(100);
     let first = TestServer::start(short.clone());
@@ -239,7 +187,7 @@ async fn a_message_to_a_peer_that_no_node_has_expires() {
 
 #[tokio::test]
 async fn the_loss_of_a_node_costs_only_its_own_sockets() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let url = format!("nats://{}", nats.address);
     let arguments = ["--nats", &url, "--nats-realm", "test"];
     let (mut killed, killed_at) = program::start_with(&arguments).await;
@@ -273,12 +221,12 @@ async fn the_loss_of_a_node_costs_only_its_own_sockets() {
 
 #[tokio::test]
 async fn without_nats_peers_of_one_node_meet_and_with_it_all_do_again() {
-    let Some(mut nats) = Nats::start() else { return };
+    let Some(mut nats) = start_nats(NATS, &[]) else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);
     introduce(&mut alice, &mut bob, "bob").await;
 
-    nats.kill();
+    nats.process.kill().expect("it runs");
     until_ready(first.address, 503).await;
     let response = first.get("/readyz", &[]).await;
     assert!(response.text().contains("NATS is not connected"), "{}", response.text());
@@ -287,7 +235,7 @@ async fn without_nats_peers_of_one_node_meet_and_with_it_all_do_again() {
     alice.send(r#"{"type":"OFFER","dst":"carl","payload":5}"#).await;
     assert_eq!(carl.json().await["payload"], 5, "one node needs no NATS");
 
-    nats.restart();
+    nats.restart().expect("it starts");
     until_ready(first.address, 200).await;
     until_ready(second.address, 200).await;
     let (lost, healed) = introduce(&mut alice, &mut bob, "bob").await;
@@ -321,7 +269,7 @@ async fn link(nats: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
 
 #[tokio::test]
 async fn after_a_partition_the_first_of_two_holders_keeps_the_id() {
-    let Some(nats) = Nats::start() else { return };
+    let Some(nats) = start_nats(NATS, &[]) else { return };
     let (linked, parted) = link(nats.address).await;
     let (first, second) = (node(nats.address).await, node(linked).await);
     let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);

@@ -5,11 +5,11 @@ use std::process::Stdio;
 
 use futures_util::future::join_all;
 use qrcode::{Color, QrCode};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 use tokio::process::{Child, Command};
 
-use crate::support::{Client, free_address, request, within};
+use crate::support::{Client, TIMEOUT, free_address, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_seesaw-server"));
@@ -152,6 +152,18 @@ async fn an_empty_variable_switches_the_counter_of_the_unit_off() {
     assert_eq!(request(address, "GET", "/counters/world", &[]).await.status, 404);
 }
 
+/// Reads on in the log of a program, up to the end of the next line with this text.
+pub(crate) async fn log_until(child: &mut Child, text: &str) -> String {
+    let (stderr, mut log) = (child.stderr.as_mut().expect("it is piped"), Vec::new());
+    while !(log.ends_with(b"\n") && String::from_utf8_lossy(&log).contains(text)) {
+        let Ok(Ok(byte)) = tokio::time::timeout(TIMEOUT, stderr.read_u8()).await else {
+            panic!("the log lacks {text:?}: {}", String::from_utf8_lossy(&log))
+        };
+        log.push(byte);
+    }
+    String::from_utf8(log).expect("a log is text")
+}
+
 /// The log of a program, which ends here.
 pub(crate) async fn log(mut child: Child) -> String {
     child.start_kill().expect("the program runs");
@@ -184,13 +196,8 @@ async fn a_missing_permission_at_nats_is_in_the_log_once() {
     let errors = ["a", "b", "a", "b", "last"].map(violation).concat();
     let sent = format!("INFO {{}}\r\nPONG\r\n{errors}");
     stream.write_all(sent.as_bytes()).await.expect("it is open");
-    let mut log = BufReader::new(child.stderr.take().expect("it is piped")).lines();
-    let mut violations = Vec::new();
-    while violations.last().is_none_or(|line: &String| !line.contains("last")) {
-        let line = within(log.next_line()).await.expect("a log is text").expect("it goes on");
-        violations.extend(Some(line).filter(|line| line.contains("Permissions Violation")));
-    }
-    assert_eq!(violations.len(), 3, "{violations:?}");
+    let log = log_until(&mut child, "last").await;
+    assert_eq!(log.matches("Permissions Violation").count(), 3, "{log}");
 }
 
 /// A figure of the program's memory in `/proc`, in bytes.

@@ -4,29 +4,30 @@ use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 
-use tokio::io::{AsyncBufReadExt, BufReader, Lines, copy_bidirectional};
+use harness::Nats;
+use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::process::{Child, ChildStderr};
+use tokio::process::Child;
 use tokio::sync::watch;
 
 use crate::counter::json;
 use crate::deploy::deploy;
-use crate::nodes::{Nats, introduce, until_ready};
-use crate::program::start_with;
+use crate::nodes::{NATS, introduce, start_nats, until_ready};
+use crate::program::{log_until, start_with};
 use crate::support::{Client, free_address, request, within};
 
 /// A NATS server, and a node with a counter.
 struct Region {
     address: SocketAddr,
-    log: Lines<BufReader<ChildStderr>>,
-    _running: (Child, Nats),
+    node: Child,
+    _nats: Nats,
 }
 
 impl Region {
     async fn start(file: &Path, configuration: &str) -> Option<Self> {
         fs::write(file, configuration).expect("the folder is writable");
-        let nats = Nats::start_with(vec![format!("--config={}", file.display())])?;
-        let (mut node, address) = start_with(&[
+        let nats = start_nats(NATS, &[format!("--config={}", file.display())])?;
+        let (node, address) = start_with(&[
             "--listen=127.0.0.1",
             &format!("--nats=nats://{}", nats.address),
             &format!("--store={}.store", file.display()),
@@ -34,18 +35,12 @@ impl Region {
             "--address-rate=1000000000",
         ])
         .await;
-        let log = BufReader::new(node.stderr.take().expect("it is piped")).lines();
-        Some(Self { address, log, _running: (node, nats) })
+        Some(Self { address, node, _nats: nats })
     }
 
     /// The next line of the log with this text.
     async fn logged(&mut self, text: &str) -> String {
-        loop {
-            let line = within(self.log.next_line()).await.expect("it is text").expect("it goes on");
-            if line.contains(text) {
-                return line;
-            }
-        }
+        log_until(&mut self.node, text).await.lines().last().expect("it has the text").to_owned()
     }
 
     async fn client(&self, id: &str, token: &str) -> Client {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::{SinkExt, StreamExt};
+pub(crate) use harness::free_address;
 use serde_json::Value;
 use server::{Config, Server, Tally};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -25,7 +26,7 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, client_async, connect_async_with_config};
 
 /// How long a test waits for anything before it fails; far longer than anything takes.
-const TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Whether a test must be left out because it connects from several addresses. macOS has only 127.0.0.1.
 pub(crate) fn lacks_loopback_addresses() -> bool {
@@ -37,6 +38,14 @@ pub(crate) fn lacks_loopback_addresses() -> bool {
         );
     }
     lacks
+}
+
+/// The path of a program, and what it prints with `option`. Debian has servers where only administrators look.
+pub(crate) fn find(program: &str, option: &str) -> Option<(String, Vec<u8>)> {
+    [program.to_owned(), format!("/usr/sbin/{program}")].into_iter().find_map(|path| {
+        let output = std::process::Command::new(&path).arg(option).output().ok()?;
+        Some((path, output.stdout))
+    })
 }
 
 /// A running server, which stops when this is dropped.
@@ -198,17 +207,6 @@ pub(crate) async fn connect_from(from: Ipv4Addr, to: SocketAddr) -> TcpStream {
     let socket = TcpSocket::new_v4().expect("the system has sockets");
     socket.bind((from, 0).into()).expect("the test has asked `lacks_loopback_addresses`");
     within(socket.connect(to)).await.expect("the server listens")
-}
-
-/// An address of this machine at which nobody listens. A closed connection lingers at its port for a minute, in the
-/// state `TIME-WAIT`. A server can bind the port meanwhile, but the system gives it to nobody who asks for any port.
-pub(crate) fn free_address() -> SocketAddr {
-    let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-    let address = listener.local_addr().expect("it is bound");
-    let _client = std::net::TcpStream::connect(address).expect("it listens");
-    // The end that closes first is the one that lingers.
-    drop(listener.accept().expect("the client waits"));
-    address
 }
 
 /// Speaks TLS with the server at `address`, and trusts only this certificate.

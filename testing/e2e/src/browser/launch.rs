@@ -7,13 +7,11 @@ use std::{
 };
 
 use anyhow::{Error, Result};
+use harness::Process;
 use thirtyfour::{Capabilities, WebDriver};
 
 use super::client::Client;
-use crate::{
-    process::Process,
-    wait::{Poll, until},
-};
+use crate::wait::{Poll, until, until_line};
 
 /// What ChromeDriver prints before it ends because another program has its port. It lets the system
 /// choose a free port of IPv6, and needs the same port of IPv4.
@@ -76,8 +74,8 @@ impl LaunchConfig {
     /// Starts the WebDriver server with its files in `folder`.
     pub(super) async fn start_driver(self, folder: &Path) -> Result<Driver> {
         let (process, port) = until("a port that is free for IPv4 and IPv6", async || {
-            let process = Process::start(&self.program, self.arguments, folder)?;
-            match process.wait_for_line(self.parse_port).await {
+            let process = Process::start_group(&self.program, self.arguments, folder)?;
+            match until_line(&process, self.parse_port).await {
                 Ok(port) => Ok(Poll::Ready((process, port))),
                 Err(_) if process.log()?.contains(PORT_TAKEN) => Ok(Poll::Pending(process.log()?)),
                 Err(error) => Err(error),
@@ -143,7 +141,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let silent = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let driver = Driver {
-            process: Process::start("true", [""], folder.path()).unwrap(),
+            process: Process::start_group("true", [""], folder.path()).unwrap(),
             address: silent.local_addr().unwrap(),
             capabilities: Capabilities::default(),
             hint: "install it",

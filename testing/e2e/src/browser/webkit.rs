@@ -8,13 +8,13 @@ use std::{
 };
 
 use anyhow::{Result, ensure};
+use harness::Process;
 use serde_json::json;
 use thirtyfour::Capabilities;
 
 use super::launch::{Device, Driver, with_hint};
 use crate::{
     console::{ConsoleMessage, Level},
-    process::Process,
     wait::{Poll, until},
 };
 
@@ -45,7 +45,7 @@ pub(super) async fn start_driver(device: Device, folder: &Path) -> Result<Driver
     let options = [format!("--host={HOST}"), format!("--port={}", address.port())];
     let shell = ["-c", ON_A_DISPLAY, "display"].map(OsString::from).into_iter();
     let process =
-        Process::start("sh", shell.chain([program]).chain(options.map(Into::into)), folder)?;
+        Process::start_group("sh", shell.chain([program]).chain(options.map(Into::into)), folder)?;
     until("WebKitWebDriver to listen", async || {
         Ok(Poll::ready_if(TcpStream::connect(address).is_ok(), process.log()?))
     })

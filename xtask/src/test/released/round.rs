@@ -7,10 +7,9 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
+use harness::Process;
 use serde::Deserialize;
 use xtask_play::process::command;
-
-use crate::running::Running;
 
 /// Far longer than the countdown, the round and the wait for the final counts take.
 const TIMEOUT: Duration = Duration::from_secs(120);
@@ -41,7 +40,7 @@ struct Report {
 
 /// A running `seesaw-bot`.
 struct Bots {
-    process: Running,
+    process: Process,
     report: PathBuf,
 }
 
@@ -53,10 +52,9 @@ pub(super) fn play(server: &Path, host: &Path, guest: &Path, route: Route) -> Re
     let folder = tempfile::tempdir()?;
     let mut server = command(server, "--listen 127.0.0.1 --port 0");
     server.current_dir(folder.path());
-    let mut server = Running::start(server, folder.path())?;
+    let server = Process::start(&mut server)?;
     let address = server.wait_for_line("listening on")?;
-    let mut hosts =
-        Bots::start(host, &format!("{HOSTING} {address}"), &folder.path().join("host"))?;
+    let hosts = Bots::start(host, &format!("{HOSTING} {address}"), &folder.path().join("host"))?;
     let link = format!("http{}", hosts.process.wait_for_line("http")?);
     hosts.process.wait_for_line("has joined")?;
     let route = match route {
@@ -80,12 +78,12 @@ impl Bots {
         let report = folder.join("report.json");
         let mut bots = command(program, line);
         bots.arg("--report").arg(&report);
-        Ok(Self { process: Running::start(bots, folder)?, report })
+        Ok(Self { process: Process::start(&mut bots)?.with_timeout(TIMEOUT), report })
     }
 
     /// Waits for the end of the match, and returns the last report if all presses of these bots were counted.
-    fn finish(mut self) -> Result<Report> {
-        self.process.wait_for_success(TIMEOUT)?;
+    fn finish(self) -> Result<Report> {
+        self.process.wait_for_success()?;
         let lines = fs::read_to_string(&self.report)?;
         let report: Report = serde_json::from_str(lines.lines().last().context("no round ended")?)?;
         ensure!(

@@ -1,9 +1,6 @@
 //! Tests of what takes hours at a node, with a real NATS server.
 
-use std::process::Stdio;
-
-use tokio::io::{AsyncBufReadExt, BufReader};
-use tokio::process::Command;
+use harness::Nats;
 use tokio::time::Instant;
 
 use super::*;
@@ -16,20 +13,14 @@ const SHAPE: Shape = Shape { replicas: None, bytes: LIMITS.store_bytes };
 
 async fn with_node(test: impl AsyncFnOnce(&Node)) {
     let folder = tempfile::tempdir().unwrap();
-    let mut command = Command::new("nats-server");
-    command
-        .args(["--addr=127.0.0.1", "--port=-1", "--jetstream", "--store_dir"])
-        .arg(folder.path());
-    let Ok(mut nats) = command.stderr(Stdio::piped()).kill_on_drop(true).spawn() else {
-        return left_out::because("there is no nats-server on PATH");
-    };
-    let mut log = BufReader::new(nats.stderr.take().unwrap()).lines();
-    let client = loop {
-        let line = log.next_line().await.unwrap().unwrap();
-        if let Some((_, address)) = line.split_once("client connections on ") {
-            break async_nats::connect(address).await.unwrap();
+    let options = ["--jetstream".to_owned(), format!("--store_dir={}", folder.path().display())];
+    let nats = match Nats::start("nats-server", &options) {
+        Err(error) if error.is::<std::io::Error>() => {
+            return left_out::because(&format!("{error:#}"));
         }
+        started => started.unwrap(),
     };
+    let client = async_nats::connect(nats.address.to_string()).await.unwrap();
     let statistics = Arc::new(Statistics::new(0, false, Readiness::default()));
     let node = Node::new(Stream::new(client, "test").await, Rules::new(LIMITS), statistics);
     setup::open_or_create(&node.stream, SHAPE).await.unwrap();

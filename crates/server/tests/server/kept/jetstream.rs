@@ -1,11 +1,12 @@
 //! The store in JetStream, with a real NATS server. The tests are left out where there is no `nats-server`.
 
 use async_nats::jetstream::{self, Context, stream::Config};
+use harness::Nats;
 use protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};
-use crate::nodes::{NATS, Nats, version_of};
+use crate::nodes::{NATS, start_nats, version_of};
 use crate::program::program;
 use crate::support::{free_address, within};
 
@@ -43,7 +44,7 @@ impl Bus {
             folder.path().display()
         );
         std::fs::write(&file, text).expect("it is writable");
-        let nats = Nats::start_program(program, vec![format!("--config={}", file.display())])?;
+        let nats = start_nats(program, &[format!("--config={}", file.display())])?;
         Some(Self { nats, _folder: folder })
     }
 
@@ -137,10 +138,10 @@ async fn a_piece_survives_the_node_that_took_it_and_a_crash_of_nats() {
     assert!(b.read(1).await == [piece(1, 300_000)]);
     assert_eq!(b.put(1, piece(2, 5), &[1]).await, None);
     b.kill().await;
-    bus.nats.kill();
+    bus.nats.process.kill().expect("it runs");
     let failed = Response { refusal: Some(Refusal::Failed), ..Response::default() };
     assert_eq!(c.ask(1, &Request::default()).await, failed);
-    bus.nats.restart();
+    bus.nats.restart().expect("it starts");
     within(async { while c.ask(1, &Request::default()).await == failed {} }).await;
     assert_eq!(c.read(1).await, [piece(2, 5)]);
 }
@@ -159,7 +160,7 @@ async fn a_full_jetstream_refuses_a_piece_and_still_serves_the_room() {
 
 #[tokio::test]
 async fn a_nats_without_jetstream_and_a_newer_stream_are_explained() {
-    let (Some(plain), Some(newer)) = (Nats::start(), Bus::start("", "")) else { return };
+    let (Some(plain), Some(newer)) = (start_nats(NATS, &[]), Bus::start("", "")) else { return };
     create_stream(&newer.nats, 2, Config::default()).await;
     for (nats, cause) in [(&plain, "--jetstream"), (&newer.nats, "a newer version")] {
         let nats = format!("--nats=nats://{}", nats.address);

@@ -109,9 +109,9 @@ async fn kill_leaders(cluster: &mut [Bus; 3], ledger: &Ledger) {
     for _ in 0..KILLS {
         ledger.until_more_are_confirmed().await;
         let leader: usize = until(leader).await;
-        cluster[leader].nats.kill();
+        cluster[leader].nats.process.kill().expect("it runs");
         ledger.until_more_are_confirmed().await;
-        cluster[leader].nats.restart();
+        cluster[leader].nats.restart().expect("it starts");
     }
 }
 

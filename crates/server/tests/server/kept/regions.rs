@@ -1,12 +1,13 @@
 //! Kept rooms in two regions, with the configuration in `deploy/nats`.
 
 use async_nats::jetstream::stream::Config;
+use harness::Nats;
 use protocol::kept::Refusal;
 use tempfile::TempDir;
 
 use super::jetstream::create_stream;
 use super::{Node, contract, piece};
-use crate::nodes::Nats;
+use crate::nodes::{NATS, start_nats};
 use crate::program::program;
 use crate::regions::configurations;
 use crate::support::free_address;
@@ -17,7 +18,7 @@ fn start(change: impl Fn(String, &TempDir) -> String) -> Option<(Nats, Nats, Tem
     let start = |name, text| {
         let file = folder.path().join(name);
         std::fs::write(&file, text).expect("it is writable");
-        Nats::start_with(vec![format!("--config={}", file.display())])
+        start_nats(NATS, &[format!("--config={}", file.display())])
     };
     let [hub, leaf] = configurations(folder.path(), line, line);
     Some((start("hub.conf", hub)?, start("leaf.conf", change(leaf, &folder))?, folder))
@@ -57,7 +58,7 @@ mod slow {
                 folder.path().join("leaf").display()
             )
         };
-        let Some((hub, mut leaf, _folder)) = start(own) else { return };
+        let Some((hub, leaf, _folder)) = start(own) else { return };
         for nats in [&hub, &leaf] {
             create_stream(nats, 1, Config::default()).await;
         }
@@ -66,7 +67,7 @@ mod slow {
             node.until_logged("another stream").await;
             assert_eq!(node.put(1, piece(1, 1), &[]).await, Some(Refusal::Failed));
         }
-        leaf.kill();
+        leaf.process.kill().expect("it runs");
         east.until_logged("rooms are kept").await;
     }
 }

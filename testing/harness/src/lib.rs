@@ -1,0 +1,11 @@
+//! What tests, measurements and xtask share to run programs and to talk to them.
+
+#![expect(clippy::missing_errors_doc, reason = "every error ends a check, and says why")]
+
+mod nats;
+mod ports;
+mod process;
+
+pub use nats::Nats;
+pub use ports::{free_address, is_open};
+pub use process::{Process, wait_until};
