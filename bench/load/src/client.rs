@@ -5,7 +5,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use harness::http::{Request, Response};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use tungstenite::protocol::frame::FrameHeader;
@@ -16,9 +17,6 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How much is read at once.
 const READ_BYTES: usize = 16 * 1024;
-
-/// The longest response to a handshake, in bytes.
-const RESPONSE_BYTES: usize = 4 * 1024;
 
 /// A registered client.
 pub(crate) struct Client {
@@ -34,6 +32,15 @@ pub(crate) async fn connect(from: Ipv4Addr, to: SocketAddr) -> Result<TcpStream>
     let stream = timeout(TIMEOUT, socket.connect(to)).await??;
     stream.set_nodelay(true)?;
     Ok(stream)
+}
+
+/// The JSON at a path.
+pub(crate) async fn get_json(server: SocketAddr, path: &str) -> Result<serde_json::Value> {
+    let stream = connect(Ipv4Addr::LOCALHOST, server).await?;
+    let response =
+        timeout(TIMEOUT, Request::new("GET", server, path).exchange(stream, b"")).await??;
+    ensure!(response.status == 200, "{path}: {}", response.text());
+    Ok(response.text().parse()?)
 }
 
 /// A frame of a client, with a mask of zero.
@@ -66,17 +73,16 @@ impl Client {
 
     /// Opens the WebSocket at a path.
     pub(crate) async fn open_path(from: Ipv4Addr, to: SocketAddr, path: &str) -> Result<Self> {
-        let mut stream = connect(from, to).await?;
-        let request = format!(
-            "GET {path} HTTP/1.1\r\nHost: {to}\r\n\
-             Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
-             Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
-        );
-        stream.write_all(request.as_bytes()).await?;
-        let mut unread = Vec::new();
-        let head = timeout(TIMEOUT, read_head(&mut stream, &mut unread)).await??;
-        ensure!(head.starts_with("HTTP/1.1 101"), "no handshake: {head}");
-        Ok(Self { stream, unread })
+        let mut stream = BufReader::new(connect(from, to).await?);
+        let request = Request::new("GET", to, path)
+            .header("Connection", "Upgrade")
+            .header("Upgrade", "websocket")
+            .header("Sec-WebSocket-Version", 13)
+            .header("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ==");
+        request.send(&mut stream, b"").await?;
+        let response = timeout(TIMEOUT, Response::read_head(&mut stream)).await??;
+        ensure!(response.status == 101, "no handshake: {response:?}");
+        Ok(Self { unread: stream.buffer().to_vec(), stream: stream.into_inner() })
     }
 
     /// Sends frames.
@@ -132,21 +138,5 @@ impl Client {
     /// The client of a connection from [`Client::into_std`].
     pub(crate) fn from_std(stream: std::net::TcpStream) -> Result<Self> {
         Ok(Self { stream: TcpStream::from_std(stream)?, unread: Vec::new() })
-    }
-}
-
-/// Reads a response up to the empty line, and leaves what follows in `unread`.
-async fn read_head(stream: &mut TcpStream, unread: &mut Vec<u8>) -> Result<String> {
-    loop {
-        let end = unread.windows(4).position(|four| four == b"\r\n\r\n");
-        if let Some(end) = end {
-            let rest = unread.split_off(end + 4);
-            let head = std::mem::replace(unread, rest);
-            unread.shrink_to_fit();
-            return Ok(String::from_utf8(head)?);
-        }
-        ensure!(unread.len() < RESPONSE_BYTES, "the response is too long");
-        unread.reserve(RESPONSE_BYTES);
-        ensure!(stream.read_buf(unread).await? > 0, "the server closes the connection");
     }
 }

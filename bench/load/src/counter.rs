@@ -18,7 +18,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout, timeout_at};
 
 use crate::WITHOUT_LIMITS;
-use crate::client::{Client, connect};
+use crate::client::{Client, connect, get_json};
 use crate::delays::Delays;
 use crate::report::{median, print_table};
 use crate::server::{Program, Server};
@@ -407,9 +407,6 @@ async fn until_equal(nodes: &[(Server, TempDir)], expected: u64) -> Result<()> {
 
 /// The value of a counter.
 pub(crate) async fn read(node: SocketAddr, name: &str) -> Result<u64> {
-    let request = format!("GET /counters/{name} HTTP/1.1\r\nHost: localhost\r\n\r\n");
-    let reading = Dialogue { request: request.as_bytes(), ..HTTP };
-    let text = ask(&mut connect(address(0), node).await?, reading, &mut Vec::new()).await?;
-    let value = text.split(r#""value":""#).nth(1).and_then(|rest| rest.split('"').next());
-    Ok(value.context("no value")?.parse()?)
+    let counter = get_json(node, &format!("/counters/{name}")).await?;
+    Ok(counter["value"].as_str().context("no value")?.parse()?)
 }

@@ -18,7 +18,7 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use crate::client::connect;
+use crate::client::{connect, get_json};
 use crate::counter::{Dialogue, HTTP, REDIS, ask, ours, read, redis};
 use crate::delays::Delays;
 use crate::report::{median, print_table};
@@ -154,14 +154,8 @@ async fn count_on(
 async fn sum(node: SocketAddr) -> Result<usize> {
     let (mut sum, mut after) = (0, Some(String::new()));
     while let Some(name) = after {
-        let mut stream = connect(address(0), node).await?;
-        let request =
-            format!("GET /counters?prefix=page-&limit=1000&after={name} HTTP/1.0\r\n\r\n");
-        stream.write_all(request.as_bytes()).await?;
-        let mut response = String::new();
-        stream.read_to_string(&mut response).await?;
-        let list: Value =
-            serde_json::from_str(response.split_once("\r\n\r\n").context("no body")?.1)?;
+        let list =
+            get_json(node, &format!("/counters?prefix=page-&limit=1000&after={name}")).await?;
         for counter in list["counters"].as_array().context("no list")? {
             sum += counter["value"].as_str().context("no value")?.parse::<usize>()?;
         }

@@ -5,9 +5,10 @@ use std::path::Path;
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
+use harness::http;
 use protocol::kept::{Piece, ROUTE, Request, Response};
 use serde_json::json;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::io::BufReader;
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
@@ -104,18 +105,10 @@ async fn ask(
         Some(stream) => stream,
         None => BufReader::new(TcpStream::connect(server).await?),
     };
-    let head =
-        format!("POST {ROUTE} HTTP/1.1\r\nHost: a\r\nContent-Length: {}\r\n\r\n", body.len());
-    stream.write_all(&[head.as_bytes(), body].concat()).await?;
-    let mut head = String::new();
-    while !head.ends_with("\r\n\r\n") {
-        ensure!(stream.read_line(&mut head).await? > 0, "the server closes the connection");
-    }
-    let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-    let mut answer = vec![0; length.context("an answer has no length")?];
-    stream.read_exact(&mut answer).await?;
-    *connection = (!head.contains("connection: close")).then_some(stream);
-    Response::decode(&answer).with_context(|| head)
+    http::Request::new("POST", server, ROUTE).send(&mut stream, body).await?;
+    let answer = http::Response::read(&mut stream).await?;
+    *connection = (answer.header("connection") != Some("close")).then_some(stream);
+    Response::decode(&answer.body).with_context(|| format!("the status is {}", answer.status))
 }
 
 /// The blocks of a file, which may have holes.

@@ -8,11 +8,8 @@ use std::{
 };
 
 use anyhow::{Result, bail};
-use harness::Process;
-use tokio::{
-    io::{AsyncReadExt, AsyncWriteExt},
-    net::TcpStream,
-};
+use harness::{Process, http::Request};
+use tokio::net::TcpStream;
 
 use crate::{
     drawing::processor_time,
@@ -63,11 +60,9 @@ impl Server {
     /// Waits until it is ready, which a node is when it has reached NATS.
     pub async fn wait_until_ready(&self) -> Result<()> {
         until("the server to be ready", async || {
-            let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
-            stream.write_all(b"GET /readyz HTTP/1.0\r\n\r\n").await?;
-            let mut answer = String::new();
-            stream.read_to_string(&mut answer).await?;
-            Ok(Poll::ready_if(answer.split(' ').nth(1) == Some("200"), answer))
+            let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
+            let answer = Request::new("GET", "localhost", "/readyz").exchange(stream, b"").await?;
+            Ok(Poll::ready_if(answer.status == 200, answer.text()))
         })
         .await
     }

@@ -2,6 +2,8 @@
 
 #![expect(clippy::missing_errors_doc, reason = "every error ends a check, and says why")]
 
+#[cfg(feature = "http")]
+pub mod http;
 mod nats;
 mod ports;
 mod process;

@@ -11,11 +11,11 @@ use server::{
     TrustedProxies,
 };
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::support::{Client, Response, TestServer, try_request, within};
+use crate::support::{Client, Request, Response, TestServer, try_request, within};
 
 pub(crate) fn config(folder: &Path) -> Config {
     let names = vec!["world".parse().expect("a name"), "visits".parse().expect("a name")];
@@ -254,8 +254,8 @@ struct Events {
 impl Events {
     async fn subscribe(server: &TestServer) -> Self {
         let mut stream = TcpStream::connect(server.address).await.expect("the server listens");
-        let head = "GET /counters/world/live HTTP/1.1\r\nHost: a\r\n\r\n";
-        stream.write_all(head.as_bytes()).await.expect("the request can be sent");
+        let request = Request::new("GET", server.address, "/counters/world/live");
+        request.send(&mut stream, b"").await.expect("the request can be sent");
         Self { stream, text: String::new() }
     }
 

@@ -14,7 +14,6 @@ use protocol::peer::Channel;
 use serde_json::Value;
 use server::cli::Cli;
 use server::{CertificateFiles, CertificateSource, Config, TrustedProxies};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
@@ -23,8 +22,8 @@ use tokio_tungstenite::{WebSocketStream, client_async};
 use crate::program::start_with;
 use crate::relay::frame;
 use crate::support::{
-    TestServer, connect_from, find, free_address, lacks_loopback_addresses, over_tls, request,
-    within,
+    Request, Response, TestServer, connect_from, find, free_address, lacks_loopback_addresses,
+    over_tls, request, within,
 };
 
 const SECRET: &str = "0123456789abcdef";
@@ -215,24 +214,17 @@ async fn connect(nginx: &Nginx, from: Ipv4Addr) -> TlsStream<TcpStream> {
     stream.expect("the certificate is trusted")
 }
 
-/// A response through nginx, head and body.
-async fn get(nginx: &Nginx, path: &str) -> String {
+/// A response through nginx.
+async fn get(nginx: &Nginx, path: &str) -> Response {
     send(nginx, "GET", path, "").await
 }
 
 /// The response to a request of the counter's owner.
-async fn send(nginx: &Nginx, method: &str, path: &str, body: &str) -> String {
-    let mut stream = connect(nginx, Ipv4Addr::LOCALHOST).await;
-    let (host, length) = (nginx.address, body.len());
-    let request = format!(
-        "{method} {path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\
-         Authorization: Bearer {SECRET}\r\nContent-Length: {length}\r\n\r\n{body}"
-    );
-    stream.write_all(request.as_bytes()).await.expect("it can be sent");
-    stream.flush().await.expect("it can be sent");
-    let mut response = Vec::new();
-    within(stream.read_to_end(&mut response)).await.expect("nginx responds");
-    String::from_utf8(response).expect("the response is text")
+async fn send(nginx: &Nginx, method: &str, path: &str, body: &str) -> Response {
+    let stream = connect(nginx, Ipv4Addr::LOCALHOST).await;
+    let request = Request::new(method, nginx.address, path);
+    let request = request.header("Authorization", format!("Bearer {SECRET}"));
+    within(request.exchange(stream, body.as_bytes())).await.expect("nginx responds")
 }
 
 type Socket = WebSocketStream<TlsStream<TcpStream>>;
@@ -272,8 +264,8 @@ async fn check_site(nginx: &Nginx, path: &str) {
         return;
     }
     let page = get(nginx, path).await;
-    assert!(page.starts_with("HTTP/1.1 200") && page.ends_with("the page"), "{page}");
-    assert!(page.contains("Strict-Transport-Security: max-age=63072000"), "{page}");
+    assert_eq!((page.status, page.text()), (200, "the page"));
+    assert_eq!(page.header("strict-transport-security"), Some("max-age=63072000"));
     let mut alice = socket(nginx, path, "alice", [127, 0, 0, 2]).await;
     assert_eq!(json(&mut alice).await["type"], "OPEN");
     // The limit of one client holds for the address that nginx saw, whatever the client says.
@@ -294,9 +286,8 @@ async fn check_site(nginx: &Nginx, path: &str) {
     let message = within(two.next()).await.expect("it is open").expect("a message");
     assert_eq!(message.into_data(), frame(Channel::Live, 1, b"press"));
     let invitation = get(nginx, &format!("{path}invite.json")).await;
-    assert!(invitation.ends_with(r#"{"origins":[]}"#), "{invitation}");
-    let metrics = get(nginx, &format!("{path}metrics")).await;
-    assert!(metrics.starts_with("HTTP/1.1 404"), "{metrics}");
+    assert_eq!(invitation.text(), r#"{"origins":[]}"#);
+    assert_eq!(get(nginx, &format!("{path}metrics")).await.status, 404);
 }
 
 fn with_page(config: Config) -> (TestServer, tempfile::TempDir) {
@@ -367,7 +358,8 @@ async fn the_counters_requests_pass_nginx_at_the_root_and_at_a_sub_path() {
         for (method, target, body, expected) in requests {
             if !(decodes && target.starts_with("counters/")) {
                 let response = send(&nginx, method, &format!("{public}{target}"), body).await;
-                assert!(response.contains(expected), "{method} {public}{target:.50}: {response}");
+                let text = response.text();
+                assert!(text.contains(expected), "{method} {public}{target:.50}: {text}");
             }
         }
     }
@@ -377,7 +369,7 @@ async fn the_counters_requests_pass_nginx_at_the_root_and_at_a_sub_path() {
 async fn nginx_logs_no_token_while_the_server_is_away() {
     let Some(nginx) = nginx(free_address(), |site| site).await else { return };
     let response = get(&nginx, "/peerjs?key=peerjs&id=alice&token=hunter2").await;
-    assert!(response.starts_with("HTTP/1.1 502"), "{response}");
+    assert_eq!(response.status, 502);
     let log = fs::read_to_string(nginx.folder.path().join("log")).expect("nginx has made it");
     assert!(!log.contains("hunter2"), "{log}");
 }
@@ -393,5 +385,5 @@ async fn nginx_without_any_header_learns_no_private_address() {
     };
     let Some(nginx) = nginx(server.address, bare).await else { return };
     let invitation = get(&nginx, "/invite.json").await;
-    assert!(invitation.ends_with(r#"{"origins":[]}"#), "{invitation}");
+    assert_eq!(invitation.text(), r#"{"origins":[]}"#);
 }

@@ -8,7 +8,7 @@ use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use harness::Process;
+use harness::{Process, http};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -16,16 +16,15 @@ use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use serde_json::json;
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::Child;
+use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ring};
-use tokio_rustls::{TlsAcceptor, TlsConnector};
+use tokio_rustls::rustls::{ServerConfig, crypto::ring};
 
 use crate::program::{log_until, program, start_with};
-use crate::support::{request, within};
+use crate::support::{over_tls_to, request, within};
 
 const DOMAIN: &str = "seesaw.test";
 
@@ -94,7 +93,7 @@ impl World {
         self.spawn(pebble, &[self.directory, self.management]);
         let own = CertificateDer::from_pem_file(self.path("crt")).expect("it is PEM");
         let (_, root) = get(self.management, "127.0.0.1", &own, "/roots/0").await;
-        CertificateDer::from_pem_slice(root.as_bytes()).expect("the response has the root")
+        CertificateDer::from_pem_slice(&root.body).expect("the response has the root")
     }
 
     /// Plays an authority that answers each signed request with an error.
@@ -161,7 +160,7 @@ impl Public {
     /// The server's certificate, which must be valid for the domain below this root.
     async fn certificate(&self, root: &CertificateDer<'static>) -> Vec<u8> {
         let (certificate, response) = get(self.address, DOMAIN, root, "/healthz").await;
-        assert!(response.contains("strict-transport-security") && response.ends_with("ok"));
+        assert!(response.header("strict-transport-security").is_some() && response.text() == "ok");
         certificate
     }
 
@@ -200,23 +199,13 @@ async fn get(
     name: &'static str,
     root: &CertificateDer<'static>,
     path: &str,
-) -> (Vec<u8>, String) {
-    let mut roots = RootCertStore::empty();
-    roots.add(root.clone()).expect("it is a certificate");
-    let config = ClientConfig::builder_with_provider(ring::default_provider().into())
-        .with_safe_default_protocol_versions()
-        .expect("the provider has them");
-    let config = config.with_root_certificates(roots).with_no_client_auth();
+) -> (Vec<u8>, http::Response) {
     let stream = TcpStream::connect(address).await.expect("the server listens");
-    let connecting =
-        TlsConnector::from(Arc::new(config)).connect(name.try_into().expect("a name"), stream);
-    let mut stream = within(connecting).await.expect("the certificate is valid");
-    let head = format!("GET {path} HTTP/1.1\r\nHost: {name}\r\nConnection: close\r\n\r\n");
-    stream.write_all(head.as_bytes()).await.expect("it is open");
-    let mut response = String::new();
-    within(stream.read_to_string(&mut response)).await.expect("the response is text");
+    let stream = over_tls_to(stream, name.try_into().expect("a name"), root.clone()).await;
+    let mut stream = stream.expect("the certificate is valid");
+    let response = within(http::Request::new("GET", name, path).exchange(&mut stream, b"")).await;
     let chain = stream.get_ref().1.peer_certificates().expect("the handshake is done");
-    (chain[0].to_vec(), response)
+    (chain[0].to_vec(), response.expect("the server responds"))
 }
 
 #[tokio::test]

@@ -5,32 +5,28 @@ use std::path::Path;
 use broker::Rate;
 use futures_util::{SinkExt, StreamExt};
 use server::{AllowedOrigins, CertificateFiles, CertificateSource, Config};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_tungstenite::client_async;
 use tokio_tungstenite::tungstenite::Message;
 
 use crate::support::{
-    Client, TestServer, connect_from, lacks_loopback_addresses, over_tls, request, within,
+    Client, Request, Response, TestServer, connect_from, lacks_loopback_addresses, over_tls,
+    request, within,
 };
 
 fn files(folder: &Path) -> CertificateFiles {
     CertificateFiles { certificate: folder.join("cert.pem"), key: folder.join("key.pem") }
 }
 
-/// The response's head to a request over TLS, by a client that trusts only `certificate`.
+/// The response to a request over TLS, by a client that trusts only `certificate`.
 pub(crate) async fn get_over_tls(
     address: std::net::SocketAddr,
     path: &str,
     certificate: &Path,
-) -> Result<String, std::io::Error> {
+) -> std::io::Result<Response> {
     let stream = TcpStream::connect(address).await?;
-    let mut stream = over_tls(stream, address.ip(), certificate).await?;
-    let head = format!("GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
-    stream.write_all(head.as_bytes()).await?;
-    let mut response = Vec::new();
-    within(stream.read_to_end(&mut response)).await?;
-    Ok(String::from_utf8(response).expect("the response is text").to_ascii_lowercase())
+    let stream = over_tls(stream, address.ip(), certificate).await?;
+    within(Request::new("GET", address, path).exchange(stream, b"")).await
 }
 
 #[tokio::test]
@@ -41,8 +37,8 @@ async fn a_certificate_that_the_server_signs_is_accepted_by_who_trusts_it() {
     let server = TestServer::start(Config { tls, ..Config::default() });
     let response = get_over_tls(server.address, "/healthz", &files.certificate).await;
     let response = response.expect("the certificate is valid for the address");
-    assert!(response.starts_with("http/1.1 200") && response.ends_with("ok"), "{response}");
-    assert!(!response.contains("strict-transport-security"), "{response}");
+    assert_eq!((response.status, response.text()), (200, "ok"));
+    assert_eq!(response.header("strict-transport-security"), None);
 
     let other = tempfile::tempdir().expect("a temporary folder");
     let other = self::files(other.path());
@@ -62,7 +58,7 @@ async fn with_the_operators_certificate_browsers_are_told_to_stay_with_tls() {
     let server = TestServer::start(Config { tls, ..Config::default() });
     let response = get_over_tls(server.address, "/healthz", &files.certificate).await;
     let response = response.expect("the certificate is in use");
-    assert!(response.contains("strict-transport-security: max-age=63072000"), "{response}");
+    assert_eq!(response.header("strict-transport-security"), Some("max-age=63072000"));
 }
 
 #[tokio::test]

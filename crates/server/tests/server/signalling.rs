@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::support::{Client, TestServer, lacks_loopback_addresses, request, within};
+use crate::support::{Client, TestServer, lacks_loopback_addresses, request, try_request, within};
 
 /// The close code of a socket that is closed without one.
 const NO_CODE: Option<u16> = None;
@@ -318,7 +318,10 @@ async fn a_response_that_is_not_read_is_dropped() {
     unread.write_all(b"GET /large.bin HTTP/1.1\r\nHost: a\r\n\r\n").await.expect("accepted");
     unread.readable().await.expect("the server responds");
     // There is no other connection until that one is dropped.
-    within(async { while server.try_get("/healthz").await.is_none() {} }).await;
+    within(async {
+        while try_request(server.address, "GET", "/healthz", &[], "").await.is_err() {}
+    })
+    .await;
 }
 
 #[tokio::test]

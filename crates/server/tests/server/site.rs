@@ -9,11 +9,12 @@ use flate2::read::GzDecoder;
 use futures_util::future::join_all;
 use server::{Config, IceConfig};
 use tempfile::TempDir;
-use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, sink};
+use tokio::io::{AsyncReadExt, copy, sink};
 use tokio::net::TcpStream;
 
 use crate::program::{program, start_with, started};
-use crate::support::{Client, Response, TestServer, over_tls, request, within};
+use crate::security::get_over_tls;
+use crate::support::{Client, Request, Response, TestServer, request, within};
 
 /// A page as trunk writes it with `public_url = "./"`.
 const APP: &str = r#"<!doctype html><html><head><meta charset="utf-8">
@@ -82,13 +83,9 @@ fn tag(response: &Response) -> &str {
 /// Sends a request, and reads the head of the response.
 async fn begin_download(address: std::net::SocketAddr, path: &str) -> TcpStream {
     let mut stream = TcpStream::connect(address).await.expect("the server listens");
-    let request = format!("GET {path} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-    stream.write_all(request.as_bytes()).await.expect("it is open");
-    let mut head = Vec::new();
-    while !head.ends_with(b"\r\n\r\n") {
-        head.push(within(stream.read_u8()).await.expect("the server responds"));
-    }
-    assert!(head.starts_with(b"HTTP/1.1 200"), "{}", String::from_utf8_lossy(&head));
+    let request = Request::new("GET", address, path).header("Connection", "close");
+    request.send(&mut stream, b"").await.expect("it is open");
+    assert_eq!(within(Response::read_head(&mut stream)).await.expect("it responds").status, 200);
     stream
 }
 
@@ -124,13 +121,8 @@ async fn keys_secrets_and_stores_are_not_served_under_any_name() {
     command.current_dir(folder.path("")).env("SEESAW_TURN_SECRET_FILE", folder.path("turn"));
     let (_running, address) = started(command).await;
     let status = async |name: &str| {
-        let stream = TcpStream::connect(address).await.expect("the server listens");
-        let stream = over_tls(stream, address.ip(), &folder.path("seesaw.crt")).await;
-        let (mut stream, mut line) = (stream.expect("it is trusted"), [0; 12]);
-        let head = format!("GET /{name} HTTP/1.1\r\nHost: a\r\n\r\n");
-        stream.write_all(head.as_bytes()).await.expect("it is open");
-        within(stream.read_exact(&mut line)).await.expect("the server responds");
-        String::from_utf8_lossy(&line[9..]).into_owned()
+        let response = get_over_tls(address, &format!("/{name}"), &folder.path("seesaw.crt")).await;
+        response.expect("the server responds").status
     };
     folder.write("404.html", "");
     folder.write("renewed", "a key that replaces the first");
@@ -142,10 +134,10 @@ async fn keys_secrets_and_stores_are_not_served_under_any_name() {
     }
     let made = ["seesaw.key", "SEESAW.KEY", "%72ooms", "counts", "counts.log", "hard", "soft"];
     for name in made.into_iter().chain(written) {
-        assert_eq!(status(name).await, "404", "{name}");
+        assert_eq!(status(name).await, 404, "{name}");
     }
     for name in public.into_iter().chain(["seesaw.crt"]) {
-        assert_eq!(status(name).await, "200", "{name}");
+        assert_eq!(status(name).await, 200, "{name}");
     }
 }
 

@@ -8,17 +8,18 @@ use std::time::Duration;
 
 use futures_util::{SinkExt, StreamExt};
 pub(crate) use harness::free_address;
+pub(crate) use harness::http::{Request, Response};
 use serde_json::Value;
 use server::{Config, Server, Tally};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
-use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
+use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
@@ -113,16 +114,6 @@ impl TestServer {
         }
     }
 
-    /// A response, unless the server closes the connection before.
-    pub(crate) async fn try_get(&self, path: &str) -> Option<Vec<u8>> {
-        let mut connection = TcpStream::connect(self.address).await.ok()?;
-        let request = format!("GET {path} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-        connection.write_all(request.as_bytes()).await.ok()?;
-        let mut response = Vec::new();
-        within(connection.read_to_end(&mut response)).await.ok()?;
-        (!response.is_empty()).then_some(response)
-    }
-
     pub(crate) async fn get(&self, path: &str, headers: &[(&str, &str)]) -> Response {
         request(self.address, "GET", path, headers).await
     }
@@ -215,43 +206,24 @@ pub(crate) async fn over_tls(
     address: IpAddr,
     certificate: &Path,
 ) -> io::Result<TlsStream<TcpStream>> {
-    let mut roots = RootCertStore::empty();
     let certificate = CertificateDer::from_pem_file(certificate).expect("the file is PEM");
-    roots.add(certificate).expect("it is a certificate");
+    over_tls_to(stream, address.into(), certificate).await
+}
+
+/// Speaks TLS with the server of this name, and trusts only this root.
+pub(crate) async fn over_tls_to(
+    stream: TcpStream,
+    name: ServerName<'static>,
+    root: CertificateDer<'_>,
+) -> io::Result<TlsStream<TcpStream>> {
+    let mut roots = RootCertStore::empty();
+    roots.add(root).expect("it is a certificate");
     let config = ClientConfig::builder_with_provider(ring::default_provider().into())
         .with_safe_default_protocol_versions()
         .expect("the provider has them")
         .with_root_certificates(roots)
         .with_no_client_auth();
-    within(TlsConnector::from(Arc::new(config)).connect(address.into(), stream)).await
-}
-
-/// An HTTP response.
-#[derive(Debug)]
-pub(crate) struct Response {
-    pub(crate) status: u16,
-    headers: String,
-    pub(crate) body: Vec<u8>,
-}
-
-impl Response {
-    fn new(head: Vec<u8>, body: Vec<u8>) -> Self {
-        let headers = String::from_utf8(head).expect("a header is text");
-        let status = headers.split(' ').nth(1).and_then(|status| status.parse().ok());
-        Self { status: status.expect("a response has a status"), headers, body }
-    }
-
-    /// The value of a header.
-    pub(crate) fn header(&self, name: &str) -> Option<&str> {
-        self.headers
-            .lines()
-            .filter_map(|line| line.split_once(": "))
-            .find_map(|(key, value)| key.eq_ignore_ascii_case(name).then_some(value))
-    }
-
-    pub(crate) fn text(&self) -> &str {
-        str::from_utf8(&self.body).expect("the body is text")
-    }
+    within(TlsConnector::from(Arc::new(config)).connect(name, stream)).await
 }
 
 /// Sends one HTTP request over a new connection.
@@ -272,24 +244,10 @@ pub(crate) async fn try_request(
     headers: &[(&str, &str)],
     body: impl AsRef<[u8]>,
 ) -> io::Result<Response> {
-    let body = body.as_ref();
-    let mut head = format!("{method} {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n");
-    if !body.is_empty() {
-        head.push_str(&format!("Content-Length: {}\r\n", body.len()));
-    }
-    for (name, value) in headers {
-        head.push_str(&format!("{name}: {value}\r\n"));
-    }
-    head.push_str("\r\n");
-    let mut connection = TcpStream::connect(address).await?;
-    connection.write_all(&[head.as_bytes(), body].concat()).await?;
-    let mut response = Vec::new();
-    within(connection.read_to_end(&mut response)).await?;
-
-    let end = response.windows(4).position(|four| four == b"\r\n\r\n");
-    let end = end.ok_or(io::ErrorKind::UnexpectedEof)?;
-    let body = response.split_off(end + 4);
-    Ok(Response::new(response, body))
+    let request = Request::new(method, address, path);
+    let request =
+        headers.iter().fold(request, |request, (name, value)| request.header(name, value));
+    within(request.exchange(TcpStream::connect(address).await?, body.as_ref())).await
 }
 
 /// A connection for several requests.
@@ -308,15 +266,7 @@ impl Connection {
 
     /// The next response, which has its length; `None` if the server closes the connection.
     pub(crate) async fn response(&mut self) -> Option<Response> {
-        let mut head = Vec::new();
-        while !head.ends_with(b"\r\n\r\n") {
-            head.push(within(self.0.read_u8()).await.ok()?);
-        }
-        let mut response = Response::new(head, Vec::new());
-        let length = response.header("content-length").and_then(|length| length.parse().ok());
-        response.body = vec![0; length.expect("a response has a length")];
-        within(self.0.read_exact(&mut response.body)).await.ok()?;
-        Some(response)
+        within(Response::read(&mut self.0)).await.ok()
     }
 }
 
