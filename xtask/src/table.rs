@@ -19,9 +19,7 @@ impl Table {
                 for (column, cell) in cells.iter_mut().enumerate() {
                     let number =
                         |run: &Vec<Self>| run.get(table)?.rows.get(row)?.get(column)?.as_f64();
-                    let mut numbers: Vec<f64> = runs.iter().filter_map(number).collect();
-                    numbers.sort_by(f64::total_cmp);
-                    if let Some(&median) = numbers.get(numbers.len() / 2) {
+                    if let Some(median) = harness::percentile(runs.iter().filter_map(number), 50) {
                         *cell = median.into();
                     }
                 }

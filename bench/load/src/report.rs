@@ -9,7 +9,5 @@ pub(crate) fn print_table(columns: &[&str], rows: &[Value]) {
 
 /// The median of a value of all measurements.
 pub(crate) fn median<T>(measured: &[T], value: impl Fn(&T) -> f64) -> f64 {
-    let mut values: Vec<f64> = measured.iter().map(value).collect();
-    values.sort_by(f64::total_cmp);
-    values.get(values.len() / 2).copied().unwrap_or_default()
+    harness::percentile(measured.iter().map(value), 50).unwrap_or_default()
 }

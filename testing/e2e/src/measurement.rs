@@ -8,10 +8,7 @@ use serde_json::{Value, json};
 /// The number that `percent` % of the numbers do not exceed (the nearest rank), or NaN if there are none.
 #[must_use]
 pub fn percentile(numbers: &[f64], percent: usize) -> f64 {
-    let mut sorted = numbers.to_vec();
-    sorted.sort_by(f64::total_cmp);
-    let rank = (sorted.len() * percent).div_ceil(100).max(1);
-    sorted.get(rank - 1).copied().unwrap_or(f64::NAN)
+    harness::percentile(numbers.iter().copied(), percent).unwrap_or(f64::NAN)
 }
 
 /// Prints a table as a line of JSON, which `cargo xtask bench` reads. Each row is a list of cells, which
@@ -26,19 +23,4 @@ pub fn print_table(columns: &[&str], rows: &[Value]) {
 /// If standard output is closed.
 pub fn print_measurement(text: &str) -> Result<()> {
     Ok(writeln!(io::stdout().lock(), "\nmeasured: {text}")?)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_percentile_is_the_nearest_rank() {
-        let numbers: Vec<f64> = (1..=200).rev().map(f64::from).collect();
-        assert_eq!(
-            [50, 95, 100].map(|percent| percentile(&numbers, percent)),
-            [100.0, 190.0, 200.0]
-        );
-        assert!(percentile(&[], 50).is_nan());
-    }
 }

@@ -1,4 +1,4 @@
-//! What tests, measurements and xtask share to run programs and to talk to them.
+//! What tests, measurements and xtask share: running programs, an HTTP client, and percentiles.
 
 #![expect(clippy::missing_errors_doc, reason = "every error ends a check, and says why")]
 
@@ -7,7 +7,9 @@ pub mod http;
 mod nats;
 mod ports;
 mod process;
+mod statistics;
 
 pub use nats::Nats;
 pub use ports::{free_address, is_open};
 pub use process::{Process, wait_until};
+pub use statistics::{percentile, percentile_ms};

@@ -37,12 +37,12 @@ pub(crate) fn run(players: usize, seeds: Range<u64>, verbose: bool) -> Result<()
 }
 
 fn print_times(what: &str, times: impl Iterator<Item = Option<Duration>>) {
-    let mut times: Vec<u128> = times.flatten().map(|time| time.as_millis()).collect();
-    times.sort_unstable();
-    let Some(most) = times.last() else { return };
-    let (deaths, soon) = (times.len(), times.partition_point(|&ms| ms <= 2_000));
-    let median = times[deaths / 2];
+    let times: Vec<_> = times.flatten().collect();
+    let [Some(median), Some(most)] = [50, 100].map(|it| harness::percentile_ms(&times, it)) else {
+        return;
+    };
+    let (deaths, soon) = (times.len(), times.iter().filter(|it| it.as_millis() <= 2_000).count());
     println!(
-        "{what}: median {median} ms, at most {most} ms, within 2 s after {soon} of {deaths} deaths"
+        "{what}: median {median:.0} ms, at most {most:.0} ms, within 2 s after {soon} of {deaths} deaths"
     );
 }

@@ -29,13 +29,11 @@ pub(crate) fn run(seeds: &Range<u64>) -> Result<()> {
             (_, losses) => Ok(losses),
         };
         let runs = seeds.clone().into_par_iter().map(play);
-        let mut losses = runs.try_reduce(HostLosses::default, |one, other| Ok(one.and(other)))?;
-        losses.deaths.sort_unstable_by_key(|death| death.replaced_after);
+        let losses = runs.try_reduce(HostLosses::default, |one, other| Ok(one.and(other)))?;
         let after = |percent: usize, slowest: Duration| {
             let deaths = losses.deaths.iter().filter(|death| death.round_trip <= slowest);
-            let times: Vec<_> = deaths.map(|death| death.replaced_after.as_millis()).collect();
-            let index = (times.len() * percent / 100).min(times.len().saturating_sub(1));
-            times.get(index).map_or("–".into(), |ms| format!("{ms} ms"))
+            let times: Vec<_> = deaths.map(|death| death.replaced_after).collect();
+            harness::percentile_ms(&times, percent).map_or("–".into(), |ms| format!("{ms:.0} ms"))
         };
         let [median, p99, most] = [50, 99, 100].map(|percent| after(percent, Duration::MAX));
         let value = if ms == NEVER_MS { "never".into() } else { format!("{ms} ms") };

@@ -43,7 +43,6 @@ fn cells(relays: usize, conditions: Conditions) -> String {
         delays.extend(delivery.delays);
         most_bytes = most_bytes.max(delivery.most_bytes);
     }
-    delays.sort_unstable();
-    let [median, p99] = [50, 99].map(|percent| delays[delays.len() * percent / 100].as_millis());
-    format!("{median}, {p99} ms | {} kB/s", most_bytes / 1_000)
+    let [median, p99] = [50, 99].map(|it| harness::percentile_ms(&delays, it).unwrap_or(f64::NAN));
+    format!("{median:.0}, {p99:.0} ms | {} kB/s", most_bytes / 1_000)
 }

@@ -51,7 +51,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         ],
     ),
     ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
-    ("sim", &["simulation", "counter-simulation"]),
+    ("sim", &["harness", "simulation", "counter-simulation"]),
     ("server", &["harness", "left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
     ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "server"]),
     (
