@@ -1,6 +1,6 @@
 //! The durable counts of all nodes: a PN-Counter with an entry for each incarnation.
 
-use core::mem;
+use core::{hash::Hasher, mem};
 use std::collections::BTreeSet;
 
 use crdt::PnCounter;
@@ -82,13 +82,12 @@ impl Entries {
     ///
     /// FNV-1a with 64 bits (draft-eastlake-fnv), which is the same on every node.
     pub(crate) fn digest(&self) -> u64 {
-        let bytes = self.iter().flat_map(|(node, value)| {
-            let counts = [value.p, value.n].map(u64::to_le_bytes);
-            node.0.to_le_bytes().into_iter().chain(counts.into_iter().flatten())
-        });
-        bytes.fold(0xcbf2_9ce4_8422_2325, |digest: u64, byte| {
-            (digest ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-        })
+        let mut hasher = fnv::FnvHasher::default();
+        for (node, value) in self.iter() {
+            hasher.write(&node.0.to_le_bytes());
+            hasher.write([value.p, value.n].map(u64::to_le_bytes).as_flattened());
+        }
+        hasher.finish()
     }
 
     pub(crate) fn is_changed(&self) -> bool {

@@ -3,9 +3,6 @@
 //! The generator is `SplitMix64` (Steele, Lea and Flood 2014, "Fast splittable pseudorandom number
 //! generators"). Its state is eight bytes, every seed is as good as any other, and the numbers are
 //! the same on every machine. It is not for secrets.
-//!
-//! The only other generator is the xorshift step that spreads a session's reconnection attempts. It lives in `game`,
-//! which this crate depends on. Changing its sequence would change the run that each simulation seed produces.
 
 use core::time::Duration;
 

@@ -1,5 +1,7 @@
 //! A holding: the record that a node holds an id, for which client's token, and since when.
 
+use core::hash::Hasher;
+
 use serde::{Deserialize, Serialize};
 
 use super::node_id::NodeId;
@@ -76,9 +78,8 @@ impl Summary {
 /// of Rust. The stamp is unique, so it stands for the token too.
 fn hash(holding: &Holding) -> u64 {
     let ClaimStamp { unix_micros, node, sequence } = holding.claimed;
-    let stamp = [unix_micros, node.0, sequence].map(u64::to_le_bytes);
-    let bytes = holding.id.as_str().bytes().chain(stamp.into_iter().flatten());
-    bytes.fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| {
-        (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
-    })
+    let mut hasher = fnv::FnvHasher::default();
+    hasher.write(holding.id.as_str().as_bytes());
+    hasher.write([unix_micros, node.0, sequence].map(u64::to_le_bytes).as_flattened());
+    hasher.finish()
 }

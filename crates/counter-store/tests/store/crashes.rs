@@ -35,14 +35,10 @@ fn stored(pairs: &[Pair]) -> u8 {
     number
 }
 
-/// Random choices for a disk, as Knuth's linear congruential generator makes them.
+/// Random choices for a disk.
 fn choices(seed: u64) -> impl FnMut(u64) -> u64 {
-    let mut state = seed;
-    move |bound| {
-        state =
-            state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 33) % bound
-    }
+    let mut random = fastrand::Rng::with_seed(seed);
+    move |bound| random.u64(..bound)
 }
 
 /// Opens the store and commits. Returns the last commit that was acknowledged, and the last that was

@@ -191,11 +191,8 @@ pub(crate) fn carry(
     panic!("the nodes do not fall silent");
 }
 
-/// Numbers below a bound, as Knuth's linear congruential generator makes them.
-pub(crate) fn choices(mut state: u64) -> impl FnMut(usize) -> usize {
-    move |bound| {
-        state =
-            state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        usize::try_from(state >> 33).expect("it has 31 bits") % bound
-    }
+/// Random numbers below a bound.
+pub(crate) fn choices(seed: u64) -> impl FnMut(usize) -> usize {
+    let mut random = fastrand::Rng::with_seed(seed);
+    move |bound| random.usize(..bound)
 }

@@ -47,12 +47,10 @@ mod tests {
     /// and its time stamp is a multiple of `step_micros`.
     fn is_mechanical(jitter_micros: u64, step_micros: u64) -> bool {
         let mut rhythm = Rhythm::default();
-        let mut random = 1_u64;
+        let mut random = fastrand::Rng::with_seed(1);
         for press in 0..60 {
             for (key, offset) in [(Direction::Left, 0), (Direction::Right, 50_000)] {
-                random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-                let late = (random >> 33) % (jitter_micros + 1);
-                let at = press * 100_000 + offset + late;
+                let at = press * 100_000 + offset + random.u64(..=jitter_micros);
                 rhythm.press(key, Instant::from_micros(at - at % step_micros));
             }
         }

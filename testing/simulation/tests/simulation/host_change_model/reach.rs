@@ -74,21 +74,16 @@ impl Allowed {
     /// Adds the transitions of random walks through the states of a game: each begins at rest and
     /// takes the same number of steps. Walks get to states beyond the bounds of [`Self::add`].
     pub(crate) fn add_walks(&mut self, game: &Game, walks: u32) {
-        let mut random: u64 = 1;
+        let mut random = practice::random::Rng::new(1);
         let mut steps = Vec::new();
         for _ in 0..walks {
             let mut world = World::at_rest(game.faults);
             for _ in 0..STEPS_OF_A_WALK {
                 game.actions(&world, &mut steps);
-                // A xorshift generator.
-                random ^= random << 13;
-                random ^= random >> 7;
-                random ^= random << 17;
-                let chosen = random.checked_rem(steps.len() as u64);
-                let Some(chosen) = chosen.and_then(|chosen| usize::try_from(chosen).ok()) else {
+                if steps.is_empty() {
                     break;
-                };
-                let step = steps.swap_remove(chosen);
+                }
+                let step = steps.swap_remove(random.index(steps.len()));
                 steps.clear();
                 let Some(next) = game.next_state(&world, step) else { break };
                 self.insert(game, &world, &next);
