@@ -70,8 +70,7 @@ impl Coturn {
         ];
         let arguments = FLAGS.into_iter().chain(settings.iter().map(String::as_str));
         let process = Process::start_group(program, arguments, folder)?;
-        let listens = |line: &str| line.contains("UDP listener opened on").then_some(());
-        until_line(&process, listens).await?;
+        until_line(&process, "UDP listener opened on").await?;
         Ok(Self { process, port })
     }
 

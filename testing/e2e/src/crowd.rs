@@ -77,8 +77,7 @@ impl Crowd {
 
     /// Waits for the link of the game that the bots host.
     pub async fn link(&self) -> Result<String> {
-        let link = |line: &str| line.starts_with("http").then(|| line.to_owned());
-        until_line(&self.process, link).await
+        Ok(format!("http{}", until_line(&self.process, "http").await?))
     }
 
     /// Waits for the report of the round.

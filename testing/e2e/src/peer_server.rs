@@ -5,7 +5,7 @@ use std::{env, path::Path};
 use anyhow::Result;
 use harness::Process;
 
-use crate::wait::until_line;
+use crate::wait::until_port;
 
 /// The environment variable with the path of its program.
 const PATH_VARIABLE: &str = "PEER_SERVER";
@@ -34,7 +34,7 @@ impl PeerServer {
         let arguments =
             ["PORT=0", &program, "--host=127.0.0.1", "--path", Self::PATH, "--key", Self::KEY];
         let process = Process::start_group("env", arguments, folder)?;
-        let port = until_line(&process, parse_port).await?;
+        let port = until_port(&process, ", port:").await?;
         Ok(Self { _process: process, port })
     }
 
@@ -42,24 +42,5 @@ impl PeerServer {
     #[must_use]
     pub fn port(&self) -> u16 {
         self.port
-    }
-}
-
-/// The port in the line that it prints once it listens.
-fn parse_port(line: &str) -> Option<u16> {
-    let (_, rest) = line.split_once("Started PeerServer on ")?;
-    let (_, rest) = rest.split_once("port: ")?;
-    rest.split(',').next()?.parse().ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_port_is_parsed() {
-        let line = "Started PeerServer on 127.0.0.1, port: 4711, path: /meet/";
-        assert_eq!(parse_port(line), Some(4711));
-        assert_eq!(parse_port("Client connected: port: 4711,"), None);
     }
 }

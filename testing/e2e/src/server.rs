@@ -37,7 +37,7 @@ impl Server {
         let address = ["--port=0", "--listen", host];
         let arguments = address.into_iter().chain(options.iter().map(String::as_str));
         let process = Process::start_group(program()?, arguments, folder)?;
-        let address = until_line(&process, parse_address).await?;
+        let address = until_line(&process, "listening on").await?;
         Ok(Self { process, address })
     }
 
@@ -101,21 +101,4 @@ fn program() -> Result<PathBuf> {
         );
     }
     Ok(program)
-}
-
-/// The URL in the first line that the server prints, or `None` for any other line.
-fn parse_address(line: &str) -> Option<String> {
-    line.strip_prefix("listening on ").map(|address| address.trim().to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_address_is_parsed_from_the_first_line_only() {
-        let line = "listening on http://127.0.0.1:4711/";
-        assert_eq!(parse_address(line).as_deref(), Some("http://127.0.0.1:4711/"));
-        assert_eq!(parse_address("on your network: http://10.0.0.7:4711/"), None);
-    }
 }

@@ -57,16 +57,17 @@ pub async fn until<T>(
     }
 }
 
-/// Waits for the line of a program's output for which `parse` returns a value, while the story's other tasks go on.
-pub(crate) async fn until_line<T>(
-    process: &Process,
-    parse: impl Fn(&str) -> Option<T>,
-) -> Result<T> {
-    until("a program to start", async || {
-        let found = process.find(|log| log.lines().find_map(&parse))?;
-        Ok(found.map_or(Poll::Pending(process.log()?), Poll::Ready))
+/// Waits for a line with `text` in a program's output, and returns the rest of that line. Other tasks go on meanwhile.
+pub(crate) async fn until_line(process: &Process, text: &str) -> Result<String> {
+    until(format!("a program to print {text:?}"), async || {
+        Ok(process.line_after(text)?.map_or(Poll::Pending(process.log()?), Poll::Ready))
     })
     .await
+}
+
+/// Waits for the port that a program prints after `text`.
+pub(crate) async fn until_port(process: &Process, text: &str) -> Result<u16> {
+    Ok(until_line(process, text).await?.split(['.', ',']).next().unwrap_or_default().parse()?)
 }
 
 /// Waits until an expression of JavaScript is truthy in a player's page.

@@ -5,7 +5,7 @@ use std::{env, fs, rc::Rc};
 use anyhow::{Context, Result};
 use harness::Process;
 
-use crate::{comparison::Build, server::Server, testbed::Testbed, wait::until_line};
+use crate::{comparison::Build, server::Server, testbed::Testbed, wait::until_port};
 
 const PAGE: &str = include_str!("../../../bench/library/yjs.html");
 
@@ -25,7 +25,7 @@ pub async fn serve(testbed: &Testbed) -> Result<Rc<Server>> {
     let (arguments, folder) = (["--eval", LAUNCHER, &path("YJS_SIGNALLING")?], testbed.path("yjs"));
     let signalling =
         testbed.keep(Process::start_group("node", arguments, &folder.join("signalling"))?);
-    let port = until_line(&signalling, |line| line.strip_prefix("port ")?.parse::<u16>().ok());
+    let port = until_port(&signalling, "port ");
     let page = PAGE.replace("SIGNALLING", &format!("ws://127.0.0.1:{}", port.await?));
     fs::write(folder.join("index.html"), page.replace("SCRIPT", SCRIPT))?;
     fs::copy(path("YJS_BUNDLE")?, folder.join(SCRIPT))?;

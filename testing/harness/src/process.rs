@@ -81,8 +81,12 @@ impl Process {
 
     /// Waits for a line with `text`, and returns the rest of that line.
     pub fn wait_for_line(&self, text: &str) -> Result<String> {
-        let rest = |log: &str| Some(log.split_once(text)?.1.split_once('\n')?.0.trim().to_owned());
-        self.wait(|| self.find(rest))
+        self.wait(|| self.line_after(text))
+    }
+
+    /// Looks once for a line with `text`, for a caller that must not block.
+    pub fn line_after(&self, text: &str) -> Result<Option<String>> {
+        self.find(|log| Some(log.split_once(text)?.1.split_once('\n')?.0.trim().to_owned()))
     }
 
     /// Waits until a program listens on this port.
@@ -103,7 +107,7 @@ impl Process {
     }
 
     /// Looks once for a value in the output. Finding none is an error if the program has ended.
-    pub fn find<T>(&self, parse: impl Fn(&str) -> Option<T>) -> Result<Option<T>> {
+    fn find<T>(&self, parse: impl Fn(&str) -> Option<T>) -> Result<Option<T>> {
         let (runs, log) = (self.child().try_wait()?.is_none(), self.log()?);
         let found = parse(&log);
         ensure!(runs || found.is_some(), "{} ended by itself, with the output:\n{log}", self.name);

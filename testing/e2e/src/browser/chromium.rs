@@ -50,7 +50,7 @@ pub(super) fn launch_config(
     Ok(LaunchConfig {
         program: env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()),
         arguments: &["--port=0"],
-        parse_port,
+        before_port: "started successfully on port",
         capabilities: capabilities(device, motion, launcher, profile)?.into(),
         hint: HINT,
     })
@@ -95,21 +95,4 @@ fn capabilities(
     capabilities.add_experimental_option("browserStartupTimeout", START_TIMEOUT.as_millis())?;
     capabilities.set_browser_log_level(LoggingPrefsLogLevel::All)?;
     Ok(capabilities)
-}
-
-/// The port in the line that ChromeDriver prints once it listens.
-fn parse_port(line: &str) -> Option<u16> {
-    let (_, port) = line.split_once("started successfully on port ")?;
-    port.trim_end_matches('.').parse().ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_port_is_parsed() {
-        assert_eq!(parse_port("ChromeDriver was started successfully on port 36643."), Some(36643));
-        assert_eq!(parse_port("Starting ChromeDriver 156.0.8078.79 on port 0"), None);
-    }
 }

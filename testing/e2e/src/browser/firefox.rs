@@ -22,7 +22,7 @@ pub(super) fn launch_config(device: Device, profile: Option<&Path>) -> Result<La
         program: env::var_os("GECKODRIVER").unwrap_or_else(|| "geckodriver".into()),
         // The second port is that of BiDi; its default would be the same for every Firefox.
         arguments: &["--port=0", "--websocket-port=0"],
-        parse_port,
+        before_port: "Listening on 127.0.0.1:",
         capabilities: capabilities(profile)?.into(),
         hint: HINT,
     })
@@ -45,22 +45,4 @@ fn capabilities(profile: Option<&Path>) -> Result<FirefoxCapabilities> {
         .context("can't set the preferences of Firefox")?;
     capabilities.set("webSocketUrl", true)?;
     Ok(capabilities)
-}
-
-/// The port in the line that geckodriver prints once it listens.
-fn parse_port(line: &str) -> Option<u16> {
-    let (_, address) = line.split_once("Listening on 127.0.0.1:")?;
-    address.trim().parse().ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_port_is_parsed() {
-        let line = "1763733774553\tgeckodriver\tINFO\tListening on 127.0.0.1:34471";
-        assert_eq!(parse_port(line), Some(34471));
-        assert_eq!(parse_port("1763733774553\tgeckodriver\tINFO\tgeckodriver 0.37.1"), None);
-    }
 }

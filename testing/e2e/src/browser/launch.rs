@@ -11,7 +11,7 @@ use harness::Process;
 use thirtyfour::{Capabilities, WebDriver};
 
 use super::client::Client;
-use crate::wait::{Poll, until, until_line};
+use crate::wait::{Poll, until, until_port};
 
 /// What ChromeDriver prints before it ends because another program has its port. It lets the system
 /// choose a free port of IPv6, and needs the same port of IPv4.
@@ -63,8 +63,8 @@ pub(super) struct LaunchConfig {
     /// The WebDriver server: `chromedriver` or `geckodriver`.
     pub(super) program: OsString,
     pub(super) arguments: &'static [&'static str],
-    /// Finds the port in the line that the server prints once it listens.
-    pub(super) parse_port: fn(&str) -> Option<u16>,
+    /// What the server prints before its port, once it listens.
+    pub(super) before_port: &'static str,
     pub(super) capabilities: Capabilities,
     /// How to obtain the programs, for errors.
     pub(super) hint: &'static str,
@@ -75,7 +75,7 @@ impl LaunchConfig {
     pub(super) async fn start_driver(self, folder: &Path) -> Result<Driver> {
         let (process, port) = until("a port that is free for IPv4 and IPv6", async || {
             let process = Process::start_group(&self.program, self.arguments, folder)?;
-            match until_line(&process, self.parse_port).await {
+            match until_port(&process, self.before_port).await {
                 Ok(port) => Ok(Poll::Ready((process, port))),
                 Err(_) if process.log()?.contains(PORT_TAKEN) => Ok(Poll::Pending(process.log()?)),
                 Err(error) => Err(error),
@@ -123,12 +123,12 @@ mod tests {
     async fn a_driver_without_a_free_port_is_started_again() {
         /// Fails at the first start, with the message of a ChromeDriver that finds no free port.
         const SCRIPT: &str = r#"if mkdir "$TMPDIR/tried"; then echo "IPv4 port not available. Exiting..."
-            else echo 4444; fi"#;
+            else echo on port 4444.; fi"#;
         let folder = tempfile::tempdir().unwrap();
         let config = LaunchConfig {
             program: "sh".into(),
             arguments: &["-c", SCRIPT],
-            parse_port: |line| line.parse().ok(),
+            before_port: "on port",
             capabilities: Capabilities::default(),
             hint: "",
         };
@@ -159,7 +159,7 @@ mod tests {
             let config = LaunchConfig {
                 program: program.into(),
                 arguments: &[],
-                parse_port: |_| None,
+                before_port: "on port",
                 capabilities: Capabilities::default(),
                 hint: "install it",
             };

@@ -4,11 +4,12 @@ use std::{fs, path::Path, rc::Rc};
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Engine, Nats, Server, Testbed, print_measurement,
+    Engine, Server, Testbed, print_measurement,
     shopping_list::{self, ON_SERVER, ShoppingList},
     story, story_alone,
     wait::until_page,
 };
+use harness::Nats;
 
 use super::{STORE, check_no_error, serve, start, start_in};
 
@@ -118,7 +119,7 @@ fn a_friend_sees_the_list_without_waiting_for_a_host() -> Result<()> {
 }
 
 async fn start_node(testbed: &Testbed, nats: &Nats) -> Result<Rc<Server>> {
-    let options = ["--keep-rooms=nats", "--nats", nats.address()];
+    let options = ["--keep-rooms=nats", &format!("--nats=nats://{}", nats.address)];
     let node = shopping_list::serve(testbed, &options).await?;
     node.wait_until_ready().await?;
     Ok(node)
@@ -127,7 +128,8 @@ async fn start_node(testbed: &Testbed, nats: &Nats) -> Result<Rc<Server>> {
 #[test]
 fn of_three_nodes_another_serves_the_change_that_a_killed_one_took() -> Result<()> {
     story(async |testbed| {
-        let nats = testbed.keep(Nats::start(&testbed.path("nats")).await?);
+        let store = format!("--store_dir={}", testbed.path("nats").display());
+        let nats = testbed.keep(Nats::start("nats-server", &["--jetstream".into(), store])?);
         let first = start_node(testbed, &nats).await?;
         let (second, third) =
             (start_node(testbed, &nats).await?, start_node(testbed, &nats).await?);
