@@ -279,35 +279,25 @@ async fn the_database_alone_soon_has_what_was_counted() {
 #[cfg(target_os = "linux")]
 #[tokio::test]
 async fn without_room_on_the_disk_nothing_is_acknowledged_until_there_is_room() {
-    use tokio::process::Command;
+    use crate::program::{limit_files, limitable_program};
 
     let folder = tempfile::tempdir().expect("a temporary folder");
     let store = format!("--store={}", folder.path().join("counter").display());
-    // A limit for the size of files stands for a full disk. Its signal would end the program.
-    let server = env!("CARGO_BIN_EXE_seesaw-server");
-    let mut command = Command::new("sh");
-    command.args(["-c", r#"trap '' XFSZ; exec "$0" "$@""#, server, "--port=0", &store]);
-    command.args(WITHOUT_LIMITS).kill_on_drop(true);
-    command.stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut command = limitable_program();
+    command.args(["--port=0", &store]).args(WITHOUT_LIMITS);
     let (process, address) = crate::program::started(command).await;
-    let id = process.id().expect("it runs").to_string();
-    let limit = async |bytes: &str| {
-        let limit = format!("--fsize={bytes}:unlimited");
-        let status = Command::new("prlimit").args(["--pid", &id, &limit]).status().await;
-        assert!(status.expect("Linux has prlimit").success());
-    };
     let add = async |key: &str| {
         let headers = [("Idempotency-Key", key)];
         request(address, "POST", "/counters/world/increment?amount=5", &headers).await.status
     };
     assert_eq!(add("first").await, 200);
-    limit("0").await;
+    limit_files(&process, "0").await;
     assert_eq!(add("second").await, 503);
     let ready = request(address, "GET", "/readyz", &[]).await;
     assert!(ready.status == 503 && ready.text().contains("store"), "{}", ready.text());
     assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200, "games go on");
     assert_eq!(value(address).await, 5, "it can still be read");
-    limit("unlimited").await;
+    limit_files(&process, "unlimited").await;
     within(async { while add("second").await != 200 {} }).await;
     assert_eq!(request(address, "GET", "/readyz", &[]).await.status, 200);
     assert_eq!(value(address).await, 10);

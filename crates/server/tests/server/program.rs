@@ -12,7 +12,25 @@ use tokio::process::{Child, Command};
 use crate::support::{Client, TIMEOUT, free_address, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_seesaw-server"));
+    piped(env!("CARGO_BIN_EXE_seesaw-server"), arguments)
+}
+
+/// The program for [`limit_files`], whose signal would otherwise end the program.
+#[cfg(target_os = "linux")]
+pub(crate) fn limitable_program() -> Command {
+    piped("sh", &["-c", r#"trap '' XFSZ; exec "$0" "$@""#, env!("CARGO_BIN_EXE_seesaw-server")])
+}
+
+/// Limits the size of the program's files, which stands for a full disk.
+#[cfg(target_os = "linux")]
+pub(crate) async fn limit_files(child: &Child, bytes: &str) {
+    let id = child.id().expect("it runs").to_string();
+    let status = piped("prlimit", &["--pid", &id, &format!("--fsize={bytes}:unlimited")]).status();
+    assert!(status.await.expect("Linux has prlimit").success());
+}
+
+fn piped(program: &str, arguments: &[&str]) -> Command {
+    let mut command = Command::new(program);
     command.args(arguments).kill_on_drop(true);
     // With a terminal, SIGHUP would end the program.
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());

@@ -243,38 +243,26 @@ mod slow {
     #[cfg(target_os = "linux")]
     #[tokio::test]
     async fn a_full_disk_refuses_changes_and_loses_nothing_until_there_is_space() {
+        use crate::program::{limit_files, limitable_program};
+
         let folder = Folder::new();
-        // A limit for the size of files stands for a full disk. Its signal would end the program.
-        let mut command = Command::new("sh");
-        command.args([
-            "-c",
-            r#"trap '' XFSZ; exec "$0" "$@""#,
-            env!("CARGO_BIN_EXE_seesaw-server"),
-        ]);
         let store = format!("--keep-rooms={}", folder.path("rooms").display());
-        let mut node = Node::run(command, &[&store]).await;
-        let id = node.process.id().expect("it runs");
-        let limit = async |bytes: &str| {
-            let limit = [format!("--pid={id}"), format!("--fsize={bytes}:unlimited")];
-            assert!(
-                Command::new("prlimit").args(limit).status().await.is_ok_and(|it| it.success())
-            );
-        };
+        let mut node = Node::run(limitable_program(), &[&store]).await;
         assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
 
-        limit("2000000").await;
+        limit_files(&node.process, "2000000").await;
         assert_eq!(node.put(1, piece(2, 3_000_000), &[1]).await, Some(Refusal::StoreFull));
         assert_eq!(node.read(1).await, [piece(1, 100)]);
         node.until_logged("the store of rooms has failed").await;
         assert_eq!(node.readiness().await, 503);
 
         // Some file systems can't even overwrite a block when they are full.
-        limit("0").await;
+        limit_files(&node.process, "0").await;
         within(async { while node.put(1, piece(2, 100), &[1]).await != Some(Refusal::Failed) {} })
             .await;
         assert_eq!(node.metric("seesaw_kept_ready").await, 0);
 
-        limit("unlimited").await;
+        limit_files(&node.process, "unlimited").await;
         node.until_ready().await;
         assert_eq!(node.read(1).await, [piece(1, 100)]);
         within(async { while node.put(1, piece(2, 3_000_000), &[]).await.is_some() {} }).await;
