@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::attacks::{ADDRESS_CLIENTS, ADDRESS_CONNECTIONS, Attack, EXPIRY, Target};
 use crate::honest::{Experience, Watch};
-use crate::report::print_table;
+use crate::report::{percentile_ms, print_table};
 use crate::server::Program;
 
 /// How hard to attack, and what the well-behaved clients must not feel.
@@ -55,7 +55,7 @@ pub(crate) async fn run(ours: PathBuf, plan: Plan) -> Result<()> {
             attack.name(),
             got,
             load * 100.0,
-            experience.messages.percentile_ms(99),
+            percentile_ms(&experience.messages, 99),
             experience.lost,
             format!("{newcomers} of {}", newcomers + experience.refused),
         ]));
@@ -94,7 +94,7 @@ async fn run_one(
 
 fn complaints(experience: &Experience, bound_ms: f64) -> Vec<String> {
     let mut complaints = Vec::new();
-    let p99_ms = experience.messages.percentile_ms(99);
+    let p99_ms = percentile_ms(&experience.messages, 99);
     if p99_ms > bound_ms {
         complaints.push(format!("the pair's p99 is {p99_ms:.1} ms, more than {bound_ms} ms"));
     }

@@ -19,8 +19,7 @@ use tokio::time::{sleep, timeout, timeout_at};
 
 use crate::WITHOUT_LIMITS;
 use crate::client::{Client, connect, get_json};
-use crate::delays::Delays;
-use crate::report::{median, print_table};
+use crate::report::{median, percentile_ms, print_table};
 use crate::server::{Program, Server};
 use crate::signalling::address;
 
@@ -201,9 +200,9 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
     for stream in streams {
         tasks.spawn(count_on(stream, way, end));
     }
-    let mut delays = Delays::default();
+    let mut delays = Vec::new();
     while let Some(measured) = tasks.join_next().await {
-        delays.append(measured??);
+        delays.extend(measured??);
     }
     let seconds = started.elapsed().as_secs_f64();
     let used = server.processor_time()? - used_before;
@@ -226,14 +225,14 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
     drop(server);
     Ok(Counting {
         per_second: delays.len() as f64 / seconds,
-        p50_ms: delays.percentile_ms(50),
-        p99_ms: delays.percentile_ms(99),
+        p50_ms: percentile_ms(&delays, 50),
+        p99_ms: percentile_ms(&delays, 99),
         processor_us: used.as_secs_f64() * 1e6 / delays.len() as f64,
     })
 }
 
-async fn count_on(mut stream: TcpStream, way: Way, end: Instant) -> Result<Delays> {
-    let mut delays = Delays::default();
+async fn count_on(mut stream: TcpStream, way: Way, end: Instant) -> Result<Vec<Duration>> {
+    let mut delays = Vec::new();
     let mut response = Vec::with_capacity(1_024);
     while Instant::now() < end {
         let sent = Instant::now();
@@ -243,7 +242,7 @@ async fn count_on(mut stream: TcpStream, way: Way, end: Instant) -> Result<Delay
             Way::Webdis => drop(ask(&mut stream, WEBDIS, &mut response).await?),
             Way::Redis { .. } => drop(ask(&mut stream, REDIS, &mut response).await?),
         }
-        delays.add(sent.elapsed());
+        delays.push(sent.elapsed());
     }
     Ok(delays)
 }
@@ -308,8 +307,8 @@ async fn spread(
     mut updates: mpsc::UnboundedReceiver<Instant>,
 ) -> Result<Value> {
     let mut stream = connect(address(0), server.address).await?;
-    let mut delays = Delays::default();
-    let mut last = Delays::default();
+    let mut delays = Vec::new();
+    let mut last = Vec::new();
     for number in 0..=CHANGES {
         // The first report says that the subscription has begun.
         let sent = Instant::now();
@@ -321,16 +320,21 @@ async fn spread(
             let at: Instant = timeout(TIMEOUT, updates.recv()).await?.context("no subscriber")?;
             if number > 0 {
                 latest = latest.max(at - sent);
-                delays.add(at - sent);
+                delays.push(at - sent);
             }
         }
         if number > 0 {
-            last.add(latest);
+            last.push(latest);
         }
         sleep(PAUSE).await;
     }
     let name = format!("{name}, {subscribers} subscribers");
-    Ok(json!([name, delays.percentile_ms(50), delays.percentile_ms(99), last.percentile_ms(50)]))
+    Ok(json!([
+        name,
+        percentile_ms(&delays, 50),
+        percentile_ms(&delays, 99),
+        percentile_ms(&last, 50)
+    ]))
 }
 
 /// Reports when each new value arrives. The server repeats a value after some silence.
@@ -367,7 +371,7 @@ async fn equality(path: &Path, nats: &Path) -> Result<()> {
     }
     let mut expected = count_at_each(&nodes).await?;
     until_equal(&nodes, expected).await?;
-    let mut times = Delays::default();
+    let mut times = Vec::new();
     for _ in 0..PARTINGS {
         bus.process.signal("STOP")?;
         let end = Instant::now() + PARTED;
@@ -377,10 +381,10 @@ async fn equality(path: &Path, nats: &Path) -> Result<()> {
         bus.process.signal("CONT")?;
         let healed = Instant::now();
         until_equal(&nodes, expected).await?;
-        times.add(healed.elapsed());
+        times.push(healed.elapsed());
     }
     let name = format!("after {} s without NATS, {PARTINGS} times", PARTED.as_secs());
-    let row = json!([name, times.percentile_ms(50), times.percentile_ms(100)]);
+    let row = json!([name, percentile_ms(&times, 50), percentile_ms(&times, 100)]);
     print_table(&["time until three nodes are equal", "median, in ms", "longest, in ms"], &[row]);
     Ok(())
 }

@@ -10,7 +10,6 @@ use anyhow::{Context, Result, anyhow};
 use tokio::time::{interval, timeout};
 
 use crate::client::{Client, text};
-use crate::delays::Delays;
 
 /// Where the well-behaved clients connect from; attackers have other addresses.
 pub(crate) const ADDRESS: Ipv4Addr = Ipv4Addr::LOCALHOST;
@@ -29,11 +28,11 @@ pub(crate) const VICTIM: &str = "victim";
 #[derive(Debug, Default)]
 pub(crate) struct Experience {
     /// How long each message of the pair took.
-    pub(crate) messages: Delays,
+    pub(crate) messages: Vec<Duration>,
     /// Messages of the pair that did not arrive.
     pub(crate) lost: usize,
     /// How long each newcomer took to be registered.
-    pub(crate) newcomers: Delays,
+    pub(crate) newcomers: Vec<Duration>,
     /// Newcomers that were not registered.
     pub(crate) refused: usize,
 }
@@ -73,8 +72,12 @@ impl Watch {
     }
 }
 
-async fn exchange(mut left: Client, mut right: Client, stopped: &AtomicBool) -> (Delays, usize) {
-    let (mut delays, mut lost) = (Delays::default(), 0);
+async fn exchange(
+    mut left: Client,
+    mut right: Client,
+    stopped: &AtomicBool,
+) -> (Vec<Duration>, usize) {
+    let (mut delays, mut lost) = (Vec::new(), 0);
     let mut ticks = interval(MESSAGE_INTERVAL);
     for number in 0_u32.. {
         ticks.tick().await;
@@ -83,7 +86,7 @@ async fn exchange(mut left: Client, mut right: Client, stopped: &AtomicBool) -> 
         }
         let sent = Instant::now();
         match timeout(PATIENCE, pass(&mut left, &mut right, number)).await {
-            Ok(Ok(())) => delays.add(sent.elapsed()),
+            Ok(Ok(())) => delays.push(sent.elapsed()),
             Ok(Err(_)) | Err(_) => lost += 1,
         }
     }
@@ -100,8 +103,8 @@ async fn pass(left: &mut Client, right: &mut Client, number: u32) -> Result<()> 
     Ok(())
 }
 
-async fn newcomers(server: SocketAddr, stopped: &AtomicBool) -> (Delays, usize) {
-    let (mut delays, mut refused) = (Delays::default(), 0);
+async fn newcomers(server: SocketAddr, stopped: &AtomicBool) -> (Vec<Duration>, usize) {
+    let (mut delays, mut refused) = (Vec::new(), 0);
     let mut ticks = interval(NEWCOMER_INTERVAL);
     for number in 0_u32.. {
         ticks.tick().await;
@@ -111,7 +114,7 @@ async fn newcomers(server: SocketAddr, stopped: &AtomicBool) -> (Delays, usize) 
         let started = Instant::now();
         let id = format!("newcomer-{number}");
         match timeout(PATIENCE, Client::register(ADDRESS, server, &id)).await {
-            Ok(Ok(_)) => delays.add(started.elapsed()),
+            Ok(Ok(_)) => delays.push(started.elapsed()),
             Ok(Err(_)) | Err(_) => refused += 1,
         }
     }

@@ -8,7 +8,6 @@ mod abuse;
 mod attacks;
 mod client;
 mod counter;
-mod delays;
 mod honest;
 mod pages;
 mod report;

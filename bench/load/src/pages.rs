@@ -20,8 +20,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::client::{connect, get_json};
 use crate::counter::{Dialogue, HTTP, REDIS, ask, ours, read, redis};
-use crate::delays::Delays;
-use crate::report::{median, print_table};
+use crate::report::{median, percentile_ms, print_table};
 use crate::server::{Program, Server};
 use crate::signalling::address;
 
@@ -94,7 +93,7 @@ async fn compare(ours_path: &Path, redis_path: &Path, pages: usize) -> Result<()
             let delays = count(server.address, *kind, pages, end).await?;
             let (seconds, answers) = (started.elapsed().as_secs_f64(), delays.len() as f64);
             let used = (server.processor_time()? - used).as_secs_f64() * 1e6 / answers;
-            measured[at].extend(end.map(|_| [answers / seconds, delays.percentile_ms(99), used]));
+            measured[at].extend(end.map(|_| [answers / seconds, percentile_ms(&delays, 99), used]));
             answered[at] += delays.len();
         }
     }
@@ -120,16 +119,16 @@ async fn count(
     kind: Kind,
     pages: usize,
     end: Option<Instant>,
-) -> Result<Delays> {
+) -> Result<Vec<Duration>> {
     let mut tasks = JoinSet::new();
     for number in 0..CONNECTIONS {
         let stream = connect(address(number), server).await?;
         let turns = (number..end.map_or(pages, |_| usize::MAX)).step_by(CONNECTIONS);
         tasks.spawn(count_on(stream, kind, (turns, pages), end));
     }
-    let mut delays = Delays::default();
+    let mut delays = Vec::new();
     while let Some(measured) = tasks.join_next().await {
-        delays.append(measured??);
+        delays.extend(measured??);
     }
     Ok(delays)
 }
@@ -139,13 +138,13 @@ async fn count_on(
     Kind(dialogue, request): Kind,
     (turns, pages): (StepBy<Range<usize>>, usize),
     end: Option<Instant>,
-) -> Result<Delays> {
-    let (mut delays, mut response) = (Delays::default(), Vec::new());
+) -> Result<Vec<Duration>> {
+    let (mut delays, mut response) = (Vec::new(), Vec::new());
     for turn in turns.take_while(|_| end.is_none_or(|end| Instant::now() < end)) {
         let (request, sent) = (request(turn * STRIDE % pages), Instant::now());
         ask(&mut stream, Dialogue { request: request.as_bytes(), ..dialogue }, &mut response)
             .await?;
-        delays.add(sent.elapsed());
+        delays.push(sent.elapsed());
     }
     Ok(delays)
 }

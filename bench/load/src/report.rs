@@ -1,5 +1,7 @@
 //! The output: tables that `cargo xtask bench` reads.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 
 /// Prints a table as a line of JSON. Each row is a list of cells, which are texts, numbers or null.
@@ -10,4 +12,9 @@ pub(crate) fn print_table(columns: &[&str], rows: &[Value]) {
 /// The median of a value of all measurements.
 pub(crate) fn median<T>(measured: &[T], value: impl Fn(&T) -> f64) -> f64 {
     harness::percentile(measured.iter().map(value), 50).unwrap_or_default()
+}
+
+/// A percentile of times in milliseconds, or zero if nothing was measured.
+pub(crate) fn percentile_ms(times: &[Duration], percent: usize) -> f64 {
+    harness::percentile_ms(times, percent).unwrap_or_default()
 }

@@ -12,8 +12,7 @@ use tokio::time::{sleep, timeout_at};
 
 use crate::WITHOUT_LIMITS;
 use crate::client::{Client, text};
-use crate::delays::Delays;
-use crate::report::{median, print_table};
+use crate::report::{median, percentile_ms, print_table};
 use crate::server::{Program, Server};
 
 /// How often each server is measured, in turns.
@@ -188,11 +187,11 @@ async fn relay(program: &Program) -> Result<Relay> {
     for (left, right, names) in clients {
         tasks.spawn_local_on(exchange(left, right, Rc::new(names), end), &local);
     }
-    let mut delays = Delays::default();
+    let mut delays = Vec::new();
     local
         .run_until(async {
             while let Some(measured) = tasks.join_next().await {
-                delays.append(measured??);
+                delays.extend(measured??);
             }
             Ok::<_, anyhow::Error>(())
         })
@@ -200,11 +199,11 @@ async fn relay(program: &Program) -> Result<Relay> {
     let seconds = started.elapsed().as_secs_f64();
     let used = server.processor_time()? - used_before;
     drop(server);
-    ensure!(delays.len() > 0, "nothing was relayed");
+    ensure!(!delays.is_empty(), "nothing was relayed");
     Ok(Relay {
         per_second: delays.len() as f64 / seconds,
         processor_ms: used.as_secs_f64() * 1e3 * 10_000.0 / delays.len() as f64,
-        p99_ms: delays.percentile_ms(99),
+        p99_ms: percentile_ms(&delays, 99),
     })
 }
 
@@ -214,13 +213,13 @@ async fn exchange(
     mut right: Client,
     names: Rc<[String; 2]>,
     end: Instant,
-) -> Result<Delays> {
+) -> Result<Vec<Duration>> {
     let message = |kind: &str, to: &str| {
         let sdp = "x".repeat(PAYLOAD_BYTES);
         text(&format!(r#"{{"type":"{kind}","dst":"{to}","payload":{{"sdp":"{sdp}"}}}}"#))
     };
     let (offer, answer) = (message("OFFER", &names[1]), message("ANSWER", &names[0]));
-    let mut delays = Delays::default();
+    let mut delays = Vec::new();
     loop {
         for _ in 0..2 {
             let sent = Instant::now();
@@ -229,7 +228,7 @@ async fn exchange(
                 return Ok(delays);
             };
             received?;
-            delays.add(sent.elapsed());
+            delays.push(sent.elapsed());
             std::mem::swap(&mut left, &mut right);
         }
     }
