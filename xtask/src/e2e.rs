@@ -79,7 +79,7 @@ impl Setup {
     /// Something can't be installed.
     pub(crate) fn obtain(workspace: &Workspace, server: PathBuf) -> Result<Self> {
         let chromium = progress::step("Chromium", Chromium::obtain)?;
-        let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, workspace))?;
+        let axe_core = progress::step("axe-core", |step| tools::AXE_CORE.obtain(step, workspace))?;
         Ok(Self { server, chromium, axe_core })
     }
 

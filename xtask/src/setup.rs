@@ -26,7 +26,7 @@ pub(crate) fn run() -> Result<()> {
     for tool in &tools.installed {
         println!("{} {}: {}", tool.name, tool.version, tool.folder.display());
     }
-    let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, &workspace))?;
+    let axe_core = progress::step("axe-core", |step| tools::AXE_CORE.obtain(step, &workspace))?;
     let chromium = progress::step("Chromium", Chromium::obtain)?;
     let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
     for (name, path) in [

@@ -70,11 +70,11 @@ const NEEDS: [(&str, &[&str], Provide); 13] = [
     ("nftables", &["networks::"], |step, _, _| counterparts::obtain_for_networks(step)),
     ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, stories| {
         stories.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
-        stories.env("PEERJS", tools::obtain_peerjs(step, workspace)?);
+        stories.env("PEERJS", tools::PEERJS.obtain(step, workspace)?);
         Ok(())
     }),
     ("Dark Reader", &["with_dark_reader"], |step, workspace, stories| {
-        stories.env("DARK_READER", tools::obtain_dark_reader(step, workspace)?);
+        stories.env("DARK_READER", tools::DARK_READER.obtain(step, workspace)?);
         Ok(())
     }),
     ("frameworks", &["counter_sites::"], |step, workspace, stories| {

@@ -118,16 +118,16 @@ pub const STYLELINT: Tool = Tool::npm("stylelint", "linters", &[]);
 pub const ESLINT: Tool = Tool::npm("eslint", "linters", &[]);
 
 /// A script that checks the accessibility of the page that it is loaded into.
-const AXE_CORE: Tool = Tool::npm("axe-core", "axe-core", &[]);
+pub const AXE_CORE: Script = Script("axe-core", "axe-core/axe.min.js");
 
-/// The extension that darkens pages, as a script to be loaded into a page.
-const DARK_READER: Tool = Tool::npm("darkreader", "stories", &[]);
+/// The extension that darkens pages.
+pub const DARK_READER: Script = Script("stories", "darkreader/darkreader.js");
 
 /// The official signalling server, which our app must work with.
 const PEER_SERVER: Tool = Tool::npm("peer", "stories", &["peerjs"]);
 
-/// The official client, which must work with our server: a script to be loaded into a page.
-const PEERJS: Tool = Tool::npm("peerjs", "stories", &[]);
+/// The official client, which must work with our server.
+pub const PEERJS: Script = Script("stories", "peerjs/dist/peerjs.min.js");
 
 /// The frameworks in which `<seesaw-counter>` must work.
 pub const FRAMEWORKS: Tool = Tool::npm("react", "stories", &[]);
@@ -370,31 +370,17 @@ pub fn obtain_peer_server(step: &Step, workspace: &Workspace) -> Result<PathBuf>
     Toolbox::obtain(step, workspace, &[&PEER_SERVER])?.program("peerjs")
 }
 
-/// Finds or installs axe-core, and returns the path of its script.
-///
-/// # Errors
-/// It can't be installed.
-pub fn obtain_axe_core(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let programs = AXE_CORE.obtain(step, workspace)?.folder;
-    Ok(programs.with_file_name("axe-core").join("axe.min.js"))
-}
+/// A script for a page: its folder in `xtask/npm`, and its path among that folder's packages.
+pub struct Script(&'static str, &'static str);
 
-/// Finds or installs Dark Reader, and returns the path of its script.
-///
-/// # Errors
-/// It can't be installed.
-pub fn obtain_dark_reader(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let programs = DARK_READER.obtain(step, workspace)?.folder;
-    Ok(programs.with_file_name("darkreader").join("darkreader.js"))
-}
-
-/// Finds or installs the official client, and returns the path of its script.
-///
-/// # Errors
-/// It can't be installed.
-pub fn obtain_peerjs(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let programs = PEERJS.obtain(step, workspace)?.folder;
-    Ok(programs.with_file_name("peerjs").join("dist/peerjs.min.js"))
+impl Script {
+    /// Finds or installs the script, and returns its path.
+    ///
+    /// # Errors
+    /// It can't be installed.
+    pub fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+        Ok(Project::read(workspace, self.0)?.install(step, &cache()?)?.with_file_name(self.1))
+    }
 }
 
 /// The folder that tools are installed in.
@@ -477,10 +463,7 @@ mod tests {
             &TYPESCRIPT,
             &STYLELINT,
             &ESLINT,
-            &AXE_CORE,
-            &DARK_READER,
             &PEER_SERVER,
-            &PEERJS,
             &FRAMEWORKS,
             &YJS,
         ]) {
