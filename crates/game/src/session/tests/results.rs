@@ -34,6 +34,14 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     assert!(script.session.is_result_provisional(), "it waits again in the next round");
 }
 
+/// Otherwise every result would wait for the host's deadline.
+#[test]
+fn a_guest_tells_the_host_the_hash_of_its_final_count() {
+    let mut script = Script::guest(1, 2).in_round();
+    script.pass(script.snapshot().round_length() + limits::TALLY);
+    assert_eq!(count!(script.sent(script.link(0)), Message::SealHash { hash: Some(_), .. }), 1);
+}
+
 #[test]
 fn a_host_that_missed_a_round_waits_for_the_guests_who_began_it() {
     let mut script = Script::host(2);
