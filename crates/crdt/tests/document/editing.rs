@@ -243,3 +243,30 @@ fn a_note_replaces_those_that_were_seen_and_the_greatest_concurrent_one_wins() {
     ana.edit(1, NO_LIMIT, |list| Ok::<_, Error>(std::mem::take(list))).unwrap();
     assert_eq!(ana.note(), Some(&b"0"[..]));
 }
+
+/// A page draws a list again when it is no longer equal.
+#[test]
+fn lists_are_equal_only_with_the_same_rows_in_the_same_order() {
+    let (mut page, [tea, _]) = shopping(["tea", "jam"]);
+    let before = page.state().items.clone();
+    page.edit(|list| list.items.move_to(tea, 1));
+    assert_ne!(page.state().items, before);
+    page.edit(|list| list.items.move_to(tea, 0));
+    assert_eq!(page.state().items, before);
+}
+
+/// A page uses the text of an id as the key of the row's element.
+#[test]
+fn a_list_is_printed_with_the_ids_of_its_rows_which_differ_as_text() {
+    let mut list = List::<Register<u8>>::new();
+    let [one, two] = [7, 7].map(|number| list.push(number.into()));
+    assert_ne!(one.to_string(), two.to_string());
+    assert_eq!(format!("{list:?}"), format!("{{{one}: {0:?}, {two}: {0:?}}}", list[one]));
+}
+
+#[test]
+fn a_move_of_the_last_row_beyond_the_end_writes_nothing() {
+    let (ana, [_, jam]) = shopping(["tea", "jam"]);
+    let mut ben = ana.fork::<Shopping>(2);
+    assert!(ben.edit(|list| list.items.move_to(jam, 9)) && ben.delta.is_empty());
+}

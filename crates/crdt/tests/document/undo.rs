@@ -157,3 +157,40 @@ fn the_oldest_steps_make_way_but_never_the_last_one() {
         assert_eq!(page.state().len(), edits - steps);
     }
 }
+
+#[test]
+fn what_the_steps_have_removed_counts_towards_their_memory() {
+    let mut page = Page::<List<Register<String>>>::new(1);
+    let rows = page.edit(|list| [(); 3].map(|()| list.push("x".repeat(1_500_000).into())));
+    page.document.clear_history();
+    for row in rows {
+        page.edit(|list| list.remove(row));
+    }
+    while page.undo() {}
+    assert_eq!(page.state().len(), 2);
+}
+
+#[test]
+fn an_undo_and_a_redo_do_not_lift_the_bound_of_the_memory() {
+    let mut page = Page::<List<Register<String>>>::new(1);
+    for _ in 0..3 {
+        page.edit(|list| list.push("x".repeat(1_500_000).into()));
+        assert!(page.undo() && page.redo());
+    }
+    while page.undo() {}
+    assert_eq!(page.state().len(), 1);
+}
+
+#[test]
+fn an_undo_of_many_values_spares_each_one_that_another_has_written() {
+    for bens_writer in [1, 9] {
+        let mut ana = Page::<List<Register<u8>>>::new(5);
+        let rows = ana.edit(|list| [1; 6].map(|it| list.push(it.into())));
+        let mut ben = ana.fork::<List<Register<u8>>>(bens_writer);
+        ana.edit(|list| rows.map(|row| list[row].set(2)));
+        ben.edit(|list| [1, 2, 4, 5].map(|at| list[rows[at]].set(3)));
+        ana.pull(&ben);
+        ana.undo();
+        assert_eq!(json!(ana.state()), json!([1, 3, 3, 1, 3, 3]));
+    }
+}
