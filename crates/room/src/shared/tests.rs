@@ -9,6 +9,7 @@ mod released;
 mod roster;
 mod saves;
 mod status;
+mod stores;
 mod versions;
 mod years;
 

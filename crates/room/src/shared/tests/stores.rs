@@ -1,0 +1,252 @@
+//! When a page talks to its stores, what it replaces there, and when it relies on them.
+
+use alloc::string::ToString;
+
+use proof::key::Secret;
+use protocol::kept::{PIECES, ROOM_BYTES, Refusal, Response};
+
+use super::keeping::{MemoryStore, Tab, Words};
+use super::*;
+use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
+
+const READ: bool = false;
+const WRITE: bool = true;
+
+/// A page with its two stores.
+struct Visit {
+    script: Script,
+    device: MemoryStore,
+    server: MemoryStore,
+}
+
+impl Visit {
+    /// A page that has not heard from its stores yet.
+    fn loading(number: u8, server: MemoryStore) -> Self {
+        let (mut script, keep) = (Script::host(1), Keep::Everywhere(Secret([7; 32])));
+        script.session.parts_mut().0.keeping =
+            Keeping::new(keep, &Secret([number; 32]), script.now);
+        script.input(Input::Tick);
+        Self { script, device: MemoryStore::default(), server }
+    }
+
+    fn new(number: u8, server: MemoryStore) -> Self {
+        let mut visit = Self::loading(number, server);
+        visit.pass(1);
+        visit
+    }
+
+    /// Returns the server's requests in these seconds: after how many milliseconds each came, and whether it wrote.
+    fn pass(&mut self, seconds: u32) -> Vec<(u32, bool)> {
+        let mut requests = Vec::new();
+        for ms in (0..seconds * 1_000).step_by(250) {
+            while let Some(StoreRequest { store, request, .. }) = self.script.session.poll_request()
+            {
+                requests.extend((store == Store::Server).then_some((ms, request.add.is_some())));
+                let memory =
+                    if store == Store::Server { &mut self.server } else { &mut self.device };
+                self.script.session.handle_response(self.script.now, store, memory.answer(request));
+            }
+            self.script.pass(SECOND / 4);
+        }
+        requests
+    }
+
+    fn write(&mut self, delta: &Board, seconds: u32) -> Vec<(u32, bool)> {
+        self.script.write(delta).unwrap();
+        self.pass(seconds)
+    }
+
+    fn hear(&mut self, friend: u64, delta: &Board) {
+        let link = self.script.connect_guest(friend);
+        self.script.delta(link, delta);
+    }
+}
+
+fn visit() -> Visit {
+    Visit::new(1, MemoryStore::default())
+}
+
+#[test]
+fn a_page_has_loaded_once_its_device_answers_and_does_not_wait_for_the_server() {
+    for (store, is_loading) in [(Store::Device, false), (Store::Server, true)] {
+        let Visit { mut script, .. } = Visit::loading(1, MemoryStore::default());
+        script.session.handle_response(script.now, store, Some(Response::default()));
+        assert_eq!(script.session.is_loading(), is_loading);
+    }
+}
+
+#[test]
+fn the_saved_session_has_the_state_unless_the_device_has_confirmed_it() {
+    let is_in_save = |mut ana: Visit, seconds| {
+        ana.write(&note(0, 99), seconds);
+        ana.script.unload().unwrap().ends_with(&frame::encode(&note(0, 99)))
+    };
+    let down = || {
+        let mut store = MemoryStore::default();
+        store.is_down = true;
+        store
+    };
+    assert!(is_in_save(Visit::loading(1, down()), 0));
+    assert!(is_in_save(visit(), 0));
+    assert!(is_in_save(Visit { device: down(), ..visit() }, 1));
+    assert!(!is_in_save(Visit { server: down(), ..visit() }, 1));
+}
+
+#[test]
+fn the_error_of_a_device_is_withdrawn_once_the_device_has_the_change() {
+    let mut ana = visit();
+    (ana.device.is_down, ana.server.is_down) = (true, true);
+    ana.write(&note(0, 3), 1);
+    assert_eq!(ana.script.session.poll_error(), Some(Error::Storage));
+    (ana.device.is_down, ana.device.refusal) = (false, Some(Refusal::Failed));
+    ana.pass(2);
+    assert_eq!(ana.script.session.poll_recovery(), None, "it reads, but does not write");
+    ana.device.refusal = None;
+    ana.pass(9);
+    assert_eq!(ana.script.session.poll_recovery(), Some(Error::Storage));
+    assert_eq!(ana.script.session.kept().to_string(), "saved on this device");
+}
+
+#[test]
+fn a_busy_page_writes_twice_a_second_and_an_idle_page_reads_once_a_minute() {
+    let mut ana = visit();
+    (0..3).for_each(|key| ana.script.write(&note(key, 3)).unwrap());
+    assert_eq!(ana.pass(70), [(0, WRITE), (500, WRITE), (60_500, READ)]);
+}
+
+#[test]
+fn a_look_at_the_server_is_not_lost_behind_a_write_and_keeps_the_pace() {
+    let mut ana = visit();
+    ana.write(&note(0, 3), 0);
+    ana.script.session.look_at(ana.script.now, Store::Server);
+    assert_eq!(ana.pass(9), [(0, WRITE), (500, READ)]);
+}
+
+#[test]
+fn a_page_that_is_hidden_does_not_download_the_room_again() {
+    let mut ana = visit();
+    ana.write(&note(0, 3), 1);
+    ana.write(&note(1, 3), 0);
+    ana.script.session.store_at_once(ana.script.now);
+    let mut requests = core::iter::from_fn(|| ana.script.session.poll_request());
+    let last = requests.find(|it| it.store == Store::Server && !it.is_awaited).unwrap();
+    assert_eq!(ana.server.answer(last.request), Some(Response::default()));
+}
+
+#[test]
+fn the_wait_after_a_failure_doubles_until_the_server_works_again() {
+    let mut ana = visit();
+    for key in 0..2 {
+        ana.server.is_down = true;
+        assert_eq!(ana.write(&note(key, 3), 4), [(0, WRITE), (1_000, READ), (3_000, READ)]);
+        ana.server.is_down = false;
+        assert_eq!(ana.pass(4), [(3_000, READ), (3_000, WRITE)]);
+    }
+    for _ in 0..2 {
+        ana.server.is_down = true;
+        let failed = ana.pass(62);
+        assert_eq!(failed[1].0 - failed[0].0, 1_000, "an idle page starts anew too");
+        ana.server.is_down = false;
+        ana.pass(10);
+    }
+}
+
+#[test]
+fn a_friends_change_goes_to_the_server_only_if_the_friend_has_not_stored_it() {
+    let (mut ana, mut ben) = (visit(), Visit::new(2, MemoryStore::default()));
+    ben.write(&note(0, 3), 1);
+    ana.server = ben.server;
+    ana.hear(2, &note(0, 3));
+    let first = ana.script.session.poll_request().unwrap();
+    assert!(first.store == Store::Device && first.request.add.is_some());
+    assert_eq!(ana.pass(9), [(5_000, READ)]);
+    ana.write(&note(1, 3), 0);
+    ana.hear(3, &note(2, 3));
+    assert_eq!(ana.pass(9), [(0, WRITE), (5_000, READ), (5_000, WRITE)]);
+}
+
+#[test]
+fn a_page_joins_all_pieces_if_the_room_is_full_and_for_no_other_refusal() {
+    for (refusal, pieces) in [(Refusal::RoomFull, 2), (Refusal::Busy, 4)] {
+        let mut ana = visit();
+        for (key, refusal) in [(0, None), (1, None), (2, Some(refusal))] {
+            ana.server.refusal = refusal;
+            ana.write(&note(key, 3), 2);
+        }
+        ana.server.refusal = None;
+        ana.pass(9);
+        ana.write(&note(3, 3), 1);
+        assert_eq!(ana.server.pieces.len(), pieces);
+        assert_eq!(Visit::new(2, ana.server).script.session.state().notes.len(), 4);
+    }
+}
+
+#[test]
+fn pieces_are_joined_when_they_are_many_or_mostly_outdated_and_not_before() {
+    for (bytes, most) in [(3, LOOSE_PIECES), (SLACK_BYTES * 2 / 5, 5)] {
+        let server = &mut MemoryStore::default();
+        let mut ana = Tab::new(1, server);
+        for written in 0..=most {
+            assert_eq!(server.pieces.len(), written);
+            ana.edit(|words| *words = Words::from_iter(["x".repeat(bytes).into()]));
+            ana.pass(SECOND, server);
+        }
+        assert_eq!(server.pieces.len(), 1);
+    }
+}
+
+#[test]
+fn a_page_that_finds_its_pieces_joined_by_a_friend_writes_nothing() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+    ana.add("tea", server);
+    let mut ben = Tab::new(2, server);
+    (0..LOOSE_PIECES).for_each(|_| ben.add("jam", server));
+    let before = server.pieces.clone();
+    ana.pass(2 * IDLE_INTERVAL, server);
+    assert_eq!((ana.words(), &server.pieces), (ben.words(), &before));
+}
+
+#[test]
+fn pieces_that_are_too_large_together_are_reported_and_stay_in_the_store() {
+    let mut ana = Visit::loading(1, MemoryStore::default());
+    for key in 0..2 {
+        let piece = frame::encode(&(1_u8, RoomTime::default(), note(key, ROOM_BYTES / 2)));
+        ana.device.pieces.insert([key; 16], piece);
+    }
+    ana.pass(1);
+    assert_eq!(ana.script.session.poll_error(), Some(Error::StateTooLarge));
+    ana.write(&note(9, 3), 1);
+    assert_eq!(ana.device.pieces.len(), 3);
+}
+
+#[test]
+fn an_answer_with_more_pieces_than_a_room_can_have_confirms_nothing() {
+    for (pieces, kept) in [(PIECES, Kept::OnServer), (PIECES + 1, Kept::OnDevice)] {
+        let mut server = MemoryStore::default();
+        server.pieces.extend((0..pieces as u128).map(|id| (id.to_be_bytes(), Vec::new())));
+        assert_eq!(Visit::new(1, server).script.session.kept(), kept);
+    }
+}
+
+#[test]
+fn the_rows_of_one_person_stay_together_across_reloads() {
+    let mut server = MemoryStore::default();
+    for (person, word) in [(1, "a"), (2, "b")] {
+        let apart = &mut MemoryStore::default();
+        for load in 0..4 {
+            let secret = Secret([10 * person + load; 32]);
+            let config =
+                Config { secret, incarnation: load.into(), ..config(person.into(), Opening::Join) };
+            let setup = Setup { keep: Keep::Everywhere(Secret([7; 32])), ..Setup::default() };
+            let now = Instant::default();
+            let session = Session::open_with(config, "test", (&setup, &Extras::default()), now);
+            let mut tab = Tab::<Words> { session, now, device: MemoryStore::default() };
+            tab.pass(SECOND, apart);
+            tab.add(word, apart);
+        }
+        server.pieces.append(&mut apart.pieces);
+    }
+    let words = Tab::new(3, &mut server).words().concat();
+    assert!(words == "aaaabbbb" || words == "bbbbaaaa", "{words}");
+}
