@@ -126,7 +126,7 @@ fn run_together(mut dice: Dice) {
     const FIRST_ROWS: usize = 4;
     let mut ben = Page::<List<Row>>::new(1 + 2 * dice.below(2) as u64);
     ben.edit(|list| {
-        list.extend((0..FIRST_ROWS).map(|name| Row { name: name.into(), ..Row::default() }))
+        list.extend((0..FIRST_ROWS).map(|name| Row { name: name.into(), ..Row::default() }));
     });
     let mut ana = ben.fork::<List<Row>>(2);
     let mut rows = BTreeMap::from_iter((0..FIRST_ROWS).map(|name| (name, Plain::default())));
