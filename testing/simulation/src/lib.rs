@@ -1,4 +1,4 @@
-//! A deterministic simulator of whole games. It runs real [`game::Session`]s, [`transport`]s and the real [`broker`] on
+//! A deterministic simulator of whole games. It runs real [`game::Session`]s, transports and the real [`broker`] on
 //! a simulated network in virtual time. It injects faults, and checks after every step that the game keeps its
 //! promises.
 //!
