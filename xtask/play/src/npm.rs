@@ -78,6 +78,12 @@ mod tests {
             assert!(!lock.contains("\"resolved\""), "{name}");
             let [manifest, lock] = [manifest, lock].map(|text| text.parse::<Value>().unwrap());
             assert_eq!(lock["packages"][""]["dependencies"], manifest["dependencies"]);
+            // `npm ci` asks the registry what `latest` means, and refuses the lock file after each new release.
+            let packages = lock["packages"].as_object().unwrap().values();
+            let wanted = packages.filter_map(|it| it["dependencies"].as_object()).flatten();
+            for (package, _) in wanted.filter(|(_, version)| *version == "latest") {
+                assert!(manifest["overrides"][package].is_string(), "{name}: override {package}");
+            }
         }
     }
 }
