@@ -4,7 +4,7 @@ use game::Snapshot;
 use yew::prelude::*;
 
 use crate::components::shared::mark::character;
-use crate::components::shared::name::fitted_name;
+use crate::components::shared::name::{fitted_name, widest_word};
 use crate::text::{self, Step, Words};
 use crate::view_model::Mood;
 
@@ -15,11 +15,18 @@ const STEPS: usize = 5;
 pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
     let step = |Step { place, name, number, tie_break, colours }| {
         let mood = if place == 1 { Mood::Glad } else { Mood::Calm };
+        let fitted = |text: &str| format!("--word: {}", widest_word(text));
         html! {
             <li data-place={place.to_string()}>
                 { fitted_name(name) }
                 <span class="figure">{ for colours.into_iter().map(|colour| character(colour, mood)) }</span>
-                <span class="step"><span>{ place }</span><b>{ number }</b><small>{ tie_break }</small></span>
+                <span class="step">
+                    <span>{ place }</span>
+                    <b style={fitted(&number)}>{ &number }</b>
+                    if let Some(score) = tie_break {
+                        <small style={fitted(&score)}>{ &score }</small>
+                    }
+                </span>
             </li>
         }
     };

@@ -1,7 +1,7 @@
 //! Inspects the pages and states that no other story visits, and the languages in narrow viewports.
 
 use anyhow::{Result, ensure};
-use e2e::{Device, Player, Role, Viewport, story};
+use e2e::{Device, Player, Role, Viewport, round_length, start_match, story, wait::until_page};
 
 #[test]
 fn the_pages_before_a_game_pass_inspection() -> Result<()> {
@@ -52,6 +52,53 @@ fn the_buttons_fit_narrow_viewports_in_every_language() -> Result<()> {
         }
         Ok(())
     })
+}
+
+#[test]
+fn a_long_heading_takes_no_room_from_the_race_on_a_phone() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        ana.lobby().await?.open_settings().await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        ana.browser().click(Role::Button, "Close").await?;
+        use_a_spanish_phone(ben).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        let script = "const title = document.querySelector('.title'), text = new Range();
+            text.selectNodeContents(title.querySelector('h1'));
+            return [text.getClientRects().length, title.offsetHeight]";
+        let (lines, height): (u32, u32) = ben.browser().script(script, vec![]).await?;
+        ensure!((lines, height) == (2, 44), "a heading of {lines} lines takes {height} px");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_long_word_fits_on_each_of_five_steps_of_the_podium() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben, ..] = &testbed.game(["Ana", "Ben", "Cid", "Dee", "Eve"]).await?;
+        use_a_spanish_phone(ben).await?;
+        start_match(players, 1, round_length::MANY_PRESSES).await?;
+        for player in players {
+            player.press_alternately(1).await?;
+        }
+        ana.result().await?.to_the_podium().await?;
+        ben.podium().await?;
+        for (width, height) in [(360, 640), (1440, 900)] {
+            ben.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            let script = "return [...document.querySelectorAll('.step')].map(it => it.scrollWidth - it.clientWidth)";
+            let excess: Vec<u32> = ben.browser().script(script, vec![]).await?;
+            ensure!(excess == [0; 5], "at {width} px, the texts are {excess:?} px too wide");
+        }
+        Ok(())
+    })
+}
+
+/// Gives a player in the lobby the longest texts on a small screen.
+async fn use_a_spanish_phone(player: &Player) -> Result<()> {
+    player.browser().click_in_menu(Role::Button, "Español").await?;
+    player.browser().find(Role::Heading, "Sala").await?;
+    player.browser().set_viewport(Viewport { width: 360, height: 640, touch: true }).await?;
+    until_page(player, "document.fonts.status === 'loaded'").await
 }
 
 /// Checks the widths of small phones: the page can't be scrolled sideways, and each button, also in the
