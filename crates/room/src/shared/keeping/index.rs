@@ -78,3 +78,15 @@ impl PieceIndex {
         pieces[staying..].iter().map(|(_, id)| *id).collect()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_room_is_joined_unless_no_store_would_take_its_state_as_one_piece() {
+        let index = PieceIndex([1, 2].map(|id| ([id; 16], Content::Merged([id].into()))).into());
+        assert_eq!(index.to_compact(MERGED_BYTES, true), index.ids());
+        assert!(index.to_compact(protocol::kept::PIECE_BYTES, true).is_empty());
+    }
+}
