@@ -45,7 +45,7 @@ pub use round::highlights::Highlights;
 pub(crate) use round::news::News;
 pub(crate) use round::numbers::{
     Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,
-    next_change, pot_permille, seconds, sums, takes_presses,
+    next_change, pot_permille, seconds, sums,
 };
 pub(crate) use round::press_log::{PlayedRound, PressLog};
 pub(crate) use round::race::Race;

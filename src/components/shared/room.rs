@@ -21,7 +21,7 @@ pub(crate) struct Room {
     pub(crate) caveats: Option<String>,
     /// Who has ended the last match early.
     pub(crate) early_end: Option<String>,
-    /// Whether this player's keys would count now, but go to another window.
+    /// Whether a round runs, and the keys go to another window.
     pub(crate) presses_are_lost: bool,
 }
 
@@ -52,7 +52,7 @@ pub(crate) fn EarlyEnd() -> Html {
     html! { <p class="early-end">{ room.early_end.clone() }</p> }
 }
 
-/// The warning over the paddles while another window has the keyboard.
+/// The warning over the paddles while another window has the keyboard. A page without paddles leaves it out.
 #[component]
 pub(crate) fn LostFocus() -> Html {
     let (words, room) = (use_words(), use_room());

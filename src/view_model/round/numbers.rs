@@ -148,12 +148,6 @@ pub(crate) fn is_running(snapshot: &Snapshot) -> bool {
     matches!(snapshot.phase, Phase::Countdown { .. } | Phase::Playing { .. })
 }
 
-/// Whether this player's presses count now, or will when the countdown ends.
-#[must_use]
-pub(crate) fn takes_presses(snapshot: &Snapshot) -> bool {
-    is_running(snapshot) && snapshot.player(snapshot.me).is_some_and(|me| me.plays)
-}
-
 /// Whether a blind finish hides the scores now.
 #[must_use]
 pub(crate) fn is_blind(snapshot: &Snapshot) -> bool {
@@ -329,16 +323,14 @@ mod tests {
     }
 
     #[test]
-    fn presses_are_taken_of_players_in_a_round_and_its_countdown() {
+    fn a_round_runs_from_its_countdown_on() {
         let mut snapshot = snapshot(&[("Ana", 0)]);
-        assert!(!takes_presses(&snapshot), "it is the lobby");
+        assert!(!is_running(&snapshot), "it is the lobby");
         let left = Duration::from_secs(1);
         for phase in [Phase::Countdown { left }, Phase::Playing { left }] {
             snapshot.phase = phase;
-            assert!(takes_presses(&snapshot));
+            assert!(is_running(&snapshot));
         }
-        snapshot.players[0].plays = false;
-        assert!(!takes_presses(&snapshot), "Ana watches");
     }
 
     #[test]

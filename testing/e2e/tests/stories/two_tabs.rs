@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
+    Arrow,
     Arrow::{Left, Right},
     Device, Player, Role, Viewport, round_length, start_match, story, story_alone,
     wait::{Poll, until, until_page},
@@ -139,35 +140,61 @@ fn the_own_code_offers_a_second_player_until_the_hosts_tab_is_closed() -> Result
 
 #[test]
 fn a_laptops_window_shows_the_link_and_its_warning_hides_no_count() -> Result<()> {
-    const SIZES: [(u32, u32); 3] = [(720, 770), (1366, 650), (1920, 1080)];
     const LINK_IS_WHOLE: &str = "link.offsetWidth > 200 && link.scrollWidth <= link.clientWidth";
+    story(async |testbed| {
+        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
+        for window in windows() {
+            ana.browser().set_viewport(window).await?;
+            until_page(ana, LINK_IS_WHOLE).await?;
+        }
+        start_match(players, 1, round_length::LONGEST).await?;
+        check_lost_focus(ana, [2, 2, 2]).await
+    })
+}
+
+#[test]
+fn a_duel_warns_while_another_window_has_the_keyboard() -> Result<()> {
+    story(async |testbed| {
+        let [both] = &testbed.players(["Both"]).await?;
+        both.open_landing_page().await?;
+        both.browser().click(Role::Link, "Two players").await?;
+        both.lobby().await?;
+        both.browser().type_characters("ad").await?;
+        both.press_all([Arrow::Left, Arrow::Right]).await?;
+        both.round().await?;
+        check_lost_focus(both, [2, 4, 4]).await
+    })
+}
+
+/// Half of a laptop's screen, a small laptop, and a large screen.
+fn windows() -> [Viewport; 3] {
+    [(720, 770), (1366, 650), (1920, 1080)].map(|(width, height)| Viewport {
+        width,
+        height,
+        touch: false,
+    })
+}
+
+/// Takes the focus from a round. In each of the [`windows`], the warning must cover so many paddles, and no number.
+async fn check_lost_focus(player: &Player, paddles: [usize; 3]) -> Result<()> {
     const LOSE_FOCUS: &str = "document.hasFocus = () => false; dispatchEvent(new Event('blur'))";
     const COVERED: &str = "const over = document.querySelector('.elsewhere').getBoundingClientRect();
         return [...document.querySelectorAll('[data-draws], .lane, .timer, .paddle')].filter(part => {
             const { left, top, right, bottom } = part.getBoundingClientRect();
             return left < over.right && right > over.left && top < over.bottom && bottom > over.top;
         }).map(part => part.className)";
-    story(async |testbed| {
-        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
-        let windows = SIZES.map(|(width, height)| Viewport { width, height, touch: false });
-        for window in windows {
-            ana.browser().set_viewport(window).await?;
-            until_page(ana, LINK_IS_WHOLE).await?;
-        }
-        start_match(players, 1, round_length::LONGEST).await?;
-        ana.browser().script::<()>(LOSE_FOCUS, vec![]).await?;
-        ana.wait_for_text("Click here, or your keys don’t count").await?;
-        for window in windows {
-            ana.browser().set_viewport(window).await?;
-            let covered: Vec<String> = ana.browser().script(COVERED, vec![]).await?;
-            ensure!(
-                covered == ["paddle"; 2],
-                "at {} px the warning covers {covered:?}",
-                window.width
-            );
-        }
-        Ok(())
-    })
+    player.browser().script::<()>(LOSE_FOCUS, vec![]).await?;
+    player.wait_for_text("Click here, or your keys don’t count").await?;
+    for (window, paddles) in windows().into_iter().zip(paddles) {
+        player.browser().set_viewport(window).await?;
+        let covered: Vec<String> = player.browser().script(COVERED, vec![]).await?;
+        ensure!(
+            covered == vec!["paddle"; paddles],
+            "at {} px the warning covers {covered:?}",
+            window.width
+        );
+    }
+    Ok(())
 }
 
 /// Pastes the page's address into a new tab, and waits until that tab has heard from the first.
