@@ -2,7 +2,6 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Arrow,
     Arrow::{Left, Right},
     Device, Player, Role, Viewport, round_length, start_match, story, story_alone,
     wait::{Poll, until, until_page},
@@ -160,7 +159,7 @@ fn a_duel_warns_while_another_window_has_the_keyboard() -> Result<()> {
         both.browser().click(Role::Link, "Two players").await?;
         both.lobby().await?;
         both.browser().type_characters("ad").await?;
-        both.press_all([Arrow::Left, Arrow::Right]).await?;
+        both.press_all([Left, Right]).await?;
         both.round().await?;
         check_lost_focus(both, [2, 4, 4]).await
     })
