@@ -17,10 +17,7 @@ impl Session {
     /// Takes in what happened at `now`. Times must not fall from one call to the next.
     pub fn handle_input(&mut self, now: Instant, input: Input) {
         match room::Input::try_from(input) {
-            Ok(input) => match input.as_path_change() {
-                Some((link, is_relayed)) => self.handle_path_change(now, link, is_relayed),
-                None => Driven::handle_input(self, now, input),
-            },
+            Ok(input) => Driven::handle_input(self, now, input),
             Err(Input::Press { direction, at }) => self.act(now, Action::Press { direction, at }),
             Err(Input::Control(control)) => self.act(now, Action::Control(control)),
             Err(_) => unreachable!("every other input belongs to the room"),
@@ -49,10 +46,12 @@ mod tests {
     use alloc::format;
 
     use protocol::gesture::Reaction;
-    use room::testing::Script;
+    use room::LinkId;
+    use room::testing::{SECOND, Script};
 
     use super::*;
     use crate::action::{Control, Direction};
+    use crate::limits;
 
     /// Asserts that `released` changes the session of a host, and that `today` changes it in the same way.
     fn assert_same(released: impl Fn(&mut Script<Session>), today: impl Fn(&mut Script<Session>)) {
@@ -85,10 +84,24 @@ mod tests {
     }
 
     #[test]
-    fn a_released_change_of_path_is_not_taken_for_a_message() {
-        assert_same(
-            |it| it.input(Input::path_changed(it.link(1), true)),
-            |it| it.session.handle_path_change(it.now, it.link(1), true),
-        );
+    fn a_silent_host_gets_more_time_on_the_relay_however_the_path_is_reported() {
+        let reports: [fn(&mut Session, Instant, LinkId, bool); 3] = [
+            Session::handle_path_change,
+            |it, now, link, is_relayed| it.handle_input(now, Input::path_changed(link, is_relayed)),
+            |it, now, link, is_relayed| {
+                Driven::handle_input(it, now, room::Input::path_changed(link, is_relayed));
+            },
+        ];
+        for (way, report) in reports.into_iter().enumerate() {
+            for is_relayed in [false, true] {
+                let mut guest = Script::<Session>::guest(2, 3);
+                let host = guest.link(0);
+                report(&mut guest.session, guest.now, host, !is_relayed);
+                report(&mut guest.session, guest.now, host, is_relayed);
+                guest.silent.push(host);
+                guest.pass(limits::RELAYED_TIMEOUT - SECOND);
+                assert_eq!(guest.is_open(host), is_relayed, "way {way}");
+            }
+        }
     }
 }

@@ -136,6 +136,9 @@ impl Room {
 
     /// Takes in what happened at `now`. Times must not fall from one call to the next.
     pub fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
+        if let Some((link, is_relayed)) = input.as_path_change() {
+            return self.handle_path_change(app, now, link, is_relayed);
+        }
         if self.ending().is_some() {
             return;
         }

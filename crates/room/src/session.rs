@@ -33,11 +33,7 @@ impl<A: Application> Session<A> {
     /// Takes in what happened at `now`. Times must not fall from one call to the next.
     #[inline]
     pub fn handle_input(&mut self, now: Instant, input: Input) {
-        let Self { room, application } = self;
-        match input.as_path_change() {
-            Some((link, is_relayed)) => room.handle_path_change(application, now, link, is_relayed),
-            None => room.handle_input(application, now, input),
-        }
+        self.room.handle_input(&mut self.application, now, input);
     }
 
     /// Lets the page's user act on the application or the room at `now`, and then does the work that follows from it.
