@@ -35,7 +35,6 @@ use finality::Finality;
 use gestures::Gestures;
 use meeting::Meeting;
 use pauses::Votes;
-use rhythm::Rhythm;
 use room::Clock;
 use room::Command;
 use room::Identity;
@@ -45,7 +44,7 @@ use room::{Membership, Presence};
 use room::{Peers, Room, View};
 use scores::Scores;
 use sealing::Sealing;
-use writers::Writers;
+use writers::{OwnRound, Writers};
 
 /// What the rounds read of the rest of the session.
 pub(super) struct Facts<'a> {
@@ -125,10 +124,6 @@ pub(super) enum Event {
 #[derive(Clone, Debug)]
 pub(super) struct Rounds {
     writers: Writers,
-    /// The rhythm of this player's presses in the last round that it has played.
-    rhythm: Rhythm,
-    /// This player's presses on red in that round.
-    fouls: Fouls,
     sealing: Sealing,
     finality: Finality,
     votes: Votes,
@@ -146,8 +141,6 @@ impl Rounds {
     pub(super) fn new(now: Instant) -> Self {
         Self {
             writers: Writers::default(),
-            rhythm: Rhythm::default(),
-            fouls: Fouls::default(),
             sealing: Sealing::default(),
             finality: Finality::default(),
             votes: Votes::new(now),
@@ -178,9 +171,9 @@ impl Rounds {
         if !counts {
             return None;
         }
-        let writer = self.writers.get_mut(span.round)?;
+        let OwnRound { writer, rhythm, fouls, .. } = self.writers.get_mut(span.round)?;
         let lights = Lights::of(facts.identity.room, record.settings, span.round);
-        if lights.is_some_and(|lights| !self.fouls.judge(lights, since_start)) {
+        if lights.is_some_and(|lights| !fouls.judge(lights, since_start)) {
             return None;
         }
         let direction = rules::direction(key, record.settings, since_start);
@@ -189,7 +182,7 @@ impl Rounds {
         } else {
             writer.press_hidden(direction);
         }
-        self.rhythm.press(key, pressed_at);
+        rhythm.press(key, pressed_at);
         Some(Event::Wrote(span.round))
     }
 
@@ -240,9 +233,8 @@ impl Rounds {
                 || Writer::new(span.round, facts.identity.me, &facts.identity.secret, length);
             let statement = self.writers.insert_with(facts.now, make)?.unsigned()?;
             out.command(Command::Sign { statement });
-            (self.rhythm, self.fouls) = (Rhythm::default(), Fouls::default());
         }
-        self.writers.get(span.round).filter(|writer| !writer.is_known_to(facts.state()))?;
+        self.writer(span.round).filter(|writer| !writer.is_known_to(facts.state()))?;
         Some(Event::Wrote(*self.offered.insert(span.round)))
     }
 
@@ -289,11 +281,11 @@ impl Rounds {
 
     /// This replica's own entries of a round.
     pub(super) fn writer(&self, round: RoundId) -> Option<&Writer> {
-        self.writers.get(round)
+        self.writers.get(round).map(|own| &own.writer)
     }
 
     /// This player's presses on red, if it has played this round.
     pub(super) fn fouls(&self, round: RoundId) -> Option<&Fouls> {
-        self.writers.get(round).map(|_| &self.fouls)
+        self.writers.get(round).map(|own| &own.fouls)
     }
 }

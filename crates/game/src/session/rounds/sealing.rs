@@ -169,8 +169,9 @@ impl Rounds {
     pub(super) fn close_count(&mut self, round: RoundId, facts: &Facts) -> Option<Event> {
         let (state, me) = (facts.state(), facts.me());
         let is_open = state.roster().contains(&me) && !state.is_sealed(round, me);
-        self.writers.get_mut(round).filter(|writer| is_open && !writer.is_closed())?.close();
-        self.rhythm.is_mechanical().then_some(Event::Mechanical(round))
+        let own = self.writers.get_mut(round).filter(|own| is_open && !own.writer.is_closed())?;
+        own.writer.close();
+        own.rhythm.is_mechanical().then_some(Event::Mechanical(round))
     }
 
     /// Whether the host has the hash or the seal of every connected player. A guest knows that from the host's hash.

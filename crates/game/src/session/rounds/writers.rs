@@ -7,21 +7,33 @@ use protocol::id::Replica;
 use protocol::stage::RoundId;
 use protocol::time::Instant;
 
+use super::rhythm::Rhythm;
 use crate::limits;
+use crate::party::Fouls;
 use crate::state::GameState;
 use crate::writer::Writer;
 
-/// One writer for each round, and until when it is kept if the state has lost its entries.
+/// All that this page knows of its own presses in one round.
+#[derive(Clone, Debug)]
+pub(super) struct OwnRound {
+    pub(super) writer: Writer,
+    pub(super) rhythm: Rhythm,
+    pub(super) fouls: Fouls,
+    /// Until when this is kept if the state has lost the writer's entries.
+    kept_until: Instant,
+}
+
+/// One writer for each round.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Writers(Vec<(Writer, Instant)>);
+pub(super) struct Writers(Vec<OwnRound>);
 
 impl Writers {
-    pub(super) fn get(&self, round: RoundId) -> Option<&Writer> {
-        self.0.iter().map(|(writer, _)| writer).find(|writer| writer.round() == round)
+    pub(super) fn get(&self, round: RoundId) -> Option<&OwnRound> {
+        self.0.iter().find(|own| own.writer.round() == round)
     }
 
-    pub(super) fn get_mut(&mut self, round: RoundId) -> Option<&mut Writer> {
-        self.iter_mut().find(|writer| writer.round() == round)
+    pub(super) fn get_mut(&mut self, round: RoundId) -> Option<&mut OwnRound> {
+        self.0.iter_mut().find(|own| own.writer.round() == round)
     }
 
     /// Gives a signature to the writer that waits for it, and returns the writer's round.
@@ -40,7 +52,7 @@ impl Writers {
 
     /// Forgets the writers whose entries the state has lacked for [`limits::OWN_ENTRIES`].
     pub(super) fn expire(&mut self, now: Instant, state: &GameState, me: Replica) {
-        self.0.retain_mut(|(writer, kept_until)| {
+        self.0.retain_mut(|OwnRound { writer, kept_until, .. }| {
             if !state.commitments(writer.round(), me).is_empty() {
                 *kept_until = now + limits::OWN_ENTRIES;
             }
@@ -57,12 +69,17 @@ impl Writers {
         if self.0.len() >= limits::OWN_ROUNDS {
             return None;
         }
-        self.0.push((make(), now + limits::OWN_ENTRIES));
-        self.0.last().map(|(writer, _)| writer)
+        self.0.push(OwnRound {
+            writer: make(),
+            rhythm: Rhythm::default(),
+            fouls: Fouls::default(),
+            kept_until: now + limits::OWN_ENTRIES,
+        });
+        self.0.last().map(|own| &own.writer)
     }
 
     fn iter_mut(&mut self) -> impl Iterator<Item = &mut Writer> {
-        self.0.iter_mut().map(|(writer, _)| writer)
+        self.0.iter_mut().map(|own| &mut own.writer)
     }
 }
 
