@@ -300,9 +300,13 @@ pub const MESSAGES: Rate = Rate { burst: 1_500, per_second: 300 };
 /// How many refused messages a link may carry before it is closed.
 pub const REFUSALS: u32 = 8;
 
-/// How many messages that [may only be late](crate::RefusalReason::may_be_late) a link may carry before it is closed:
-/// ten seconds of live messages. An honest player that is behind catches up sooner than that on a working link.
+/// How many messages that [may only be late](crate::RefusalReason::may_be_late) a link may carry at once before it is
+/// closed: ten seconds of live messages.
 pub const LATE_MESSAGES: u32 = 600;
+
+/// The rate limit on those messages. An honest peer sends a live message a frame at most, so it keeps its link however
+/// often it is behind.
+pub(crate) const LATE: Rate = Rate { burst: LATE_MESSAGES, per_second: 100 };
 
 /// The rate limit on answering a peer's pings. A guest sends 16 a second until its clock is synchronised, and then one
 /// a second, or up to 13 as the successor. A successor that raises false suspicions can make a guest send

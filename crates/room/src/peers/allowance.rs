@@ -27,6 +27,7 @@ pub(crate) struct Allowance {
     gestures: TokenBucket,
     reactions: TokenBucket,
     notices: TokenBucket,
+    late: TokenBucket,
 }
 
 impl Allowance {
@@ -42,6 +43,7 @@ impl Allowance {
             gestures: TokenBucket::new(limits::GESTURES, now),
             reactions: TokenBucket::new(limits::REACTIONS, now),
             notices: TokenBucket::new(limits::NOTICES, now),
+            late: TokenBucket::new(limits::LATE, now),
         }
     }
 
@@ -58,10 +60,11 @@ impl Allowance {
             gestures,
             reactions,
             notices,
+            late,
         } = self;
         for bucket in [
             messages, pings, digests, pulls, claims, suspicions, votes, gestures, reactions,
-            notices,
+            notices, late,
         ] {
             bucket.overfill(now, span);
         }
@@ -75,6 +78,11 @@ impl Allowance {
     /// Charges for a notice. Returns `false` if that exceeds the allowance.
     pub(crate) fn admit_notice(&mut self, now: Instant) -> bool {
         self.notices.take(now, 1)
+    }
+
+    /// Charges for a refused message that may only be late. Returns `false` if that exceeds the allowance.
+    pub(super) fn admit_late(&mut self, now: Instant) -> bool {
+        self.late.take(now, 1)
     }
 
     /// As [`admit_any`](Self::admit_any), for the kinds of messages that have a bound of their own:

@@ -20,8 +20,6 @@ pub(super) struct Contact {
     pub(super) unverified: Option<Unverified>,
     /// How many of its messages were refused, without those that may only be late.
     pub(super) refusals: u32,
-    /// How many messages with a reason that [may only be lateness](crate::RefusalReason::may_be_late) were refused.
-    pub(super) late_messages: u32,
     pub(super) allowance: Allowance,
     /// Whether it is heard through the server's relay.
     is_relayed: bool,
@@ -42,14 +40,7 @@ pub(super) enum Progress {
 impl Contact {
     pub(super) fn new(now: Instant) -> Self {
         let (progress, allowance) = (Progress::Negotiating(Vec::new()), Allowance::new(now));
-        Self {
-            progress,
-            unverified: None,
-            refusals: 0,
-            late_messages: 0,
-            allowance,
-            is_relayed: false,
-        }
+        Self { progress, unverified: None, refusals: 0, allowance, is_relayed: false }
     }
 
     /// The other end is heard through the relay from now on, or directly.

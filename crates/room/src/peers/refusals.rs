@@ -14,21 +14,22 @@ use crate::role::Role;
 
 impl Peers {
     /// Refuses a message. Returns the refusal to send if the link must close: at once for some reasons, and otherwise
-    /// after too many refusals. Messages that may only be late have a higher limit.
+    /// after too many refusals. Messages that may only be late have a rate limit instead.
     pub(crate) fn refuse(
         &mut self,
+        now: Instant,
         id: LinkId,
         reason: RefusalReason,
         out: &mut Outbox,
     ) -> Option<Refusal> {
         let contact = self.contacts.get_mut(&id)?;
-        let (count, most) = if reason.may_be_late() {
-            (&mut contact.late_messages, limits::LATE_MESSAGES)
+        let is_tolerated = if reason.may_be_late() {
+            contact.allowance.admit_late(now)
         } else {
-            (&mut contact.refusals, limits::REFUSALS)
+            contact.refusals += 1;
+            contact.refusals <= limits::REFUSALS
         };
-        *count += 1;
-        let refusal = reason.refusal().or((*count > most).then_some(Refusal::Misconduct));
+        let refusal = reason.refusal().or((!is_tolerated).then_some(Refusal::Misconduct));
         out.event(Event::Refused { player: contact.peer().map(Peer::player), refusal, reason });
         refusal
     }

@@ -156,7 +156,7 @@ impl Room {
     /// Refuses a message of a peer, which may end its link.
     pub fn refuse(&mut self, app: &mut dyn Application, link: LinkId, reason: RefusalReason) {
         self.election.record_own_refusal(link, reason);
-        if let Some(refusal) = self.peers.refuse(link, reason, &mut self.outbox) {
+        if let Some(refusal) = self.peers.refuse(self.now, link, reason, &mut self.outbox) {
             self.dismiss(app, link, refusal);
         }
     }

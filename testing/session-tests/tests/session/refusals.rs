@@ -165,6 +165,18 @@ fn only_many_late_counts_close_the_link() {
     assert!(clients.link(0, 2).is_none());
 }
 
+/// A page of version 0.1.7 sends a refused count at each frame while its keys are pressed too fast.
+#[test]
+fn late_counts_at_the_pace_of_an_unmodified_page_never_close_the_link() {
+    let mut clients = playing();
+    let closed = live(&clients, RoundId { match_no: 1, round_no: 2 }, 2, 1, 1);
+    for _ in 0..10 * limits::LATE_COUNTS {
+        clients.forge(2, 0, Channel::Live, &closed);
+        clients.pass(limits::LIVE_INTERVAL);
+        assert!(clients.link(0, 2).is_some());
+    }
+}
+
 #[test]
 fn undecodable_bytes_close_the_link() {
     let long = vec![0; MESSAGE_BYTES + 1];
