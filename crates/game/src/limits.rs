@@ -43,6 +43,11 @@ pub const LAST_ENTRY: Duration = Duration::from_secs(1);
 /// round.
 pub(crate) const MEETING: Duration = Duration::from_secs(10);
 
+/// A page counts only as many presses as its host would have accepted this long ago, because the page's clock may be
+/// ahead of the host's. So a count also never uses up its hash chain, of which its seal needs one element. The other half
+/// of [`PRESS_BURST`](protocol::limits::PRESS_BURST) is left for an uneven pace.
+pub(crate) const PACE_MARGIN: Duration = Duration::from_millis(500);
+
 /// A player closes its count this long after the round's end. A key event with a time stamp before
 /// the end may still wait in the browser's queue until then.
 pub const SEAL_GRACE: Duration = Duration::from_millis(100);

@@ -96,7 +96,7 @@ pub fn run_without_relay(seed: u64) -> Report {
 /// Runs a seed with the same players and delays, but without faults, losses and byzantine players.
 #[must_use]
 pub fn run_without_faults(seed: u64) -> Report {
-    play(seed, false, None, |rng| Plan::new(rng).with_paths(seed).without_faults()).0
+    play(seed, false, None, |rng| Plan::with_everything(rng, seed).without_faults()).0
 }
 
 /// As [`run`], and also returns a log with a line for everything that happened.

@@ -68,7 +68,8 @@ impl Plan {
 
     /// The plan of a seed with every kind of path and fault.
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
-        Self::new(rng).with_paths(seed).with_late_stalls(seed).with_deaf_pages(seed)
+        let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
+        plan.with_late_stalls(seed).with_deaf_pages(seed)
     }
 
     /// One round in which everybody presses twelve times a second, and one page is deaf for up to 8 s. Nothing else
@@ -199,6 +200,17 @@ impl Plan {
                 When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 5_000) };
             let (victim, span) = (victim(rng, self.players.len()), rng.millis(300, 8_000));
             self.faults.push(Fault { when, victim, kind: FaultKind::Deafness { span } });
+        }
+        self
+    }
+
+    /// The same plan. In a fifth of the runs one or two users also press 55 to 250 times a second, as an auto-clicker
+    /// does. These draws have a stream of their own too.
+    pub(crate) fn with_fast_players(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(8) ^ 1 << 61);
+        for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
+            let index = rng.index(self.players.len());
+            self.players[index].pace = rng.millis(4, 18);
         }
         self
     }

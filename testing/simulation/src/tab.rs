@@ -55,6 +55,8 @@ pub(crate) struct Tab<P = Session> {
 #[derive(Debug)]
 struct Page<P> {
     engine: Engine<P>,
+    /// When it was loaded, by its own clock.
+    loaded_at: Instant,
     activity: Activity,
     /// Inputs that arrived while the page did not run.
     inbox: Vec<Queued<Action>>,
@@ -225,6 +227,7 @@ impl<P: Program> Tab<P> {
         let transport = Transport::new(&config, webrtc);
         self.page = Some(Box::new(Page {
             engine: Engine::new(start(config, self.local(now)), Some(transport)),
+            loaded_at: self.local(now),
             activity: Activity::Running,
             inbox: Vec::new(),
             alarm: None,
@@ -320,6 +323,11 @@ impl<P: Program> Tab<P> {
     /// Since when the page's own state has the player as a member.
     pub(crate) fn joined_at(&self) -> Option<Moment> {
         self.page.as_ref()?.joined_at
+    }
+
+    /// When the open page was loaded, by its own clock.
+    pub(crate) fn loaded_at(&self) -> Option<Instant> {
+        Some(self.page.as_ref()?.loaded_at)
     }
 }
 

@@ -144,8 +144,11 @@ impl Shell for World<'_> {
 
     fn handle_action(&mut self, tab: TabId, action: Action) {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
-        let Some(session) = tabs[tab].session() else { return };
-        let before = BeforeInput::of_action(session, &action, tabs[tab].local(env.now()));
+        let Some((session, loaded_at)) = tabs[tab].session().zip(tabs[tab].loaded_at()) else {
+            return;
+        };
+        let before =
+            BeforeInput::of_action(session, &action, loaded_at, tabs[tab].local(env.now()));
         if let Some((round, direction)) = before.due() {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;

@@ -30,7 +30,7 @@ use crate::action::Direction;
 use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
-use crate::{limits, rules};
+use crate::{limits, pace, rules};
 use finality::Finality;
 use gestures::Gestures;
 use meeting::Meeting;
@@ -123,6 +123,8 @@ pub(super) enum Event {
 /// This player's part in the rounds and pauses.
 #[derive(Clone, Debug)]
 pub(super) struct Rounds {
+    /// When the page was loaded.
+    loaded_at: Instant,
     writers: Writers,
     sealing: Sealing,
     finality: Finality,
@@ -140,6 +142,7 @@ pub(super) struct Rounds {
 impl Rounds {
     pub(super) fn new(now: Instant) -> Self {
         Self {
+            loaded_at: now,
             writers: Writers::default(),
             sealing: Sealing::default(),
             finality: Finality::default(),
@@ -151,7 +154,8 @@ impl Rounds {
         }
     }
 
-    /// A key was pressed. It counts if the round ran at the time stamp of the key event.
+    /// A key was pressed. It counts if the round ran at the time stamp of the key event, and the player is within the
+    /// limit on the [`pace`].
     pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
         let (state, me) = (facts.state(), facts.me());
         let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
@@ -177,12 +181,16 @@ impl Rounds {
             return None;
         }
         let direction = rules::direction(key, record.settings, since_start);
+        rhythm.press(key, pressed_at);
+        let page_age = pressed_at.saturating_since(self.loaded_at);
+        if !pace::has_room_for(direction, writer, state, since_start, page_age) {
+            return None;
+        }
         if at + limits::HIDDEN_FINISH < span.ends_at {
             writer.press(direction);
         } else {
             writer.press_hidden(direction);
         }
-        rhythm.press(key, pressed_at);
         Some(Event::Wrote(span.round))
     }
 

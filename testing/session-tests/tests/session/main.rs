@@ -6,6 +6,7 @@ mod attacks;
 mod connections;
 mod drifted_groups;
 mod extensions;
+mod fast_presses;
 mod gestures;
 mod host_change;
 mod idle_traffic;

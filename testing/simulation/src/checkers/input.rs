@@ -1,6 +1,8 @@
 //! Compares a session before and after one input: a press counts exactly if the rules accept it,
 //! and no count is closed before its end.
 
+use core::time::Duration;
+
 use game::party::{self, Light};
 use game::{Action, Direction, GameEvent, Session, Writer};
 use protocol::settings::Twist;
@@ -33,10 +35,15 @@ struct Press {
 
 impl BeforeInput {
     /// Looks at a session whose player is going to act at the local time `now`.
-    pub(crate) fn of_action(session: &Session, action: &Action, now: Instant) -> Self {
+    pub(crate) fn of_action(
+        session: &Session,
+        action: &Action,
+        loaded_at: Instant,
+        now: Instant,
+    ) -> Self {
         let press = match *action {
             Action::Press { direction, at } => {
-                let due = due(session, direction, at.min(now));
+                let due = due(session, direction, at.min(now), loaded_at);
                 Some(Press { due, total: total(session) })
             }
             _ => None,
@@ -88,7 +95,12 @@ impl BeforeInput {
 /// and its times are taken from the session. Where the sides are swapped, the keys have changed their meaning
 /// in its second half. Who leads and therefore starts later, the light of a final and the player's fouls are
 /// taken from the session.
-fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direction)> {
+fn due(
+    session: &Session,
+    key: Direction,
+    at: Instant,
+    loaded_at: Instant,
+) -> Option<(RoundId, Direction)> {
     let me = session.replica().player;
     let state = session.state();
     let record = state.stage()?;
@@ -112,8 +124,36 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
         Direction::Right if is_swapped => Direction::Left,
         key => key,
     };
+    let page_age = at.saturating_since(loaded_at);
+    let counts = counts && !is_too_fast(session, record.round, counted, since_start, page_age);
     // A session that has ended counts no presses.
     (counts && session.next_wake().is_some()).then_some((record.round, counted))
+}
+
+/// Whether a press is above the limit: one press for each 20 ms, and 25 more. That holds for the player since the start
+/// of the round, where the first 50 presses always count, and for the page since it was loaded. The last press within
+/// the limit must raise the score.
+fn is_too_fast(
+    session: &Session,
+    round: RoundId,
+    key: Direction,
+    since_start: Duration,
+    page_age: Duration,
+) -> bool {
+    let me = session.replica();
+    let own = session.writer(round).map_or((0, 0), Writer::presses);
+    let earlier =
+        session.state().counts(round).filter(|(it, _)| it.player == me.player && *it != me);
+    let (right, left) = earlier.fold(own, |sum, (_, count)| (sum.0 + count.0, sum.1 + count.1));
+    let limit = |time: Duration| time.as_millis() / 20 + 25;
+    let of_player = limit(since_start).max(50).saturating_sub((right + left).into());
+    let of_page = limit(page_age).saturating_sub((own.0 + own.1).into());
+    match (of_player.min(of_page), key) {
+        (0, _) => true,
+        (1, Direction::Right) => right >= left,
+        (1, Direction::Left) => left >= right,
+        _ => false,
+    }
 }
 
 /// All presses that counted in this session, including those that it hides.
