@@ -5,7 +5,7 @@ use std::time::Duration;
 use game::party::{Fouls, Light, RoundKind};
 use game::{Control, Direction, LateStart, Opening, Phase};
 use practice::Clients;
-use practice::clients::player;
+use practice::clients::{config, player};
 use protocol::settings::Settings;
 
 use crate::SECOND;
@@ -165,4 +165,27 @@ fn a_classic_match_is_one_sided_if_one_player_takes_all_by_a_wide_margin() {
         clients.control(0, Control::Next);
         assert_eq!(clients.snapshot(1).was_one_sided(), is_one_sided, "{scores:?}");
     }
+}
+
+#[test]
+fn a_foul_costs_nothing_in_the_next_match() {
+    let mut clients = playing(2, party(1));
+    pass_until_light(&mut clients, Light::Red);
+    clients.press(1, Direction::Left, 1);
+    finish(&mut clients);
+    assert_eq!(clients.session(1).fouls().map(Fouls::presses), Some(1));
+    clients.control(0, Control::Next);
+    start(&mut clients, Control::Rematch(party(1)));
+    let fouls = clients.session(1).fouls().expect("it plays the final");
+    assert_eq!((fouls.presses(), fouls.cost()), (0, Duration::ZERO));
+}
+
+#[test]
+fn fouls_are_shown_only_in_a_final_that_the_player_plays() {
+    assert!(playing(2, party(2)).session(1).fouls().is_none());
+    let mut clients = playing(2, party(1));
+    let latecomer = clients.join(config(2, Opening::Join), Duration::ZERO);
+    clients.pass(SECOND);
+    let session = clients.session(latecomer);
+    assert!(session.lights().is_some() && session.fouls().is_none());
 }

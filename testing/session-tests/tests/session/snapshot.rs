@@ -96,3 +96,19 @@ fn a_result_shows_whose_presses_are_as_regular_as_those_of_a_program() {
     clients.pass(SECOND);
     assert!(!row(&clients, 0, 1).is_mechanical, "the next round has just begun");
 }
+
+#[test]
+fn regular_presses_are_not_held_against_a_player_in_the_next_round_or_match() {
+    for controls in [vec![Control::Next], vec![Control::ToLobby, Control::Start]] {
+        let mut clients = started(2, 3_500);
+        for press in 0..100 {
+            clients.press(1, Direction::Left, 1);
+            clients.pass(Duration::from_micros(100_000 + press % 2 * 500));
+        }
+        crate::await_result(&mut clients, 0, 20);
+        assert!(row(&clients, 0, 1).is_mechanical);
+        controls.into_iter().for_each(|control| clients.control(0, control));
+        crate::await_result(&mut clients, 0, 20);
+        assert!(!row(&clients, 0, 1).is_mechanical);
+    }
+}
