@@ -5,8 +5,12 @@
 mod deafness;
 mod features;
 mod hosts;
+mod meetings;
+mod next_result;
+mod next_round;
 mod owners;
 mod party;
+mod pauses;
 mod results;
 mod rounds;
 mod saved;
@@ -25,11 +29,13 @@ pub(super) use room::testing::{
     sign, stamped, term,
 };
 
-use crate::Writer;
+use crate::{Direction, Writer};
 pub(super) use owners::Owners;
 use script::{Play, Script};
 
 pub(super) const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
+const NEXT_ROUND: RoundId = RoundId { round_no: 2, ..ROUND };
+const NEXT_MATCH: RoundId = RoundId { match_no: 2, ..ROUND };
 
 /// A stage that the first host has called.
 pub(super) fn record(round_no: u8, stage: Stage) -> StageRecord {
@@ -42,7 +48,18 @@ pub(super) fn calling(record: StageRecord) -> Delta {
 
 /// The signed chains of a replica in the first round. Another secret gives another commitment.
 pub(super) fn writer(replica: Replica, secret: u8) -> Writer {
-    let mut writer = Writer::new(ROUND, replica, &Secret([secret; 32]), SECOND);
-    writer.sign(sign(replica.player, writer.commitment().statement(ROUND)));
+    writer_in(ROUND, replica, secret)
+}
+
+/// The entries of a player who has pressed so often in a round.
+fn presses(round: RoundId, index: u64, times: u32) -> Delta {
+    let mut writer = writer_in(round, replica(index), 1);
+    (0..times).for_each(|_| writer.press(Direction::Left));
+    writer.entries()
+}
+
+fn writer_in(round: RoundId, replica: Replica, secret: u8) -> Writer {
+    let mut writer = Writer::new(round, replica, &Secret([secret; 32]), SECOND);
+    writer.sign(sign(replica.player, writer.commitment().statement(round)));
     writer
 }

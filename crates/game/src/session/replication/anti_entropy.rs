@@ -262,4 +262,25 @@ mod tests {
         peer.start_pull();
         assert!(!peer.take_counts(START));
     }
+
+    #[test]
+    fn a_peer_that_was_equal_and_now_differs_gets_a_digest_at_once() {
+        let mut peer = AntiEntropy::default();
+        peer.record_summary_sent(START);
+        peer.record_summary_received(true, true);
+        assert!(peer.next_comparison(START, Duration::ZERO) > START);
+        peer.record_summary_received(false, false);
+        assert_eq!(peer.next_comparison(START, Duration::ZERO), START);
+    }
+
+    #[test]
+    fn a_newcomer_that_is_alone_with_the_host_catches_up_only_once() {
+        let mut peer = AntiEntropy::default();
+        peer.expect_news(false);
+        for is_first in [true, false] {
+            peer.catch_up_alone();
+            assert_eq!(peer.is_catching_up(), is_first);
+            peer.record_comparison(false);
+        }
+    }
 }

@@ -6,8 +6,8 @@ use protocol::handshake::Side;
 use protocol::peer::Message;
 use protocol::stage::Stage;
 
-use super::{Play, SECOND, Script, address, calling, record, replica, writer};
-use crate::{Command, Direction, Input, Output, Phase, limits};
+use super::{NEXT_ROUND, Play, SECOND, Script, address, calling, record, replica, writer};
+use crate::{Command, Control, Direction, Input, Output, Phase, limits};
 use room::count;
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
@@ -104,4 +104,15 @@ fn a_deaf_new_host_still_waits_for_the_other_guests() {
 fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
     assert!(Input::Tick.shows_listening() && room::Input::Tick.shows_listening());
     assert!(!Input::Unloading.shows_listening() && !room::Input::Unloading.shows_listening());
+}
+
+#[test]
+fn a_host_that_was_deaf_after_one_round_does_not_delay_the_next_result() {
+    let mut script = Script::host(2).in_round();
+    script.pass(12 * SECOND);
+    be_deaf(&mut script, 8);
+    script.pass(limits::TALLY);
+    script.control(Control::Next);
+    script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
+    assert!(script.session.state().stage().unwrap().has_result(NEXT_ROUND));
 }

@@ -1,6 +1,7 @@
 //! What the game does as a host, and when its host changes.
 
 use protocol::delta::Delta;
+use protocol::gesture::Gesture;
 use protocol::handshake::Side;
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
@@ -8,7 +9,7 @@ use protocol::membership::Member;
 use protocol::peer::{Hello, Message};
 use room::count;
 
-use super::{Play, Script, claim, config, hello, term};
+use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, term};
 use crate::session::rounds::Rounds;
 use crate::{Control, Direction, Event, Input, Opening, limits};
 
@@ -29,7 +30,7 @@ fn a_new_host_lets_the_guests_that_it_takes_over_catch_up() {
 #[test]
 fn a_lobby_that_nobody_can_find_ends() {
     let mut script = Script::new(config(0, Opening::Create), false);
-    script.pass(5 * super::SECOND);
+    script.pass(5 * SECOND);
     assert_eq!(
         script.snapshot().connection,
         crate::Connection::Ended(crate::Ending::ServerUnreachable)
@@ -108,4 +109,60 @@ fn a_session_knows_which_replica_is_on_which_link() {
     assert_eq!(session.linked_replica(link), Some(super::replica(1)));
     assert_eq!([1, 2].map(|it| session.is_linked_with(super::replica(it))), [true, false]);
     assert!(!session.met_other_application());
+}
+
+#[test]
+fn a_host_forgets_the_oldest_of_too_many_lone_terms() {
+    let mut script = Script::host(1);
+    (0..)
+        .take(limits::LONE_TERMS + 1)
+        .for_each(|it| script.replication().record_lone_term(term(it, 1)));
+    assert_eq!([0, 1].map(|it| script.replication().is_lone(term(it, 1))), [false, true]);
+}
+
+#[test]
+fn a_former_host_does_not_send_the_gestures_of_others_as_its_own() {
+    let mut script = Script::host(3);
+    for positive in [1, 2] {
+        script.receive(script.link(2), Message::Gesture(Gesture::WarmUp { positive, negative: 0 }));
+    }
+    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    script.pass(limits::GESTURE_INTERVAL);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Gesture(_)), 0);
+}
+
+#[test]
+fn a_former_host_neither_forwards_to_its_new_host_nor_waits_for_its_catch_up() {
+    let mut script = Script::host(3).in_round();
+    let link = script.link(1);
+    script.replication().set_catching_up(link, true);
+    (1..=3).for_each(|times| script.merge(&presses(ROUND, 2, times)));
+    script.clear();
+    script.receive(link, Message::Claim(claim(term(2, 1))));
+    script.pass(limits::LIVE_INTERVAL);
+    assert_eq!(count!(script.sent(link), Message::Delta(_) | Message::Counts { .. }), 0);
+    assert!(!script.replication().is_catching_up(link));
+}
+
+#[test]
+fn a_player_that_hosts_again_numbers_its_calls_from_one() {
+    let mut script = Script::host(2).in_round();
+    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    script.lose(1);
+    script.control(Control::EndMatch);
+    let podium = script.session.state().stage().unwrap();
+    assert_eq!((podium.term, podium.step), (term(3, 0), 1));
+}
+
+#[test]
+fn even_a_busy_host_sends_the_name_of_a_newcomer_before_the_report_that_lists_it() {
+    let mut script = Script::host(2);
+    for _ in 0..limits::URGENT.burst {
+        script.control(Control::CloseDoor(true));
+        script.control(Control::CloseDoor(false));
+    }
+    script.clear();
+    script.connect(Side::Answerer, &hello(2, None));
+    let sent = script.sent(script.link(1));
+    assert!(matches!(sent[..], [Message::Delta(_), Message::Presence { .. }]), "{sent:?}");
 }

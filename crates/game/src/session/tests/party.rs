@@ -151,3 +151,11 @@ fn a_player_who_is_left_alone_without_points_does_not_start_late() {
     snapshot.players[0].points = 1;
     assert!(snapshot.late_start().is_some());
 }
+
+#[test]
+fn the_lobby_after_a_match_of_a_crowd_has_no_graded_shares() {
+    let mut script = party_of(CROWD);
+    script.control(Control::EndMatch);
+    script.control(Control::ToLobby);
+    assert_eq!(script.snapshot().settings, party());
+}

@@ -3,13 +3,15 @@
 use alloc::vec::Vec;
 
 use protocol::delta::Delta;
-use protocol::peer::Message;
-use protocol::stage::Stage;
+use protocol::extension::Notice;
+use protocol::peer::{Channel, Message};
+use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
+use protocol::wire;
 use room::testing::Subject;
 use room::{Application, Room};
 
-use super::{calling, record};
+use super::{calling, player, record};
 use crate::session::replication::Replication;
 use crate::{
     Command, Config, Control, Event, Input, Output, RefusalReason, Session, Snapshot, limits,
@@ -60,6 +62,15 @@ pub(super) trait Play {
     /// Goes on to the first instant of the first round.
     fn in_round(self) -> Self;
 
+    /// Goes straight to a later stage.
+    fn skip_to(&mut self, round: RoundId, stage: Stage);
+
+    /// Goes straight to the first instant of a round of so many players.
+    fn skip_to_round(&mut self, round: RoundId, players: u64);
+
+    /// A player sends a notice.
+    fn notice(&mut self, from: u64, notice: &Notice);
+
     fn control(&mut self, control: Control);
 
     fn snapshot(&self) -> Snapshot;
@@ -80,6 +91,21 @@ impl Play for Script {
         }
         self.clear();
         self
+    }
+
+    fn skip_to(&mut self, round: RoundId, stage: Stage) {
+        let step = self.session.state().stage().map_or(0, |held| held.step + 1);
+        self.merge(&calling(StageRecord { round, step, ..record(0, stage) }));
+    }
+
+    fn skip_to_round(&mut self, round: RoundId, players: u64) {
+        let starts_at = self.session.game_time(self.now);
+        self.skip_to(round, Stage::Round { starts_at, roster: (0..players).map(player).collect() });
+    }
+
+    fn notice(&mut self, from: u64, notice: &Notice) {
+        let (link, bytes) = (self.link(from), wire::encode(notice));
+        self.input(Input::Received { link, channel: Channel::Control, bytes });
     }
 
     fn control(&mut self, control: Control) {

@@ -4,13 +4,13 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use proof::key::Secret;
-use protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica};
+use protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
 use protocol::peer::Message;
 use protocol::stage::{RoundId, Stage, StageRecord};
 
 use super::{
-    MICRO, Play, SECOND, Script, calling, claim, player, record, removal, renaming, replica, term,
-    writer,
+    MICRO, Play, ROUND, SECOND, Script, calling, claim, player, record, removal, renaming, replica,
+    term, writer,
 };
 use crate::session::replication::live_interval;
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
@@ -61,7 +61,9 @@ fn a_player_that_hosts_again_does_not_broadcast_what_waited_in_its_former_term()
     let mut script = Script::host(9).in_round();
     (0..2).for_each(|_| press(&mut script));
     script.clear();
-    script.replication().begin_hosting();
+    script.receive(script.link(2), Message::Claim(claim(term(2, 2))));
+    script.lose(2);
+    assert!(script.session.is_host());
     script.pass(limits::LIVE_INTERVAL);
     assert_eq!(count!(script.sent(script.link(1)), Message::Broadcast { .. }), 0);
 }
@@ -218,4 +220,41 @@ fn many_changes_are_saved_once_an_interval() {
     (0..5).for_each(|_| press(&mut script));
     script.pass(limits::SAVE_INTERVAL);
     assert_eq!(count!(script.commands, Command::Save(_)), 2);
+}
+
+#[test]
+fn a_guest_that_starts_over_keeps_its_name_and_plays_at_the_times_of_its_host() {
+    let mut script = Script::guest(1, 2).in_round();
+    let (host, mut hosts) = (script.link(0), script.session.state().clone());
+    let starts_at = script.session.game_time(script.now) + SECOND;
+    let round = Stage::Round { starts_at, roster: [0, 1].map(player).into() };
+    hosts.merge(&calling(StageRecord { step: 2, ..record(1, round) }));
+    for _ in 1..limits::DIGESTS_AHEAD {
+        script.receive(host, Message::Digest(hosts.digest()));
+        script.receive(host, Message::Push { delta: Delta::default(), last: true });
+    }
+    script.receive(host, Message::Digest(hosts.digest()));
+    let state = script.session.state();
+    assert!(state.stage().is_none() && state.profile(player(1)).is_some());
+    script.receive(host, Message::Push { delta: hosts.whole(), last: true });
+    assert_eq!(script.session.playing_time().map(|it| it.start), Some(starts_at));
+}
+
+#[test]
+fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
+    let mut script = Script::guest(1, 2).in_round();
+    script.pass(script.snapshot().round_length() - limits::HIDDEN_FINISH);
+    press(&mut script);
+    script.verifies = false;
+    let (link, stage) = (script.link(0), Some(StageRecord { step: 2, ..record(1, Stage::Result) }));
+    script.receive(link, Message::Delta(Delta { stage, ..renaming(0) }));
+    script.receive(
+        link,
+        Message::Pull { sections: [Section::Counts(ROUND)].into(), everything: true },
+    );
+    script.clear();
+    script.input(Input::Verified { link, are_valid: true });
+    let sent = script.sent(link);
+    let [Message::Push { delta, .. }, ..] = &sent[..] else { panic!("{sent:?}") };
+    assert_eq!(delta.rounds[0].counts[0].negative, 1);
 }

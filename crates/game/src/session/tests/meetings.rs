@@ -1,0 +1,49 @@
+//! What a host takes over from the stage of a parted group.
+
+use core::time::Duration;
+
+use protocol::delta::Team;
+use protocol::settings::Settings;
+use protocol::stage::{RoundId, Stage, StageRecord};
+use room::limits::FIRST_TIME;
+
+use super::{NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
+use crate::limits;
+use crate::session::rounds::{Event, Rounds};
+
+/// A host is at the result of `round`. So long `after` it has met another host, it hears that the other group still
+/// plays the first round. Returns the stage that the host calls.
+fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
+    let (mut owners, settings) = (Owners::new(0, 2), Settings::default().with_teams(true));
+    let next_at = Some(FIRST_TIME);
+    let result = StageRecord { round, settings, next_at, step: 0, ..record(1, Stage::Result) };
+    owners.merge(&calling(result));
+    let mut rounds = Rounds::new(owners.room.now);
+    let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
+    rounds.record_arrival(rival, &owners.rounds_facts());
+    owners.room.now = owners.room.now + after;
+    let playing = record(1, Stage::Round { starts_at: FIRST_TIME, roster: [player(1)].into() });
+    let other = StageRecord { teams: [(player(1), Team::Left)].into(), ..playing };
+    match rounds.join_groups(Some(&other), &owners.rounds_facts())? {
+        Event::Call(record) => Some(*record),
+        event => panic!("{event:?}"),
+    }
+}
+
+#[test]
+fn a_round_that_is_called_again_does_not_keep_the_deadline_of_its_result() {
+    let called = meet(ROUND, Duration::ZERO).unwrap();
+    assert_eq!((called.stage.is_pause(), called.next_at), (false, None));
+}
+
+#[test]
+fn a_result_stands_if_the_meeting_is_over_or_the_other_group_plays_an_earlier_round() {
+    for (round, after) in [(ROUND, limits::MEETING), (NEXT_ROUND, Duration::ZERO)] {
+        assert_eq!(meet(round, after).unwrap().stage, Stage::Result);
+    }
+}
+
+#[test]
+fn the_teams_of_an_earlier_match_are_not_taken_over() {
+    assert_eq!(meet(NEXT_MATCH, Duration::ZERO), None);
+}

@@ -1,0 +1,87 @@
+//! How long votes, holds and deadlines last.
+
+use protocol::peer::{Message, Vote};
+use protocol::stage::{Stage, StageRecord};
+use protocol::time::GameTime;
+use room::count;
+
+use super::{Play, ROUND, SECOND, Script};
+use crate::session::rounds::Event;
+use crate::{Action, Control, Session, limits};
+
+fn ready(script: &mut Script, guest: u64) {
+    let pause = script.session.state().stage().and_then(StageRecord::pause_id).unwrap();
+    script.receive(script.link(guest), Message::Vote { pause, vote: Vote::Ready });
+}
+
+fn deadline(script: &Script) -> Option<GameTime> {
+    script.session.state().stage().unwrap().next_at
+}
+
+fn play_round(script: &mut Script, start: Control) {
+    script.control(start);
+    script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
+}
+
+#[test]
+fn a_player_who_was_ready_in_one_pause_is_not_ready_in_the_next() {
+    let mut script = Script::host(3);
+    ready(&mut script, 1);
+    script.skip_to(ROUND, Stage::Result);
+    ready(&mut script, 2);
+    assert!(script.snapshot().players.iter().map(|it| it.ready).eq([false, false, true]));
+}
+
+#[test]
+fn the_pause_after_a_held_pause_ends_by_itself() {
+    let mut script = Script::host(2);
+    play_round(&mut script, Control::Start);
+    script.control(Control::Hold);
+    assert_eq!(deadline(&script), None);
+    play_round(&mut script, Control::Next);
+    assert!(deadline(&script).is_some());
+}
+
+#[test]
+fn neither_the_podium_nor_the_lobby_is_called_with_the_deadline_of_a_result() {
+    let mut script = Script::host(2);
+    play_round(&mut script, Control::Start);
+    assert!(deadline(&script).is_some());
+    let Session { game, room } = &mut script.session;
+    for control in [Control::EndMatch, Control::ToLobby] {
+        let events =
+            game.with_rounds(room, |it, facts, out| it.handle_control(&control, facts, out));
+        assert!(matches!(&events[..], [Event::Call(it)] if it.next_at.is_none()), "{events:?}");
+    }
+}
+
+#[test]
+fn a_host_who_changes_the_settings_gets_its_whole_time_again() {
+    let mut script = Script::host(2);
+    ready(&mut script, 1);
+    script.pass(3 * SECOND);
+    script.control(Control::Settings(script.snapshot().settings.with_rounds(5)));
+    assert_eq!(script.snapshot().next_in, Some(limits::HOST_PATIENCE));
+}
+
+#[test]
+fn a_host_who_is_no_longer_busy_gets_a_deadline_again() {
+    let mut script = Script::host(2);
+    ready(&mut script, 1);
+    for is_busy in [true, false] {
+        script.session.act(script.now, Action::Busy(is_busy));
+        assert_eq!(deadline(&script).is_none(), is_busy);
+    }
+}
+
+#[test]
+fn an_idle_crowd_hears_of_a_vote_within_a_second() {
+    let mut script = Script::host(limits::PROMPT_REPORTS as u64 + 1);
+    script.pass(limits::DIGEST_INTERVAL);
+    let (guest, checksum) = (script.link(2), script.replication().checksum());
+    script.receive(guest, Message::Checksum(checksum));
+    script.clear();
+    ready(&mut script, 1);
+    script.pass(limits::DIGEST_INTERVAL);
+    assert_eq!(count!(script.sent(guest), Message::Presence { .. }), 1);
+}
