@@ -36,6 +36,8 @@ mod routing;
 mod shell;
 mod socket;
 mod stream;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use io::Report;
 pub use io::{Incoming, Output, WebRtc};

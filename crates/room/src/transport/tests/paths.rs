@@ -1,0 +1,58 @@
+//! What a link forgets when its peer answers or its path changes.
+
+use super::*;
+
+#[test]
+fn an_answer_on_either_path_ends_the_wait_and_tells_the_session_the_path() {
+    let (mut page, mut peer) = Page::linked();
+    page.ping();
+    peer.send(&mut page, Content::Control, b"an answer");
+    page.input(Input::LinkUp { link: LINK });
+    assert_eq!((page.is_relayed, page.transport.next_wake()), (true, None));
+    page.ping();
+    page.input(Input::Received { link: LINK, channel: Channel::Live, bytes: b"a pong".into() });
+    assert_eq!((page.is_relayed, page.transport.next_wake()), (false, None));
+}
+
+#[test]
+fn a_new_direct_path_is_neither_doubted_nor_congested_because_the_former_path_was() {
+    let (mut page, _) = Page::linked();
+    page.input(Input::LinkUp { link: LINK });
+    page.input(Input::Congested { link: LINK });
+    page.ping();
+    page.pass(limits::DOUBT_AFTER);
+    page.input(Input::LinkDown { link: LINK });
+    page.pass(2 * limits::ATTEMPT_INTERVAL);
+    page.clear();
+    page.input(Input::LinkUp { link: page.connection() });
+    page.ping();
+    assert_eq!(page.frames, []);
+    assert_eq!(page.inputs, []);
+}
+
+#[test]
+fn a_direct_path_is_congested_until_it_has_drained() {
+    let (mut page, _) = Page::linked();
+    page.input(Input::LinkUp { link: LINK });
+    let inputs = [Input::Congested { link: LINK }, Input::Drained { link: LINK }];
+    inputs.iter().for_each(|input| page.input(input.clone()));
+    assert_eq!(page.inputs, inputs);
+}
+
+#[test]
+fn large_messages_are_acknowledged_once() {
+    let (mut page, mut peer) = Page::linked();
+    for length in [limits::ACKNOWLEDGE_BYTES / 2, limits::ACKNOWLEDGE_BYTES / 2, 1] {
+        peer.send(&mut page, Content::Control, &alloc::vec![0; length]);
+    }
+    assert_eq!(page.frames, [SOCKET]);
+}
+
+#[test]
+fn a_link_sends_its_messages_again_only_once_for_a_new_socket() {
+    let (mut page, _) = Page::linked();
+    page.register(SOCKET);
+    page.clear();
+    page.pass(SECOND);
+    assert_eq!(page.frames, []);
+}
