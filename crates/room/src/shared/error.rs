@@ -97,3 +97,18 @@ impl Reports {
         self.waiting.pop_front()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_that_comes_back_before_the_page_has_looked_is_shown_once_and_stays() {
+        let mut reports = Reports::default();
+        reports.report(Error::Storage);
+        reports.withdraw(|_| true);
+        reports.report(Error::Storage);
+        assert_eq!([reports.poll(), reports.poll()], [Some(Error::Storage), None]);
+        assert_eq!(reports.poll_withdrawn(), None);
+    }
+}

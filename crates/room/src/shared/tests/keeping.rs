@@ -292,3 +292,13 @@ fn a_page_that_closes_keeps_what_it_has_just_received() {
     ana.pass(Duration::ZERO, server);
     assert_eq!(ana.reopen_offline().words().len(), 2);
 }
+
+#[test]
+fn an_edit_can_not_be_undone_after_the_history_is_cleared() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+    ana.add("tea", server);
+    assert!(ana.session.can_revert(Direction::Undo));
+    ana.session.clear_history();
+    assert!(!ana.session.can_revert(Direction::Undo));
+}

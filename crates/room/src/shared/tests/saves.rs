@@ -80,3 +80,13 @@ fn a_page_tells_a_room_that_it_created_from_one_in_which_nobody_is() {
     friend.delta(link, &Board::default());
     assert_eq!(friend.session.origin(), Origin::Found);
 }
+
+#[test]
+fn a_page_saves_no_more_once_its_change_is_saved() {
+    let mut script = Script::host(1);
+    script.write(&note(0, 3)).unwrap();
+    script.pass(2 * SECOND);
+    script.clear();
+    script.pass(9 * SECOND);
+    assert_eq!(crate::count!(script.commands, Command::Save(_)), 0);
+}

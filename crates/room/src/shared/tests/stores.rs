@@ -250,3 +250,26 @@ fn the_rows_of_one_person_stay_together_across_reloads() {
     let words = Tab::new(3, &mut server).words().concat();
     assert!(words == "aaaabbbb" || words == "bbbbaaaa", "{words}");
 }
+
+#[test]
+fn a_device_that_works_again_is_relied_on_even_while_further_changes_wait() {
+    let mut ana = visit();
+    ana.script.write(&note(0, 3)).unwrap();
+    ana.script.session.store_at_once(ana.script.now);
+    assert!(!ana.script.session.application().keeping.is_on_device());
+    ana.script.write(&note(1, 3)).unwrap();
+    ana.script.session.handle_response(ana.script.now, Store::Device, Some(Response::default()));
+    assert!(ana.script.session.application().keeping.is_on_device());
+}
+
+#[test]
+fn a_page_whose_change_was_stored_by_a_friend_reads_before_it_stores_a_friends_change() {
+    let (mut ana, mut ben) = (visit(), Visit::new(2, MemoryStore::default()));
+    ana.server.is_down = true;
+    ana.write(&note(0, 3), 1);
+    ben.write(&note(0, 3), 1);
+    ana.server = ben.server;
+    assert_eq!(ana.pass(1), [(0, READ)]);
+    ana.hear(2, &note(1, 3));
+    assert_eq!(ana.pass(9), [(5_000, READ), (5_000, WRITE)]);
+}

@@ -182,3 +182,33 @@ fn no_member_can_use_up_the_term_numbers_at_once() {
     script.connect(Side::Answerer, &hello(2, Some(term(crate::limits::FIRST_TERM, 2))));
     assert_eq!(script.session.application().state().host_term(), Some(term(1, 0)));
 }
+
+#[test]
+fn a_member_that_is_heard_of_again_is_forgotten_after_the_others() {
+    let mut directory = Directory::default();
+    for players in [1..3, 1..2, 3..MEMBERS as u64] {
+        directory.merge(&entries(players), player(0));
+    }
+    assert_eq!([1, 2].map(|it| directory.remembers(player(it))), [true, false]);
+}
+
+#[test]
+fn a_forgotten_member_leaves_no_removal_behind() {
+    let mut state = RoomState::default();
+    state.merge(&removal(1));
+    state.forget(player(1));
+    assert_eq!(state, RoomState::default());
+}
+
+#[test]
+fn a_standby_link_keeps_no_endless_list_of_forgotten_members() {
+    let (mut script, mut directory) = (Script::guest(1, 3), Directory::default());
+    let (link, mut roster) = (script.connect_guest(2), Roster::new(&directory));
+    roster.queue_players(&Vec::from_iter((9..).map(player).take(2 * MEMBERS + 1)));
+    roster.flush(&directory, script.session.parts_mut().1, link);
+    script.lose(0);
+    directory.merge(&entries([9]), player(1));
+    let room = script.session.parts_mut().1;
+    roster.flush(&directory, room, link);
+    assert_eq!(room.outbox().take_messages(), []);
+}
