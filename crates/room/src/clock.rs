@@ -392,4 +392,25 @@ mod tests {
             assert_eq!(clock.shared(at(9_005)), shared(9_005));
         }
     }
+
+    /// A clock that has taken a burst of samples at `ms`, from a host that is 5 s ahead.
+    fn read_burst(mut clock: Clock, ms: u64) -> Clock {
+        for _ in 0..limits::CLOCK_BURST {
+            assert_eq!(clock.sample(local(ms), shared(ms + 5_000), local(ms)), Ok(()));
+        }
+        clock
+    }
+
+    #[test]
+    fn a_new_host_may_find_its_time_and_is_not_blamed_for_the_steps_of_the_former_host() {
+        let mut clock = read_burst(Clock::default(), 0);
+        clock.resample();
+        for time in [5_000, 90_000] {
+            assert_eq!(clock.sample(local(0), shared(time), local(0)), Ok(()));
+        }
+        clock.resample();
+        let (mut clock, now) = (read_burst(clock, 100_000), local(100_000));
+        let steps = [108_000, 111_000].map(|time| clock.sample(now, shared(time), now));
+        assert_eq!(steps, [Ok(()), Err(ClockJump)]);
+    }
 }

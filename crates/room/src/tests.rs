@@ -7,6 +7,7 @@ mod connections;
 mod handshakes;
 mod hosts;
 mod relay;
+mod returns;
 mod signatures;
 mod standby;
 mod state;

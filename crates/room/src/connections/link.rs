@@ -301,4 +301,19 @@ mod tests {
         assert!(!answerer.accept_description("first", offer.as_deref()));
         assert!(!offerer.accept_description("answer", answer.as_deref()));
     }
+
+    #[test]
+    fn each_restart_of_ice_has_its_own_silence_socket_and_candidates() {
+        let [mut offerer, mut answerer] = ends();
+        let (socket, since) = (SocketId(2), Instant::default());
+        offerer.restart(offerer.address(), socket, since);
+        assert!(!offerer.was_restarted_for(since + limits::PING_TIMEOUT));
+        answerer.negotiation_mut().describe();
+        answerer.answer_restart(socket);
+        assert_eq!([offerer.socket(), answerer.socket()], [socket; 2]);
+        let (sdp_mid, sdp_m_line_index, username_fragment) = (None, None, None);
+        let path =
+            Candidate { candidate: "a path".into(), sdp_mid, sdp_m_line_index, username_fragment };
+        assert_eq!(answerer.negotiation_mut().pass_own(path), None, "it waits for the new answer");
+    }
 }

@@ -5,7 +5,7 @@ use protocol::signalling::{Description, Envelope, Kind, Payload};
 
 use super::*;
 use crate::Output;
-use crate::testing::{Owners, ROOM, address, player};
+use crate::testing::{Owners, ROOM, address, player, removal};
 
 /// A message about a player arrives on the own socket. Returns its event and its outputs.
 fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Output>) {
@@ -115,4 +115,13 @@ fn the_pauses_begin_anew_only_for_a_socket_that_has_stayed_open() {
     signalling.advance(now);
     signalling.handle_closed(now, SocketId(7));
     assert!(signalling.advance(now) <= Some(now + limits::BACKOFF.0));
+}
+
+#[test]
+fn the_allowance_of_a_former_member_is_forgotten() {
+    let mut owners = Owners::new(0, 3);
+    signal(&mut owners, Kind::Offer, 1);
+    owners.state.merge(&removal(1));
+    signal(&mut owners, Kind::Offer, 2);
+    assert!(owners.connections.offers.keys().eq([&player(2)]));
 }

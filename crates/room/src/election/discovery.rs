@@ -460,4 +460,35 @@ mod tests {
         assert!(!search.advance_line(now, me, &|_| false));
         assert_eq!(search.next_step(now, true), Some(DiscoveryStep::DialFirst));
     }
+
+    /// A sweep whose only dial ends like this.
+    fn sweep(search: &mut Discovery, end: DialEnd, searcher: Searcher) -> Conclusion {
+        dial(search, DiscoveryStep::DialFirst, LinkId(1));
+        search.end_dial(LinkId(1), end);
+        search.conclude(START, searcher, true)
+    }
+
+    #[test]
+    fn only_the_last_sweep_says_whether_the_host_is_absent_or_out_of_reach() {
+        let search = &mut Discovery::new(START);
+        let failed = |answered| DialEnd::Gone(Failure::NotOpened { answered });
+        sweep(search, DialEnd::MetGuest, Searcher::Newcomer);
+        sweep(search, failed(false), Searcher::Newcomer);
+        assert!(search.found_nobody());
+        sweep(search, DialEnd::Gone(Failure::BrokenOff), Searcher::Newcomer);
+        assert!(!search.found_nobody());
+        assert_eq!(
+            sweep(search, failed(true), Searcher::Newcomer),
+            Conclusion::End(Ending::NoRoute)
+        );
+    }
+
+    #[test]
+    fn a_refusal_of_an_earlier_sweep_does_not_end_the_session_of_the_last_in_line() {
+        let search = &mut Discovery::after_loss(Vec::from([player(1), player(2)]), START);
+        let later = Ending::Version { theirs: PROTOCOL_VERSION + 1 };
+        sweep(search, DialEnd::Refused(later), Searcher::Member);
+        search.advance_line(START + PATIENCE, player(2), NOBODY);
+        assert_eq!(sweep(search, DialEnd::MetGuest, Searcher::Member), Conclusion::TryAgain);
+    }
 }

@@ -202,3 +202,15 @@ impl Membership {
         Turnover { came, left }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::testing::{Owners, player};
+
+    #[test]
+    fn repeated_goodbyes_take_no_more_memory() {
+        let Owners { mut membership, state, .. } = Owners::new(0, 2);
+        (0..2).for_each(|_| membership.record_goodbye(player(1), &state));
+        assert_eq!(membership.presence.goodbyes, [player(1)]);
+    }
+}

@@ -3,7 +3,7 @@
 use protocol::limits::PLAYERS;
 
 use super::*;
-use crate::testing::{MICRO, Owners, hello, player, removal, replica};
+use crate::testing::{MICRO, Owners, hello, player, removal, replica, term};
 use crate::{Event, Output, RefusalReason, limits};
 
 #[test]
@@ -115,4 +115,18 @@ fn a_new_host_is_recorded_however_many_forgotten_hosts_came_before() {
     }
     assert!(membership.has_followed(player(0)) && membership.has_followed(player(2)));
     assert!(membership.followed().len() <= limits::MEMBERS);
+}
+
+#[test]
+fn an_order_to_remove_a_player_ends_with_its_signature_or_its_term() {
+    let signed_by = removal(1).removals[0].signed_by;
+    let statement = protocol::membership::Removal::statement(player(1), term(1, 0));
+    let mut owners = Owners::new(0, 2);
+    let (membership, facts) = owners.membership();
+    membership.order_removal(player(1), &facts, &mut Outbox::default());
+    let written = [(); 2].map(|()| membership.sign(statement, signed_by, &facts));
+    assert_eq!(written, [Some(removal(1)), None]);
+    membership.order_removal(player(1), &facts, &mut Outbox::default());
+    membership.begin_hosting(term(3, 0), &facts);
+    assert_eq!(membership.sign(statement, signed_by, &facts), None);
 }

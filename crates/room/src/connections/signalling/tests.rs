@@ -211,6 +211,7 @@ fn a_host_address_that_was_taken_away_is_asked_for_again_after_a_pause() {
     signalling.start_hosting(START);
     receive(&mut signalling, START, SocketId(2), Kind::Open);
     receive(&mut signalling, START, SocketId(2), Kind::IdTaken);
+    assert!(!signalling.has_host_socket());
     signalling.take_commands();
     let retry = START + limits::HOST_ADDRESS_RETRY;
     signalling.advance(retry - MICRO);
@@ -228,4 +229,13 @@ fn a_retry_is_put_off_while_the_server_has_not_answered_for_an_address() {
     let retry = START + limits::HOST_ADDRESS_RETRY;
     assert!(signalling.advance(retry) > Some(retry));
     assert_eq!(changes(&mut signalling).0, []);
+}
+
+#[test]
+fn a_socket_is_not_closed_for_its_silence_while_the_page_was_offline() {
+    let mut signalling = signalling(7);
+    signalling.advance(START + SIGNAL_HEARTBEAT);
+    signalling.retry(START + 2 * SIGNAL_HEARTBEAT);
+    signalling.advance(START + 2 * SIGNAL_HEARTBEAT);
+    assert_eq!(signalling.own(), Some(OWN));
 }
