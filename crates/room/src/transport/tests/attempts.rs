@@ -98,3 +98,10 @@ fn a_closed_link_leaves_no_connection_open() {
     page.command(Command::Close { link: LINK });
     assert_eq!(page.commands, [Command::Close { link: LINK }]);
 }
+
+#[test]
+fn the_peer_is_told_once_that_an_attempt_has_failed() {
+    let (mut page, _) = Page::linked();
+    assert!(fails_and_tries_soon(&mut page));
+    assert_eq!(page.frames, [SOCKET]);
+}

@@ -52,7 +52,6 @@ fn large_messages_are_acknowledged_once() {
 fn a_link_sends_its_messages_again_only_once_for_a_new_socket() {
     let (mut page, _) = Page::linked();
     page.register(SOCKET);
-    page.clear();
     page.pass(SECOND);
-    assert_eq!(page.frames, []);
+    assert_eq!(page.frames, [SOCKET; 3], "a probe, a request to resend, and its own messages");
 }

@@ -64,3 +64,16 @@ fn a_socket_that_the_session_has_closed_is_not_replaced() {
     page.pass(limits::SPARE_TIMEOUT);
     assert_eq!(page.commands, []);
 }
+
+#[test]
+fn the_server_is_no_longer_silent_once_anything_arrives() {
+    let heartbeat = Input::Signalled { socket: SOCKET, envelope: Envelope::bare(Kind::Heartbeat) };
+    for incoming in
+        [heartbeat.into(), Incoming::Frame { socket: SOCKET, bytes: Frame::Probe.encode() }]
+    {
+        let (mut page, ..) = with_spare();
+        assert!(page.transport.is_server_silent());
+        page.input(incoming);
+        assert!(!page.transport.is_server_silent());
+    }
+}
