@@ -103,6 +103,12 @@ impl Membership {
         self.presence.goodbyes.retain(|&player| state.is_member(player));
     }
 
+    /// A player has made a new link, so its goodbye no longer holds. The list of connected players may never have
+    /// lacked that player, if this page had no host meanwhile.
+    pub(crate) fn record_return(&mut self, player: PlayerId) {
+        self.presence.goodbyes.retain(|&other| other != player);
+    }
+
     /// As the host: counts who is connected. Returns `None` if that has not changed.
     pub(crate) fn count_presence(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Turnover> {
         if !facts.role.is_host() {

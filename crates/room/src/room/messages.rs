@@ -220,6 +220,7 @@ impl Room {
             Reception::Refused(reason) => self.refuse(app, link, reason),
             Reception::Stranger => self.elect(app, Input::MetStranger(link)),
             Reception::Accepted { is_known } => {
+                self.membership.record_return(hello.replica().player);
                 self.peers.doubt_links_with(hello.replica().player);
                 let stays = self.keep_one_link(app, link);
                 self.elect(app, Input::Claim(link, hello.claim, Via::Hello));

@@ -24,6 +24,18 @@ fn a_goodbye_ends_when_the_host_reports_that_the_player_is_back() {
 }
 
 #[test]
+fn a_goodbye_ends_when_the_player_is_back_before_any_report_has_missed_it() {
+    let mut script = Script::guest(2, 3);
+    script.receive(script.link(0), Message::Bye);
+    assert!(has_left(&script, 0));
+    script.connect(Side::Offerer, &hello(0, Some(term(2, 0))));
+    script.report_presence(&[0, 2]);
+    script.lose(0);
+    assert!(script.is_host());
+    assert!(!has_left(&script, 0), "it has vanished, and may play on");
+}
+
+#[test]
 fn the_goodbyes_of_former_members_are_forgotten() {
     let mut script = Script::host(3);
     script.receive(script.link(1), Message::Bye);
