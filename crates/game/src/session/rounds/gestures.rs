@@ -7,7 +7,7 @@ use protocol::gesture::{Gesture, Reaction};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
 use protocol::peer::Message;
-use protocol::stage::Stage;
+use protocol::stage::{RoundId, Stage};
 use protocol::time::Instant;
 
 use super::{Event, Facts, Rounds};
@@ -22,6 +22,8 @@ use room::TokenBucket;
 pub(super) struct Gestures {
     /// The presses of → and ← of every player who has pressed a key in this lobby.
     warm_ups: Vec<(PlayerId, (u32, u32))>,
+    /// The round of the last stage that this page has seen. Each lobby has its own.
+    round: Option<RoundId>,
     waiting: Vec<(PlayerId, Gesture)>,
     sent_at: Option<Instant>,
     /// How many reactions this player may still show.
@@ -31,7 +33,7 @@ pub(super) struct Gestures {
 impl Gestures {
     pub(super) const fn new(now: Instant) -> Self {
         let reactions = TokenBucket::new(limits::OWN_REACTIONS, now);
-        Self { warm_ups: Vec::new(), waiting: Vec::new(), sent_at: None, reactions }
+        Self { warm_ups: Vec::new(), round: None, waiting: Vec::new(), sent_at: None, reactions }
     }
 
     /// Records a warm-up, or returns the event of a reaction.
@@ -123,7 +125,8 @@ impl Rounds {
     /// Sends the gestures that wait: as a guest to the host, as the host to all guests.
     pub(crate) fn advance_gestures(&mut self, facts: &Facts, out: &mut Outbox) {
         let now = facts.now;
-        if facts.state().stage().is_none_or(|record| record.stage != Stage::Lobby) {
+        let round = facts.state().stage().map(|record| record.round);
+        if core::mem::replace(&mut self.gestures.round, round) != round {
             self.gestures.warm_ups.clear();
         }
         if self.gestures.waiting.is_empty() {

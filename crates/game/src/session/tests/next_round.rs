@@ -6,7 +6,7 @@ use protocol::delta::{LiveCount, PlacedReplica};
 use protocol::extension::Notice;
 use protocol::handshake::Side;
 use protocol::peer::Message;
-use protocol::stage::Stage;
+use protocol::stage::{RoundId, Stage};
 use room::count;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, hello, player, presses, replica};
@@ -109,4 +109,14 @@ fn a_match_without_teams_puts_nobody_into_a_team() {
     script.skip_to(ROUND, Stage::Result);
     script.control(Control::ToLobby);
     assert!(script.in_round().snapshot().players.iter().map(|it| it.team).eq([None; 2]));
+}
+
+#[test]
+fn a_player_who_has_missed_a_whole_match_sees_no_warm_ups_of_the_lobby_before() {
+    let mut script = Script::guest(1, 2);
+    script.input(Input::Press { direction: Direction::Left, at: script.now });
+    for (match_no, warm_up) in [(1, (0, 1)), (2, (0, 0))] {
+        script.skip_to(RoundId { match_no, round_no: 0 }, Stage::Lobby);
+        assert_eq!(script.snapshot().players[1].warm_up, warm_up);
+    }
 }
