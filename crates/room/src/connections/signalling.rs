@@ -51,7 +51,7 @@ pub(crate) struct Signalling {
     own: Option<Socket>,
     /// The last socket under the player's own address that the server has registered.
     registered: Option<SocketId>,
-    /// When the socket under the player's own address is opened again.
+    /// When the socket under the player's own address is opened again; `None` while that socket exists.
     reopen_at: Option<Instant>,
     failures: u32,
     /// The sockets of the host, while this player hosts.
@@ -238,7 +238,7 @@ impl Signalling {
 
     /// Does the work that is due, and returns the next deadline.
     pub(crate) fn advance(&mut self, now: Instant) -> Option<Instant> {
-        if self.own.is_none() && self.reopen_at.is_some_and(|at| at <= now) {
+        if self.reopen_at.is_some_and(|at| at <= now) {
             self.open_own(now);
         }
         if let Some(host) = &mut self.host {
@@ -246,9 +246,8 @@ impl Signalling {
         }
         self.beat(now);
         let heartbeats = self.sockets().map(|socket| socket.heartbeat_at).min();
-        let reopening = if self.own.is_none() { self.reopen_at } else { None };
         let retry = self.host.as_ref().and_then(HostSockets::retry_at);
-        [heartbeats, reopening, retry].into_iter().flatten().min()
+        [heartbeats, self.reopen_at, retry].into_iter().flatten().min()
     }
 
     /// Sends the heartbeats that are due, and closes the sockets that are lost.

@@ -76,7 +76,7 @@ impl Transport {
             }
             Command::CloseSocket { socket } => {
                 match self.socket.take_if(|it| it.name() == socket) {
-                    Some(mut own) => own.close(&mut self.shell),
+                    Some(own) => own.close(&mut self.shell),
                     None => self.shell.command(command),
                 }
             }

@@ -89,9 +89,9 @@ impl Socket {
         }
     }
 
-    pub(super) fn close(&mut self, shell: &mut Shell) {
-        let spare = self.spare.take().map(|(spare, _)| spare);
-        for socket in self.current.take().into_iter().chain(spare) {
+    pub(super) fn close(&self, shell: &mut Shell) {
+        let spare = self.spare.map(|(spare, _)| spare);
+        for socket in self.current.into_iter().chain(spare) {
             shell.command(Command::CloseSocket { socket });
         }
     }
@@ -196,7 +196,7 @@ impl Socket {
         }
     }
 
-    fn fail(&mut self, shell: &mut Shell) -> Change {
+    fn fail(&self, shell: &mut Shell) -> Change {
         self.close(shell);
         shell.report(Input::SocketClosed { socket: self.name });
         Change::Closed
