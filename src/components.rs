@@ -34,6 +34,7 @@ pub(crate) use results::steps::steps;
 pub(crate) use results::story::{Verdict, standing};
 pub(crate) use round::canvas;
 pub(crate) use round::canvas::{Canvas, use_canvas};
+pub(crate) use round::lost_focus::LostFocus;
 pub(crate) use round::paddles::{Paddles, taps_beside_paddles};
 pub(crate) use round::race::{is_announcing, racetrack};
 pub(crate) use round::timer::{Clock, TrafficLight, dots};
@@ -48,7 +49,7 @@ pub(crate) use shared::preferences::{
 };
 pub(crate) use shared::reaction_pictures::ReactionPictures;
 pub(crate) use shared::reactions::ReactionSheet;
-pub(crate) use shared::room::{Caveats, EarlyEnd, GameCode, LostFocus, Room, use_room};
+pub(crate) use shared::room::{Caveats, EarlyEnd, GameCode, Room, use_room};
 pub(crate) use shared::seesaw::{PlainSeesaw, Rider};
 pub(crate) use shared::sheet::{AboveSheets, InOpenSheet, Sheet, show_sheet};
 pub(crate) use shared::switch::Switch;

@@ -6,6 +6,7 @@
 pub(crate) mod cooldown;
 pub(crate) mod dismissal;
 pub(crate) mod fingers;
+pub(crate) mod focus_warning;
 pub(crate) mod gamepad;
 pub(crate) mod key_sets;
 pub mod keyboard;

@@ -5,7 +5,7 @@ use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusOptions, HtmlElement};
 
-use crate::browser;
+use crate::browser::{self, page_lifecycle};
 use crate::view_model::Page;
 
 /// The attribute of the `html` element that names the page that is shown.
@@ -14,16 +14,15 @@ const PAGE: &str = "data-page";
 /// The value of that attribute in `index.html`, before the app is loaded.
 const SHELL: &str = "shell";
 
-/// Whether key presses go to this window.
+/// Whether this page is visible while key presses go to another window. A hidden tab gets the focus when it is shown.
 #[must_use]
-pub(crate) fn window_has_focus() -> bool {
-    browser::document().has_focus().unwrap_or(true)
+pub(crate) fn is_elsewhere() -> bool {
+    page_lifecycle::is_visible() && !browser::document().has_focus().unwrap_or(true)
 }
 
-/// Calls `on_change` with [`window_has_focus`] when the window gains or loses the focus, until the
-/// listeners are dropped.
-pub(crate) fn listen(on_change: impl Fn(bool) + Clone + 'static) -> [EventListener; 2] {
-    browser::listen(["focus", "blur"], move || on_change(window_has_focus()))
+/// Calls `on_change` with [`is_elsewhere`] when that may have changed, until the listeners are dropped.
+pub(crate) fn listen(on_change: impl Fn(bool) + Clone + 'static) -> [EventListener; 3] {
+    browser::listen(["focus", "blur", "visibilitychange"], move || on_change(is_elsewhere()))
 }
 
 /// Moves the focus to the heading when the page changes, so that a screen reader announces the new page. Within one

@@ -34,7 +34,7 @@ impl GamePage {
         let (props, snapshot) = (ctx.props(), self.entry.snapshot());
         let is_offline = !self.window_state.is_online && props.game.is_some();
         let presses_are_lost =
-            !self.window_state.has_focus && snapshot.is_some_and(|it| view_model::is_running(it));
+            self.window_state.lacks_focus && snapshot.is_some_and(|it| view_model::is_running(it));
         let (code, reception) = (self.reception.code(), self.reception.switch());
         let caveats = self.entry.playing().and_then(|it| text::caveats(words, it.shown().view()?));
         let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());

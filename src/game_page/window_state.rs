@@ -6,43 +6,43 @@ use yew::prelude::*;
 use crate::browser::{focus, online, reachable_origin};
 
 pub(crate) enum Msg {
-    Focus(bool),
+    LacksFocus(bool),
     Online(bool),
     Origin(String),
 }
 
 pub(super) struct WindowState {
-    /// Whether key presses go to this window.
-    pub(super) has_focus: bool,
+    /// Whether the page is visible while key presses go to another window.
+    pub(super) lacks_focus: bool,
     pub(super) is_online: bool,
     /// The origin at which other machines reach the page, if it differs from the page's own origin.
     pub(super) origin: Option<AttrValue>,
-    _listeners: [[EventListener; 2]; 2],
+    _listeners: ([EventListener; 3], [EventListener; 2]),
 }
 
 impl WindowState {
     /// `send` must forward its messages to [`Self::update`]. Only a page that invites others needs the origin.
     pub(super) fn new(needs_origin: bool, send: Callback<Msg>) -> Self {
-        let (on_focus, on_online) = (send.reform(Msg::Focus), send.reform(Msg::Online));
+        let (on_focus, on_online) = (send.reform(Msg::LacksFocus), send.reform(Msg::Online));
         if needs_origin {
             reachable_origin::ask(move |origin| send.emit(Msg::Origin(origin)));
         }
         Self {
-            has_focus: focus::window_has_focus(),
+            lacks_focus: focus::is_elsewhere(),
             is_online: online::is_online(),
             origin: None,
-            _listeners: [
+            _listeners: (
                 focus::listen(move |it| on_focus.emit(it)),
                 online::listen(move |it| on_online.emit(it)),
-            ],
+            ),
         }
     }
 
     /// Returns whether the page must be drawn again.
     pub(super) fn update(&mut self, msg: Msg) -> bool {
         match msg {
-            Msg::Focus(has_focus) if has_focus == self.has_focus => return false,
-            Msg::Focus(has_focus) => self.has_focus = has_focus,
+            Msg::LacksFocus(lacks_focus) if lacks_focus == self.lacks_focus => return false,
+            Msg::LacksFocus(lacks_focus) => self.lacks_focus = lacks_focus,
             Msg::Online(is_online) => self.is_online = is_online,
             Msg::Origin(origin) => self.origin = Some(origin.into()),
         }

@@ -1,5 +1,5 @@
-//! A warning that appears only if its cause lasts. A page that comes back from the background lacks its connection or
-//! the focus for a moment, and a warning about that would only flash.
+//! A warning that appears only if its cause lasts. A page that comes back from the background lacks its connection
+//! for a moment, and a warning about that would only flash.
 
 use yew::prelude::*;
 

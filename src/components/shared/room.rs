@@ -5,9 +5,6 @@ use std::rc::Rc;
 use protocol::join_code::JoinCode;
 use yew::prelude::*;
 
-use super::delayed_warning::DelayedWarning;
-use crate::components::use_words;
-
 /// The surroundings of a page.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Room {
@@ -50,12 +47,4 @@ pub(crate) fn Caveats() -> Html {
 pub(crate) fn EarlyEnd() -> Html {
     let room = use_room();
     html! { <p class="early-end">{ room.early_end.clone() }</p> }
-}
-
-/// The warning over the paddles while another window has the keyboard. A page without paddles leaves it out.
-#[component]
-pub(crate) fn LostFocus() -> Html {
-    let (words, room) = (use_words(), use_room());
-    let warning = room.presses_are_lost.then(|| words.keys_go_elsewhere());
-    html! { <p class="elsewhere" role="alert"><DelayedWarning {warning} /></p> }
 }

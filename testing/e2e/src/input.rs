@@ -5,6 +5,8 @@ mod keyboard;
 mod thumbs;
 mod touch;
 
+use std::time::SystemTime;
+
 use anyhow::{Result, bail, ensure};
 use serde::Deserialize;
 use serde_json::json;
@@ -68,6 +70,20 @@ impl Browser {
     /// Clicks the first element that a selector finds, with the mouse.
     pub async fn click_at(&self, selector: &str) -> Result<()> {
         Ok(self.driver().find(By::Css(selector)).await?.click().await?)
+    }
+
+    /// Double-clicks a point of the viewport. Both clicks have one time stamp, however slow the machine is.
+    pub async fn double_click_at(&self, (x, y): (u32, u32)) -> Result<()> {
+        let now = SystemTime::UNIX_EPOCH.elapsed()?.as_secs_f64();
+        for count in [1, 2] {
+            for kind in ["mousePressed", "mouseReleased"] {
+                let event = json!({
+                    "type": kind, "x": x, "y": y, "button": "left", "clickCount": count, "timestamp": now,
+                });
+                self.cdp()?.send_raw("Input.dispatchMouseEvent", event).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Waits for a form field, and types a text in place of its value.

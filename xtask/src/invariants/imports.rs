@@ -91,6 +91,7 @@ const ROWS: &[Row] = &[
         "components",
         &[
             "crate::input::fingers",
+            "crate::input::focus_warning",
             "crate::browser::grace",
             "crate::browser::sheets",
             "crate::browser::canvas",

@@ -21,6 +21,7 @@ mod join_code;
 mod lab;
 mod links;
 mod lobby;
+mod lost_focus;
 mod membership;
 mod names;
 mod networks;

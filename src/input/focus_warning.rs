@@ -1,0 +1,51 @@
+//! Keeps a click on the warning about a lost focus from the paddles beneath the warning.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::timers::callback::Timeout;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, PointerEvent};
+
+use crate::browser;
+
+/// How long the warning outlasts its cause, in milliseconds. A window gets the focus before it gets the click that gave
+/// it the focus, and that click must still hit the warning.
+const LINGER_MS: u32 = 500;
+
+/// The limits of a double click, in milliseconds and in pixels. A later click comes from somebody who has seen the
+/// paddle. The browser's own count of clicks is not in `pointerdown`.
+const DOUBLE_CLICK_MS: f64 = 250.0;
+const DOUBLE_CLICK_PX: u32 = 4;
+
+/// Call this when the focus returns. Calls `on_end` when the warning may go, unless the timer is dropped first.
+pub(crate) fn linger(on_end: impl FnOnce() + 'static) -> Timeout {
+    Timeout::new(LINGER_MS, on_end)
+}
+
+/// Calls `on_input` for each click, tap and key in the window, until the listeners are dropped. A click or a double
+/// click on the warning reaches no element.
+pub(crate) fn listen(
+    warning: Element,
+    on_input: impl Fn() + Clone + 'static,
+) -> [EventListener; 2] {
+    let (window, options) = (browser::window(), EventListenerOptions::run_in_capture_phase());
+    let (on_key, mut on_warning) = (on_input.clone(), None);
+    [
+        EventListener::new_with_options(&window, "keydown", options, move |_| on_key()),
+        EventListener::new_with_options(&window, "pointerdown", options, move |event| {
+            let click: &PointerEvent = event.unchecked_ref();
+            let is_second = on_warning.take().is_some_and(|first| is_double_click(&first, click));
+            on_warning = (click.target().as_ref() == Some(warning.as_ref())).then(|| click.clone());
+            if on_warning.is_some() || is_second {
+                click.stop_propagation();
+            }
+            on_input();
+        }),
+    ]
+}
+
+fn is_double_click(first: &PointerEvent, second: &PointerEvent) -> bool {
+    second.pointer_type() == "mouse"
+        && second.time_stamp() - first.time_stamp() < DOUBLE_CLICK_MS
+        && second.client_x().abs_diff(first.client_x()) <= DOUBLE_CLICK_PX
+        && second.client_y().abs_diff(first.client_y()) <= DOUBLE_CLICK_PX
+}
