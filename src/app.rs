@@ -8,6 +8,7 @@ mod home;
 mod lab_page;
 mod mount;
 mod newcomer;
+mod own_players;
 mod second_part;
 mod update_notice;
 mod view;
@@ -65,12 +66,7 @@ enum Msg {
     Named(Profile),
     /// The host has answered a knock with the link.
     Admitted(Invitation),
-    /// The answer of the other tabs to a [`Newcomer`].
-    OtherTab(Option<String>),
-    /// Another tab has stored something, such as the end of its lobby.
-    OtherTabChanged,
-    /// The person goes on as the player of the other tab.
-    ContinueHere,
+    Newcomer(newcomer::Msg),
     PreferenceChosen(Preference),
     /// The person wants the scores of the present name to be forgotten.
     ForgetScores,
@@ -153,7 +149,7 @@ impl Component for App {
             Msg::GameResumed(invitation) => {
                 address::go(&Route::Game(invitation));
                 self.follow_address(ctx);
-                self.take_over(ctx);
+                self.resume();
             }
             Msg::GameStarted(profile) => return self.go(ctx, &create_game(profile)),
             Msg::ProfileChosen(profile) => self.choose_profile(profile),
@@ -173,20 +169,16 @@ impl Component for App {
                 self.arrive(ctx, true);
                 // A host who types the code of their own lobby wants a second player.
                 if newcomer::host_of_lobby(invitation.game).is_none() {
-                    self.take_over(ctx);
+                    self.resume();
                 }
             }
-            Msg::OtherTab(player) => {
+            Msg::Newcomer(msg) => {
                 let Some(newcomer) = &mut self.newcomer else { return false };
-                newcomer.hear(player);
-            }
-            Msg::ContinueHere => {
-                self.take_over(ctx);
-                return false;
+                newcomer.update(msg);
             }
             Msg::PreferenceChosen(preference) => self.choose(ctx, preference),
             Msg::ForgetScores => scores::Scores::of(&self.suggestion.name).forget(),
-            Msg::LanguageSet | Msg::OtherTabChanged => {}
+            Msg::LanguageSet => {}
             Msg::Shortcut(shortcut) => {
                 let open = shortcut == Shortcut::Statistics && !self.statistics;
                 return core::mem::replace(&mut self.statistics, open) != open;
@@ -268,9 +260,9 @@ impl App {
         self.suggestion = profile;
     }
 
-    fn take_over(&mut self, ctx: &Context<Self>) {
+    fn resume(&mut self) {
         if let Some(newcomer) = &mut self.newcomer {
-            newcomer.take_over(ctx.link().callback(|()| Msg::AddressChanged));
+            newcomer.resume();
         }
     }
 
@@ -305,11 +297,7 @@ fn load_second_part(ctx: &Context<App>, delay_ms: u32) -> Timeout {
 fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {
     let Content::Join(game) = content else { return None };
     let link = ctx.link();
-    Some(Newcomer::new(
-        game,
-        link.callback(Msg::OtherTab),
-        link.callback(|()| Msg::OtherTabChanged),
-    ))
+    Some(Newcomer::new(game, link.callback(Msg::Newcomer), link.callback(|()| Msg::AddressChanged)))
 }
 
 /// Creates a game with a new invitation, and enters it. Returns the route at which this tab shows the game.

@@ -17,6 +17,7 @@ mod hosted_lobby;
 mod knock;
 mod match_pages;
 mod notices;
+mod parking;
 mod playing;
 mod question;
 mod reception;
@@ -345,6 +346,7 @@ impl GamePage {
             }
             Effect::Leave(game) => {
                 // A player who left by mistake comes back by the link.
+                identity::release(game);
                 identity::park(game);
                 identity::forget(game);
                 ctx.props().on_leave.emit(());

@@ -8,13 +8,14 @@ use protocol::id::GameId;
 use protocol::name::Name;
 use yew::Callback;
 
+use super::own_players::{OwnPlayers, Tab};
 use super::second_part::SecondPart;
 use crate::browser::{self, random};
 use crate::driver::warm_up;
 use crate::storage::identity::{self, Identity};
-use crate::storage::other_tabs::{self, Probe, Takeover};
+use crate::storage::other_tabs::Takeover;
 use crate::storage::person;
-use crate::storage::shared_notes::{HOSTED_LOBBIES, SECOND_PLAYERS};
+use crate::storage::shared_notes::{FORMER_PLAYERS, HOSTED_LOBBIES, SECOND_PLAYERS};
 
 /// What is known of a player in another tab.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,16 +32,25 @@ pub(super) enum OtherTab {
     Closed,
 }
 
+pub(super) enum Msg {
+    /// The tab of the player with this token has answered.
+    Answered(String),
+    /// Another tab has stored something, such as its player or the end of its lobby.
+    StorageChanged,
+    /// The person goes on as the player with this token.
+    Continue(String),
+    /// No tab has handed over that player, and it is not parked.
+    NotHandedOver(String),
+}
+
 pub(super) struct Newcomer {
     game: GameId,
-    on_answer: Callback<Option<String>>,
-    /// The question to the other tabs whether they are in the game.
-    probe: Option<Probe>,
-    /// The token of another tab's player, from that tab's answer or from the parked copy.
-    other_player: Option<String>,
-    has_answer: bool,
-    /// The request for that player, if the person has made one.
+    send: Callback<Msg>,
+    on_arrival: Callback<()>,
+    players: OwnPlayers,
+    /// The request for one of these players, while it is under way.
     takeover: Option<Takeover>,
+    has_lost_player: bool,
     /// The token of the new player whose connection is prepared.
     token: String,
     /// The profile that is offered if another tab has a player.
@@ -49,46 +59,54 @@ pub(super) struct Newcomer {
 }
 
 impl Newcomer {
-    /// Asks the other tabs whether they are in the game. `on_answer` must forward its value to [`Self::hear`].
-    /// `on_change` is called when [`Self::other_tab`] may have changed without an answer.
-    pub(super) fn new(
-        game: GameId,
-        on_answer: Callback<Option<String>>,
-        on_change: Callback<()>,
-    ) -> Self {
-        let answer = on_answer.clone();
-        let done = move |player| answer.emit(player);
-        let probe = Some(Probe::ask(&game.to_string(), other_tabs::LATE_ANSWER_MS, done));
-        let other_player = identity::parked(game).map(|(player, _)| player.token);
-        let token = random::token();
+    /// `send` must forward its messages to [`Self::update`]. `on_arrival` is called once this tab has stored the player of
+    /// another tab.
+    pub(super) fn new(game: GameId, send: Callback<Msg>, on_arrival: Callback<()>) -> Self {
+        let (token, on_storage) = (random::token(), send.clone());
         warm_up(&token);
         Self {
             game,
-            on_answer,
-            probe,
-            other_player,
-            has_answer: false,
+            players: OwnPlayers::find(game, send.reform(Msg::Answered)),
+            send,
+            on_arrival,
             takeover: None,
+            has_lost_player: false,
             token,
             second_player: person::second_player(),
-            _storage: browser::when_storage_changes(move || on_change.emit(())),
+            _storage: browser::when_storage_changes(move || on_storage.emit(Msg::StorageChanged)),
         }
     }
 
-    pub(super) fn other_tab(&self) -> Option<OtherTab> {
-        match (&self.other_player, &self.takeover) {
-            (None, None) => None,
-            (Some(_), None) if !self.has_answer => Some(OtherTab::Silent),
-            (Some(_), None) if host_of_lobby(self.game).is_some() => Some(OtherTab::HostsLobby),
-            (Some(_), None) => Some(OtherTab::Plays),
-            (Some(_), Some(_)) => Some(OtherTab::HandsOver),
-            (None, Some(_)) => Some(OtherTab::Closed),
+    pub(super) fn update(&mut self, msg: Msg) {
+        match msg {
+            Msg::Answered(token) => self.players.hear(token),
+            Msg::StorageChanged => self.players.refresh(),
+            Msg::Continue(token) => self.take_over(token),
+            Msg::NotHandedOver(token) => {
+                self.players.forget(&token);
+                (self.takeover, self.has_lost_player) = (None, true);
+            }
         }
+    }
+
+    /// What is known of the tab of the [likeliest](OwnPlayers::likeliest) player.
+    pub(super) fn other_tab(&self) -> Option<OtherTab> {
+        match self.players.likeliest().map(|player| player.tab) {
+            _ if self.takeover.is_some() => Some(OtherTab::HandsOver),
+            None => self.has_lost_player.then_some(OtherTab::Closed),
+            Some(Tab::Closed | Tab::Silent) => Some(OtherTab::Silent),
+            Some(Tab::Open) if host_of_lobby(self.game).is_some() => Some(OtherTab::HostsLobby),
+            Some(Tab::Open) => Some(OtherTab::Plays),
+        }
+    }
+
+    pub(super) const fn players(&self) -> &OwnPlayers {
+        &self.players
     }
 
     /// The profile that the form offers in place of the device's own, if another tab has a player.
     pub(super) fn second_player(&self) -> Option<&Profile> {
-        self.other_player.is_some().then_some(&self.second_player)
+        self.players.likeliest().and(Some(&self.second_player))
     }
 
     /// Takes the character that the person has chosen for the second player.
@@ -96,22 +114,21 @@ impl Newcomer {
         self.second_player.colour = colour;
     }
 
-    /// Records the token of another tab's player, or `None` if no tab answered.
-    pub(super) fn hear(&mut self, player: Option<String>) {
-        self.has_answer = player.is_some();
-        // A parked player can be taken without an answer.
-        if self.has_answer || self.takeover.is_some() {
-            self.other_player = player;
+    /// Goes on as this browser's player without asking, if there is only one and no window shows it.
+    pub(super) fn resume(&mut self) {
+        if let [only] = self.players.all()
+            && identity::has_unseen_player(self.game)
+        {
+            self.take_over(only.token.clone());
         }
     }
 
-    /// Asks for the player of the other tab. Calls `on_arrival` once this tab has stored it.
-    pub(super) fn take_over(&mut self, on_arrival: Callback<()>) {
-        let Some(token) = &self.other_player else { return };
-        self.probe = None;
-        let on_answer = self.on_answer.clone();
-        let (done, on_silence) = (move || on_arrival.emit(()), move || on_answer.emit(None));
-        self.takeover = Some(Takeover::ask(self.game, token, done, on_silence));
+    fn take_over(&mut self, token: String) {
+        let (on_arrival, send, wanted) =
+            (self.on_arrival.clone(), self.send.clone(), token.clone());
+        let on_silence = move || send.emit(Msg::NotHandedOver(token));
+        self.takeover =
+            Some(Takeover::ask(self.game, &wanted, move || on_arrival.emit(()), on_silence));
     }
 
     /// Prepares the connection of the new player while the person types, if the code for that is loaded.
@@ -128,6 +145,9 @@ impl Newcomer {
         } else {
             person::remember(&profile);
         }
+        for player in self.players.all().iter().filter(|player| player.tab == Tab::Closed) {
+            FORMER_PLAYERS.set(&player.token, Some(""));
+        }
         let fresh = Identity::fresh(Opening::Join, profile);
         Identity { token: self.token.clone(), ..fresh }.save(self.game);
     }
@@ -140,6 +160,7 @@ pub(super) fn host_of_lobby(game: GameId) -> Option<String> {
 
 /// Whether a person who has already given a name must still choose between this browser's player and a new one.
 pub(super) fn must_choose(game: GameId, name: &Name) -> bool {
-    host_of_lobby(game)
-        .map_or_else(|| identity::parked(game).is_some(), |host| host == name.as_str())
+    identity::all_parked(game).any(|player| player.identity.profile.name == *name)
+        || host_of_lobby(game)
+            .map_or_else(|| identity::has_unseen_player(game), |host| host == name.as_str())
 }

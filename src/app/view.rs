@@ -8,7 +8,8 @@ use yew::prelude::*;
 use super::content::Content;
 use super::home::Home;
 use super::lab_page::LabPage;
-use super::newcomer::{Newcomer, OtherTab};
+use super::newcomer::{self, Newcomer, OtherTab};
+use super::own_players::{OwnPlayer, OwnPlayers};
 use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
@@ -181,25 +182,43 @@ impl App {
             Some(OtherTab::HandsOver) => {
                 return html! { <Connecting status={words.loading_game()} /> };
             }
-            Some(OtherTab::HostsLobby | OtherTab::Plays) => Some(words.in_another_tab()),
+            Some(OtherTab::HostsLobby) => Some(words.hosted_in_another_tab()),
+            Some(OtherTab::Plays) => Some(words.in_another_tab()),
             Some(OtherTab::Silent) => Some(words.played_before()),
             Some(OtherTab::Closed) => Some(words.other_tab_closed()),
             None => None,
         };
-        let (profile, label, on_continue) = match self.second_player() {
-            Some(second) => {
-                (second, words.join_as_another(), Some(link.callback(|_| Msg::ContinueHere)))
-            }
-            None => (&self.suggestion, words.join(), None),
+        let (profile, label) = match self.second_player() {
+            Some(second) => (second, words.join_as_another()),
+            None => (&self.suggestion, words.join()),
         };
+        let offers = self.newcomer.as_ref().map_or_else(Vec::new, |it| offers(ctx, it.players()));
         // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
         let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
         html! {
-            <Join title={words.join_the_game()} colour={profile.colour} {hint} {on_continue} {continues_by_default}>
+            <Join title={words.join_the_game()} colour={profile.colour} {hint} {offers} {continues_by_default}>
                 <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}
                     on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
                     on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
             </Join>
         }
     }
+}
+
+/// A label and an action for going on as each of this browser's players, beginning with the likeliest.
+fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<MouseEvent>)> {
+    let words = text::current_language().words();
+    let Some(likeliest) = players.likeliest() else { return Vec::new() };
+    let offer = |OwnPlayer { token, name, .. }: &OwnPlayer| {
+        let label = match name {
+            Some(name) if players.all().len() > 1 => {
+                text::fill(words.continue_as(), &[&text::isolated(name)])
+            }
+            _ => words.continue_here().to_owned(),
+        };
+        let token = token.clone();
+        (label, ctx.link().callback(move |_| Msg::Newcomer(newcomer::Msg::Continue(token.clone()))))
+    };
+    let others = players.all().iter().filter(|player| player.token != likeliest.token);
+    [likeliest].into_iter().chain(others).map(offer).collect()
 }

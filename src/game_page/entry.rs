@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use game::{Connection, Control, Ending, Opening, Snapshot};
-use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use proof::ideal;
@@ -15,12 +14,12 @@ use yew::Callback;
 use super::challenge::{self, Opposition};
 use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
-use crate::browser::{self, address, clock, page_lifecycle, random};
+use crate::browser::{self, address, clock, random};
 use crate::driver::BackendChoice;
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
-use crate::storage::{last_game, person, solo_result};
+use crate::storage::{person, solo_result};
 use crate::text;
 use crate::view_model::{Company, FinishedRound, Page, Route, Seat};
 
@@ -87,37 +86,28 @@ pub(super) struct Callbacks {
 pub(super) struct Entry {
     state: State,
     callbacks: Callbacks,
-    /// `None` while the stored player may belong to another tab, whose parked copy this tab must leave alone.
-    parking: Option<EventListener>,
     _patience: Timeout,
 }
 
 impl Entry {
     /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
     pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
-        let (state, parking) = match game {
-            None => (play_at_this_device(&callbacks), None),
-            // A display must not take the place of the person's parked player.
-            Some(game) if is_display => (display(game, &callbacks), None),
-            Some(game) => match enter(game, &callbacks) {
-                state @ State::CheckingTab(_) => (state, None),
-                state => (state, Some(park_while_hidden(game))),
-            },
+        let state = match game {
+            None => play_at_this_device(&callbacks),
+            Some(game) if is_display => display(game, &callbacks),
+            Some(game) => enter(game, &callbacks),
         };
         let send = callbacks.send.clone();
         let _patience = Timeout::new(PATIENCE_MS, move || send.emit(Msg::PatienceEnded));
-        Self { state, callbacks, parking, _patience }
+        Self { state, callbacks, _patience }
     }
 
     pub(super) fn update(&mut self, msg: Msg) {
-        let Self { state, callbacks, parking, .. } = self;
+        let Self { state, callbacks, .. } = self;
         match msg {
             // This tab is a duplicate, and its user is another player.
             Msg::TabChecked { game, in_use: true, .. } => *state = be_a_stranger(game, callbacks),
-            Msg::TabChecked { game, identity, .. } => {
-                *state = come_back(game, identity, callbacks);
-                *parking = Some(park_while_hidden(game));
-            }
+            Msg::TabChecked { game, identity, .. } => *state = come_back(game, identity, callbacks),
             Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let (key, backend) = (keys.public(), BackendChoice::Browser(keys));
@@ -219,19 +209,6 @@ impl Entry {
     }
 }
 
-/// Lets another tab go on as this tab's player while this one is hidden, or after it is closed.
-fn park_while_hidden(game: GameId) -> EventListener {
-    page_lifecycle::when_seen_or_hidden(move |is_visible| {
-        if is_visible {
-            return identity::unpark(game);
-        }
-        identity::park(game);
-        if let Some(invitation) = address::invitation() {
-            last_game::remember(invitation);
-        }
-    })
-}
-
 /// Enters a game with the identity that this tab stored.
 fn enter(game: GameId, callbacks: &Callbacks) -> State {
     // The tab may have been the game's display before.
@@ -240,7 +217,7 @@ fn enter(game: GameId, callbacks: &Callbacks) -> State {
     if let Route::Display(invitation) = address::route() {
         address::replace(invitation, false);
     }
-    // An unloaded page has parked its player. If that copy is gone, another tab may have taken it.
+    // An unloaded page has parked its player. If that copy has changed, another tab has taken the player.
     let is_unused = identity.incarnation == 0 || identity::is_parked(game);
     if !identity::is_held(game) && is_unused {
         return come_back(game, identity, callbacks);
@@ -286,10 +263,12 @@ fn display(game: GameId, callbacks: &Callbacks) -> State {
     open_key(game, identity, callbacks)
 }
 
-/// Stores an identity for a reload, and looks for its key.
+/// Stores an identity for a reload and for other tabs, and looks for its key.
 fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
-    identity::unpark(game);
     identity.save(game);
+    if !identity.profile.is_display() {
+        identity::park(game);
+    }
     let (name, send) = (identity.token.clone(), callbacks.send.clone());
     browser::open_keys(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
     State::OpeningKey

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Snapshot};
+use game::{Connection, Control, Ending, Snapshot};
 use proof::key::PublicKey;
 use protocol::delta::{Colour, Profile};
 use protocol::id::GameId;
@@ -11,12 +11,13 @@ use yew::Callback;
 
 use super::feedback;
 use super::hosted_lobby::HostedLobby;
+use super::parking::Parking;
 use super::records::Records;
 use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
-use crate::storage::shared_notes::SECOND_PLAYERS;
+use crate::storage::shared_notes::{FORMER_PLAYERS, SECOND_PLAYERS};
 use crate::storage::{last_game, match_settings, person, preferences};
 use crate::view_model::{self, Company, FinishedRound, GameView, Page, Score, Shown};
 
@@ -33,8 +34,8 @@ pub(super) struct Playing {
     shown: Shown,
     records: Records,
     hosted_lobby: Option<HostedLobby>,
-    /// Answers other tabs that ask for this player. A display has no player, and a practice exists in this tab only.
-    _responder: Option<TabResponder>,
+    /// Tells other tabs of this player. A display has no player, and a practice exists in this tab only.
+    _other_tabs: Option<(TabResponder, Parking)>,
 }
 
 impl Playing {
@@ -50,11 +51,6 @@ impl Playing {
             BackendChoice::Practice(_) => Company::Bots,
             BackendChoice::Duel(_) => Company::Partner,
         };
-        let _responder =
-            (company == Company::Online && !identity.profile.is_display()).then(|| {
-                let on_request = callbacks.on_player_requested.clone();
-                TabResponder::of(game, identity.token.clone(), move || on_request.emit(()))
-            });
         // A practice has no link. The address may hold the link of a lobby that stays open during the practice.
         let invitation = match address::invitation() {
             Some(invitation) if company == Company::Online => invitation,
@@ -62,8 +58,16 @@ impl Playing {
         };
         let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
         let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
+        let _other_tabs =
+            (company == Company::Online && !identity.profile.is_display()).then(|| {
+                FORMER_PLAYERS.set(&identity.token, None);
+                let on_request = callbacks.on_player_requested.clone();
+                let responder =
+                    TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
+                (responder, Parking::begin(game))
+            });
         let (shown, records) = (Shown::new(company), Records::default());
-        Box::new(Self { game, identity, driver, shown, records, hosted_lobby: None, _responder })
+        Box::new(Self { game, identity, driver, shown, records, hosted_lobby: None, _other_tabs })
     }
 
     pub(super) const fn driver(&self) -> &Rc<Driver> {
@@ -93,6 +97,9 @@ impl Playing {
         if self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
             preferences::close_sound_offer();
         }
+        if new.connection == Connection::Ended(Ending::Removed) {
+            FORMER_PLAYERS.set(&self.identity.token, Some(""));
+        }
         let hosts = |it: &Rc<Snapshot>| it.is_host() && !has_ended(it);
         if self.is_online_player() && self.shown.snapshot().map(hosts) != Some(hosts(new)) {
             last_game::set_hosting(&self.identity.token, hosts(new));
@@ -112,7 +119,6 @@ impl Playing {
             && self.is_online_player()
             && !has_ended(snapshot)
         {
-            identity::park(self.game);
             last_game::remember(snapshot.invitation);
         }
     }
@@ -156,7 +162,7 @@ impl Playing {
                 person::remember_change(&self.identity.profile, profile);
             }
             self.identity.profile = profile.clone();
-            self.identity.save(self.game);
+            self.store_identity();
         }
         if let Control::Settings(settings) | Control::Rematch(settings) = control
             && self.is_online_player()
@@ -178,9 +184,16 @@ impl Playing {
     pub(super) fn take_colour(&mut self, colour: Colour) {
         self.identity.profile.colour = colour;
         if self.shown.company() == Company::Online {
-            self.identity.save(self.game);
+            self.store_identity();
         }
         self.driver.control(Control::Profile(self.identity.profile.clone()));
+    }
+
+    fn store_identity(&self) {
+        self.identity.save(self.game);
+        if self.is_online_player() {
+            identity::park(self.game);
+        }
     }
 
     /// Gives this tab's player to the tab that asked for it.

@@ -17,10 +17,10 @@ pub(crate) struct JoinProps {
     /// What is known of another tab of the browser that is in the game, or was.
     #[prop_or_default]
     pub(crate) hint: Option<&'static str>,
-    /// Goes on as the player of that tab.
+    /// The label and the action of each button that goes on as the player of such a tab.
     #[prop_or_default]
-    pub(crate) on_continue: Option<Callback<MouseEvent>>,
-    /// Whether going on is the main button, above the form. Otherwise it follows the form.
+    pub(crate) offers: Vec<(String, Callback<MouseEvent>)>,
+    /// Whether the first offer is the main button, above the form. All other offers follow the form.
     #[prop_or_default]
     pub(crate) continues_by_default: bool,
     /// The form for the name.
@@ -31,12 +31,12 @@ pub(crate) struct JoinProps {
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
     let (words, keys) = (use_words(), use_keys());
-    let JoinProps { title, colour, dare, hint, on_continue, continues_by_default, children } =
-        props;
-    let go_on = |is_main: bool| {
+    let JoinProps { title, colour, dare, hint, offers, continues_by_default, children } = props;
+    let (main, others) = offers.split_at(offers.len().min((*continues_by_default).into()));
+    let buttons = |offers: &[(String, Callback<MouseEvent>)], class: Option<&'static str>| {
         html! {
-            if let Some(onclick) = on_continue && is_main == *continues_by_default {
-                <button class={is_main.then_some("primary")} {onclick}>{ words.continue_here() }</button>
+            for (label, onclick) in offers {
+                <button {class} {onclick}>{ label }</button>
             }
         }
     };
@@ -54,9 +54,9 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
             </div>
             <div class="actions">
                 <p class="hint" role="status">{ *hint }</p>
-                { go_on(true) }
+                { buttons(main, Some("primary")) }
                 { children.clone() }
-                { go_on(false) }
+                { buttons(others, None) }
             </div>
         </Frame>
     }

@@ -1,5 +1,6 @@
 //! The [identity of this tab](seesaw_yew::shell::identity) in a game, and the join code that the tab shows.
 
+use protocol::id::GameId;
 use protocol::join_code::JoinCode;
 pub(crate) use seesaw_yew::shell::identity::*;
 
@@ -7,6 +8,11 @@ use crate::browser::storage::Memory;
 
 /// The key of the join code that this tab has shown last.
 const CODE: &str = "seesaw.code";
+
+/// Whether this browser has a player in a game whose tab is hidden or closed.
+pub(crate) fn has_unseen_player(game: GameId) -> bool {
+    all_parked(game).any(|player| player.tab != TabState::Shown)
+}
 
 /// Stores the join code of this tab's game, so that a host keeps it over a reload.
 pub(crate) fn save_code(code: JoinCode) {

@@ -27,7 +27,7 @@ pub(crate) fn recent() -> Option<Invitation> {
     let (at, invitation) = text.split_once(' ')?;
     let (at, invitation): (u64, Invitation) = (at.parse().ok()?, invitation.parse().ok()?);
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
-    (is_recent && identity::parked(invitation.game).is_some()).then_some(invitation)
+    (is_recent && identity::has_unseen_player(invitation.game)).then_some(invitation)
 }
 
 /// Notes that the player with this token has begun to host, or has stopped.
@@ -39,9 +39,9 @@ pub(crate) fn set_hosting(token: &str, is_hosting: bool) {
     }
 }
 
-/// Whether the parked player of a game was its host.
+/// Whether a parked player of a game was its host.
 pub(crate) fn was_hosted_here(game: GameId) -> bool {
-    identity::parked(game).is_some_and(|(player, _)| has_hosted(&player.token))
+    identity::all_parked(game).any(|player| has_hosted(&player.identity.token))
 }
 
 fn has_hosted(token: &str) -> bool {

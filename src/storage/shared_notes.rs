@@ -16,6 +16,10 @@ pub(crate) const HOSTED_LOBBIES: SharedNotes = SharedNotes("seesaw.hosted-lobbie
 /// and colour are not those of the device.
 pub(crate) const SECOND_PLAYERS: SharedNotes = SharedNotes("seesaw.second-players");
 
+/// An empty note for the token of each player whom nobody misses: the host has removed the player, or the person has joined
+/// as another player instead of continuing.
+pub(crate) const FORMER_PLAYERS: SharedNotes = SharedNotes("seesaw.former-players");
+
 impl SharedNotes {
     pub(crate) fn about(self, subject: &str) -> Option<String> {
         Memory::Person.load(self.0)?.lines().find_map(|line| text_of(line, subject)).map(Into::into)
@@ -44,6 +48,15 @@ mod tests {
     use super::*;
 
     wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
+    #[wasm_bindgen_test]
+    fn the_notes_of_version_0_1_7_are_read() {
+        let (game, token) = ("j2wvdwte21rn", "020bnds75jjk38ybcvcsks0qhw");
+        Memory::Person.save("seesaw.hosted-lobbies", &format!("{game} Ana B\n"));
+        Memory::Person.save("seesaw.second-players", &format!("{token} \n"));
+        assert_eq!(HOSTED_LOBBIES.about(game).as_deref(), Some("Ana B"));
+        assert_eq!(SECOND_PLAYERS.about(token).as_deref(), Some(""));
+    }
 
     #[wasm_bindgen_test]
     fn each_subject_has_its_own_note_and_the_oldest_gives_way() {

@@ -66,12 +66,16 @@ catalogue::catalogue! {
         join_as_another: "Join as another player",
         /// Said to somebody who opens a game that another tab of this browser is in.
         in_another_tab: "This game is open in another tab. If you continue here, that tab stops playing.",
+        /// The same if the other tab hosts the lobby.
+        hosted_in_another_tab: "This game is open in another tab. Join as another player to play in both tabs.",
         /// The same if the other tab has not answered.
         played_before: "You have played in this game before.",
         /// Said to somebody who wanted to continue, when the other tab does not answer.
         other_tab_closed: "The other tab has been closed. Join as a new player.",
         /// The button that goes on as the player of the other tab.
         continue_here: "Continue here as the same player",
+        /// The same if this browser has several players in the game. `{0}` is a name.
+        continue_as: "Continue here as {0}",
         start_a_new_game: "Start a new game",
         connecting: "Connecting",
         /// Shown while the second part of the app's code is loaded.

@@ -2,6 +2,8 @@
 //! reload, so that a player who comes back is the same player. A duplicate of the tab begins with a
 //! copy of them; [`other_tabs`](super::other_tabs) lets the two tabs notice that.
 
+mod parking;
+
 use core::time::Duration;
 
 use proof::key::PublicKey;
@@ -14,6 +16,10 @@ use room::{Config, Opening};
 use crate::shell::clock;
 use crate::shell::random;
 use crate::shell::storage::Memory;
+
+#[doc(hidden)]
+pub use parking::{ParkedPlayer, TabState, all_parked};
+pub use parking::{is_parked, park, parked, unpark};
 
 /// The identity of this tab in a room.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -194,47 +200,6 @@ pub fn move_out(room: RoomId) -> String {
     text
 }
 
-/// The key of the player whose tab was hidden last. All tabs can read it.
-const PARKED: &str = "seesaw.parked";
-
-/// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
-/// same link.
-const PARKED_MS: u64 = 8 * 24 * 3_600_000;
-
-/// Stores a copy of this tab's player for other tabs, when this tab is hidden or leaves the room. Phones suspend a
-/// hidden tab, which then can't answer, and may close it.
-pub fn park(room: RoomId) {
-    // If the player has moved to another tab, that tab parks it.
-    if Identity::load(room).is_some() {
-        Memory::Person.save(PARKED, &format!("{room} {} {}", clock::wall_millis(), packed(room)));
-    }
-}
-
-/// Whether the parked player is this tab's player, and no other tab has taken it over.
-#[must_use]
-pub fn is_parked(room: RoomId) -> bool {
-    let key = |player: Identity| (player.token, player.incarnation);
-    let parked = parked(room).map(|(player, _)| key(player));
-    parked.is_some() && parked == Identity::load(room).map(key)
-}
-
-/// Removes the copy of this tab's player.
-pub fn unpark(room: RoomId) {
-    if is_parked(room) {
-        Memory::Person.forget(PARKED);
-    }
-}
-
-/// The player of this room that is parked, and the text for [`move_in`].
-#[must_use]
-pub fn parked(room: RoomId) -> Option<(Identity, String)> {
-    let text = Memory::Person.load(PARKED)?;
-    let (at, player) = text.strip_prefix(&format!("{room} "))?.split_once(' ')?;
-    let is_recent = clock::wall_millis() < at.parse::<u64>().ok()?.saturating_add(PARKED_MS);
-    let identity = Identity::from_text(player.lines().next()?)?;
-    is_recent.then(|| (identity, player.to_owned()))
-}
-
 /// Stores a player that came from another tab, as if this tab were loaded again.
 pub fn move_in(room: RoomId, text: &str) {
     let mut rest = text;
@@ -296,38 +261,5 @@ mod tests {
         assert_eq!(identity().next_incarnation().map(|identity| identity.incarnation), Some(4));
         let last = Identity { incarnation: u16::MAX, ..identity() };
         assert_eq!(last.next_incarnation(), None);
-    }
-}
-
-#[cfg(test)]
-#[cfg(target_arch = "wasm32")]
-mod browser_tests {
-    use wasm_bindgen_test::wasm_bindgen_test;
-
-    use super::*;
-
-    wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
-
-    #[wasm_bindgen_test]
-    fn a_parked_player_can_be_taken_for_eight_days() {
-        let room = RoomId::from_random(11);
-        let player = Identity::fresh(Opening::Join, room::profile("Ana", 3).unwrap());
-        player.save(room);
-        save_session(room, b"two\nlines\n");
-        park(room);
-        // Now this is like another tab.
-        forget(room);
-        assert_eq!(parked(RoomId::from_random(12)), None, "it is of another room");
-        let (found, text) = parked(room).unwrap();
-        assert_eq!(found, player);
-        move_in(room, &text);
-        assert!(is_parked(room));
-        assert_eq!(load_session(room).as_deref(), Some(&b"two\nlines\n"[..]));
-
-        let long_ago = clock::wall_millis() - PARKED_MS;
-        Memory::Person.save(PARKED, &format!("{room} {long_ago} {}", packed(room)));
-        assert_eq!(parked(room), None);
-        forget(room);
-        Memory::Person.forget(PARKED);
     }
 }

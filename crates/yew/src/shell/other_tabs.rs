@@ -145,14 +145,15 @@ impl Takeover {
         let channel =
             send(&(about(REQUEST, token) + &clock::wall_millis().to_string()), on_message);
         let token = token.to_owned();
-        let on_timeout = move || match identity::parked(room).filter(|(it, _)| it.token == token) {
-            Some((_, player)) => {
-                identity::move_in(room, &player);
-                send(&about(TAKEN, &token), drop);
-                done();
-            }
-            None => on_silence(),
-        };
+        let on_timeout =
+            move || match identity::all_parked(room).find(|it| it.identity.token == token) {
+                Some(player) => {
+                    identity::move_in(room, &player.packed);
+                    send(&about(TAKEN, &token), drop);
+                    done();
+                }
+                None => on_silence(),
+            };
         Self { _channel: channel, _timeout: Timeout::new(HANDOVER_MS, on_timeout) }
     }
 }

@@ -60,6 +60,23 @@ impl Memory {
         self.save(key, &text);
     }
 
+    /// The keys that begin with `prefix`.
+    pub(crate) fn keys(self, prefix: &str) -> Vec<String> {
+        let mut keys = Vec::new();
+        let mut add = |key: String| {
+            if key.starts_with(prefix) && !keys.contains(&key) {
+                keys.push(key);
+            }
+        };
+        if let Some(storage) = self.storage() {
+            (0..).map_while(|index| storage.key(index).ok()?).for_each(&mut add);
+        }
+        REFUSED.with_borrow(|refused| {
+            refused.iter().filter(|it| it.0 == self).for_each(|it| add(it.1.clone()));
+        });
+        keys
+    }
+
     /// Whether the text under this key is only in the page's memory.
     #[cfg(feature = "hooks")]
     pub(crate) fn has_refused(self, key: &str) -> bool {

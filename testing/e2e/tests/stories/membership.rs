@@ -102,9 +102,14 @@ fn a_duplicate_that_is_shown_while_it_starts_leaves_the_parked_player_alone() ->
         let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().script::<()>(SHOW_WHEN_IT_ASKS, vec![]).await?;
         until_page(&ben, "window.wasShown").await?;
-        let is_parked: bool =
-            ben.browser().script("return 'seesaw.parked' in localStorage", vec![]).await?;
-        ensure!(is_parked, "the duplicate has removed the parked player");
+        let is_parked: bool = ben
+            .browser()
+            .script(
+                "return Object.values(localStorage).some(it => /^hidden .* Ben$/m.test(it))",
+                vec![],
+            )
+            .await?;
+        ensure!(is_parked, "the duplicate has changed the parked player");
         Ok(())
     })
 }

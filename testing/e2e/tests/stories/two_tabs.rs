@@ -12,6 +12,10 @@ const HALF_A_LAPTOP: Viewport = Viewport { width: 720, height: 770, touch: false
 const ADD: &str = "Join as another player";
 const GO_ON: &str = "Continue here as the same player";
 
+/// Hides the tab, as a new tab does. The headless shell never hides a tab by itself.
+const HIDE: &str = "Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
+    document.dispatchEvent(new Event('visibilitychange'))";
+
 /// Defines `read(selector)`: the numbers that a person sees in the selected elements, drawn or written.
 const READER: &str = "const context = CanvasRenderingContext2D.prototype, { clearRect, fillText } = context;
     let drawn = [];
@@ -138,62 +142,124 @@ fn the_own_code_offers_a_second_player_until_the_hosts_tab_is_closed() -> Result
 }
 
 #[test]
-fn a_laptops_window_shows_the_link_and_its_warning_hides_no_count() -> Result<()> {
-    const LINK_IS_WHOLE: &str = "link.offsetWidth > 200 && link.scrollWidth <= link.clientWidth";
+fn the_hint_in_a_hosts_second_tab_fits_its_main_button() -> Result<()> {
     story(async |testbed| {
-        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
-        for window in windows() {
-            ana.browser().set_viewport(window).await?;
-            until_page(ana, LINK_IS_WHOLE).await?;
-        }
-        start_match(players, 1, round_length::LONGEST).await?;
-        check_lost_focus(ana, [2, 2, 2]).await
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        ana.start_game().await?;
+        open_second_tab(ana).await?;
+        wait_for_main_button(ana, ADD).await?;
+        ana.wait_for_text("Join as another player to play in both tabs").await
     })
 }
 
 #[test]
-fn a_duel_warns_while_another_window_has_the_keyboard() -> Result<()> {
+fn the_link_brings_back_the_player_whose_tab_was_closed() -> Result<()> {
     story(async |testbed| {
-        let [both] = &testbed.players(["Both"]).await?;
-        both.open_landing_page().await?;
-        both.browser().click(Role::Link, "Two players").await?;
-        both.lobby().await?;
-        both.browser().type_characters("ad").await?;
-        both.press_all([Left, Right]).await?;
-        both.round().await?;
-        check_lost_focus(both, [2, 4, 4]).await
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let (browser, link) = (ana.browser(), ana.start_game().await?);
+        ana.lobby().await?.choose(1, round_length::LONGEST).await?;
+        open_second_tab(ana).await?;
+        ana.join_as("Ben").await?.wait_for_number(2).await?;
+        browser.switch_tab().await?;
+        ana.lobby().await?.start().await?;
+        for missing in ["Ben", "Ana"] {
+            ana.round().await?;
+            browser.close_other_tabs().await?;
+            browser.script::<()>(HIDE, vec![]).await?;
+            browser.new_tab().await?;
+            browser.open(&link).await?;
+            press_main_button(ana, &format!("Continue here as {missing}")).await?;
+            ana.round().await?;
+            ana.press(Left, 1).await?;
+            ana.round().await?.wait_for_presses(missing, 1).await?;
+        }
+        Ok(())
     })
 }
 
-/// Half of a laptop's screen, a small laptop, and a large screen.
-fn windows() -> [Viewport; 3] {
-    [(720, 770), (1366, 650), (1920, 1080)].map(|(width, height)| Viewport {
-        width,
-        height,
-        touch: false,
+#[test]
+fn both_players_come_back_after_both_tabs_were_closed() -> Result<()> {
+    story(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let (browser, link) = (ana.browser(), ana.start_game().await?);
+        open_second_tab(ana).await?;
+        ana.join_as("Ben").await?.wait_for_number(2).await?;
+        browser.new_tab().await?;
+        browser.close_other_tabs().await?;
+        browser.open(&link).await?;
+        browser.find(Role::Button, "Continue here as Ben").await?;
+        ana.inspect("7-two-players-to-continue").await?;
+        browser.click(Role::Button, "Continue here as Ana").await?;
+        ana.lobby().await?;
+        browser.new_tab().await?;
+        browser.open(&link).await?;
+        press_main_button(ana, "Continue here as Ben").await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }
 
-/// Takes the focus from a round. In each of the [`windows`], the warning must cover so many paddles, and no number.
-async fn check_lost_focus(player: &Player, paddles: [usize; 3]) -> Result<()> {
-    const LOSE_FOCUS: &str = "document.hasFocus = () => false; dispatchEvent(new Event('blur'))";
-    const COVERED: &str = "const over = document.querySelector('.elsewhere').getBoundingClientRect();
-        return [...document.querySelectorAll('[data-draws], .lane, .timer, .paddle')].filter(part => {
-            const { left, top, right, bottom } = part.getBoundingClientRect();
-            return left < over.right && right > over.left && top < over.bottom && bottom > over.top;
-        }).map(part => part.className)";
-    player.browser().script::<()>(LOSE_FOCUS, vec![]).await?;
-    player.wait_for_text("Click here, or your keys don’t count").await?;
-    for (window, paddles) in windows().into_iter().zip(paddles) {
-        player.browser().set_viewport(window).await?;
-        let covered: Vec<String> = player.browser().script(COVERED, vec![]).await?;
-        ensure!(
-            covered == vec!["paddle"; paddles],
-            "at {} px the warning covers {covered:?}",
-            window.width
-        );
-    }
-    Ok(())
+#[test]
+fn a_second_player_who_was_removed_is_not_missed() -> Result<()> {
+    story(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let browser = ana.browser();
+        ana.start_game().await?;
+        open_second_tab(ana).await?;
+        ana.join_as("Ben").await?;
+        browser.switch_tab().await?;
+        ana.lobby().await?.manage("Ben").await?;
+        browser.click(Role::Button, "Remove").await?;
+        browser.switch_tab().await?;
+        ana.failure().await?;
+        browser.switch_tab().await?;
+        browser.close_other_tabs().await?;
+        open_second_tab(ana).await?;
+        wait_for_main_button(ana, ADD).await
+    })
+}
+
+#[test]
+fn a_guest_who_has_begun_anew_goes_on_as_the_new_player() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        ben.lobby().await?.leave().await?;
+        ben.landing().await?;
+        ben.browser().open(&ana.lobby().await?.link().await?).await?;
+        wait_for_main_button(ben, GO_ON).await?;
+        ben.join_as("Cid").await?;
+        open_second_tab(ben).await?;
+        wait_for_main_button(ben, "Continue here as Cid").await
+    })
+}
+
+#[test]
+fn an_older_form_offers_to_continue_once_a_newer_tab_has_joined() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        let link = ana.start_game().await?;
+        ben.browser().open(&link).await?;
+        wait_for_main_button(ben, "Join").await?;
+        ben.browser().new_tab().await?;
+        ben.join_game(&link).await?;
+        ben.browser().switch_tab().await?;
+        ben.wait_for_text("This game is open in another tab").await?;
+        press_main_button(ben, GO_ON).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
+
+#[test]
+fn the_code_in_a_guests_second_window_makes_no_second_player_of_one_name() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.choose_more("Everybody with the link or the code").await?;
+        ben.browser().new_tab().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        wait_for_main_button(ben, GO_ON).await?;
+        ben.open_landing_page().await?.enter_code("Cid", &code).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
 }
 
 /// Pastes the page's address into a new tab, and waits until that tab has heard from the first.

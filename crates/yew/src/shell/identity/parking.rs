@@ -1,0 +1,222 @@
+//! Copies of the tabs' players in the storage that all tabs share. From such a *parked* copy, another tab can go on as a
+//! player whose own tab is closed, or is suspended and can't answer.
+//!
+//! Each player has a key of its own, so that two tabs never overwrite each other. The key is `seesaw.parked.TOKEN`, and
+//! its value is `STATE ROOM TIME PLAYER`. Versions up to 0.1.7 write one player to `seesaw.parked`, without a state.
+
+use protocol::id::RoomId;
+
+use super::{Identity, is_held, packed};
+use crate::shell::storage::Memory;
+use crate::shell::{clock, page_lifecycle};
+
+/// The beginning of each key.
+const PARKED: &str = "seesaw.parked";
+
+/// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
+/// same link.
+const PARKED_MS: u64 = 8 * 24 * 3_600_000;
+
+/// The most parked players of all rooms; a further one replaces the oldest. Eight sessions of the largest game take a
+/// third of the storage that browsers grant.
+const MOST_PARKED: usize = 8;
+
+/// The state of a tab when it parked its player. A tab that is killed has no time to say that it is closed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TabState {
+    /// The player's session runs in a visible tab.
+    Shown,
+    /// The player's session runs in a hidden tab.
+    Hidden,
+    /// The tab was closed, or has left the room.
+    Closed,
+}
+
+/// A player that a tab has parked.
+pub struct ParkedPlayer {
+    /// Who the player is.
+    pub identity: Identity,
+    /// The last known state of the player's tab.
+    pub tab: TabState,
+    /// The text for [`move_in`](super::move_in).
+    pub(crate) packed: String,
+    key: String,
+    room: RoomId,
+    at_ms: u64,
+}
+
+/// Stores a copy of this tab's player for other tabs. Call this at least when the tab is hidden or leaves the room.
+/// Phones suspend a hidden tab, which then can't answer, and may close it.
+pub fn park(room: RoomId) {
+    // If the player has moved to another tab, that tab parks it.
+    let Some(Identity { token, incarnation, .. }) = Identity::load(room) else { return };
+    let key = format!("{PARKED}.{token}");
+    let mut kept = 1;
+    for other in stored() {
+        let is_same = other.identity.token == token;
+        if is_same && other.identity.incarnation > incarnation {
+            return;
+        }
+        if !is_same && other.is_recent() && kept < MOST_PARKED {
+            kept += 1;
+        } else if other.key != key {
+            Memory::Person.forget(&other.key);
+        }
+    }
+    let state = match (is_held(room), page_lifecycle::is_visible()) {
+        (true, true) => "shown",
+        (true, false) => "hidden",
+        (false, _) => "closed",
+    };
+    Memory::Person.save(&key, &format!("{state} {room} {} {}", clock::wall_millis(), packed(room)));
+}
+
+/// Whether this tab's player is parked, and no other tab has taken it over.
+#[must_use]
+pub fn is_parked(room: RoomId) -> bool {
+    own_copy(room).is_some()
+}
+
+/// Removes the copy of this tab's player.
+pub fn unpark(room: RoomId) {
+    if let Some(copy) = own_copy(room) {
+        Memory::Person.forget(&copy.key);
+    }
+}
+
+/// The player of this room that was parked last, and the text for [`move_in`](super::move_in).
+#[must_use]
+pub fn parked(room: RoomId) -> Option<(Identity, String)> {
+    all_parked(room).next().map(|player| (player.identity, player.packed))
+}
+
+/// The parked players of this room, beginning with the one that was parked last.
+pub fn all_parked(room: RoomId) -> impl Iterator<Item = ParkedPlayer> {
+    stored().into_iter().filter(move |player| player.room == room && player.is_recent())
+}
+
+fn own_copy(room: RoomId) -> Option<ParkedPlayer> {
+    let Identity { token, incarnation, .. } = Identity::load(room)?;
+    all_parked(room).find(|it| it.identity.token == token && it.identity.incarnation == incarnation)
+}
+
+/// The parked players of all rooms, the newest first.
+fn stored() -> Vec<ParkedPlayer> {
+    let mut players: Vec<ParkedPlayer> = Vec::new();
+    for player in Memory::Person.keys(PARKED).into_iter().filter_map(ParkedPlayer::load) {
+        players.insert(players.partition_point(|it| it.at_ms > player.at_ms), player);
+    }
+    players
+}
+
+impl ParkedPlayer {
+    fn load(key: String) -> Option<Self> {
+        let text = Memory::Person.load(&key)?;
+        let (tab, rest) = match text.split_once(' ')? {
+            ("shown", rest) => (TabState::Shown, rest),
+            ("hidden", rest) => (TabState::Hidden, rest),
+            ("closed", rest) => (TabState::Closed, rest),
+            _ => (TabState::Hidden, text.as_str()),
+        };
+        let (room, rest) = rest.split_once(' ')?;
+        let (at_ms, packed) = rest.split_once(' ')?;
+        let (room, at_ms) = (room.parse().ok()?, at_ms.parse().ok()?);
+        let identity = Identity::from_text(packed.lines().next()?)?;
+        Some(Self { identity, tab, packed: packed.to_owned(), key, room, at_ms })
+    }
+
+    fn is_recent(&self) -> bool {
+        clock::wall_millis() < self.at_ms.saturating_add(PARKED_MS)
+    }
+}
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests {
+    use room::Opening;
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::super::{forget, hold, load_session, move_in, save_session};
+    use super::*;
+
+    wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
+    fn empty_room() -> RoomId {
+        let room = RoomId::from_random(11);
+        forget(room);
+        Memory::Person.keys(PARKED).iter().for_each(|key| Memory::Person.forget(key));
+        room
+    }
+
+    fn enter(room: RoomId) -> Identity {
+        let player = Identity::fresh(Opening::Join, room::profile("Ana", 3).unwrap());
+        player.save(room);
+        player
+    }
+
+    /// Parks this tab's player in the past, in the form of version 0.1.7.
+    fn park_earlier(key: &str, room: RoomId, age_ms: u64) {
+        let at_ms = clock::wall_millis() - age_ms;
+        Memory::Person.save(key, &format!("{room} {at_ms} {}", packed(room)));
+    }
+
+    #[wasm_bindgen_test]
+    fn a_parked_player_can_be_taken_for_eight_days() {
+        let room = empty_room();
+        let player = enter(room);
+        save_session(room, b"two\nlines\n");
+        park(room);
+        // Now this is like another tab.
+        forget(room);
+        assert_eq!(parked(RoomId::from_random(12)), None, "it is of another room");
+        let (found, text) = parked(room).unwrap();
+        assert_eq!(found, player);
+        move_in(room, &text);
+        assert!(is_parked(room));
+        assert_eq!(load_session(room).as_deref(), Some(&b"two\nlines\n"[..]));
+
+        unpark(room);
+        park_earlier(PARKED, room, PARKED_MS);
+        assert_eq!(parked(room), None);
+    }
+
+    #[wasm_bindgen_test]
+    fn a_player_has_one_copy_with_the_state_of_its_tab() {
+        let room = empty_room();
+        let states = || Vec::from_iter(all_parked(room).map(|it| it.tab));
+        enter(room);
+        park_earlier(PARKED, room, 1_000);
+        assert_eq!(states(), [TabState::Hidden]);
+        park(room);
+        assert_eq!(states(), [TabState::Closed]);
+        hold(room);
+        park(room);
+        assert_eq!(states(), [TabState::Shown]);
+    }
+
+    #[wasm_bindgen_test]
+    fn a_further_player_replaces_only_the_oldest() {
+        let (room, mut players) = (empty_room(), Vec::new());
+        for minutes in (1..).take(MOST_PARKED) {
+            players.push(enter(room));
+            park_earlier(&format!("{PARKED}.{minutes}"), room, minutes * 60_000);
+        }
+        players.insert(0, enter(room));
+        park(room);
+        assert_eq!(Vec::from_iter(all_parked(room).map(|it| it.identity)), players[..MOST_PARKED]);
+    }
+
+    #[wasm_bindgen_test]
+    fn a_tab_that_wakes_up_leaves_the_copy_of_its_successor_alone() {
+        let room = empty_room();
+        let before = enter(room);
+        let after = before.clone().next_incarnation().unwrap();
+        for identity in [&after, &before] {
+            identity.save(room);
+            park(room);
+        }
+        assert!(!is_parked(room));
+        assert_eq!(parked(room).unwrap().0, after);
+    }
+}

@@ -1,0 +1,38 @@
+//! Keeps the parked copy of this tab's player up to date. From that copy, the browser's other tabs know that the player
+//! is in the game, and can go on as the player when this tab is gone.
+
+use gloo::events::EventListener;
+use protocol::id::GameId;
+
+use crate::browser::{self, address, page_lifecycle};
+use crate::storage::{identity, last_game};
+
+/// Parks the player whenever the tab is shown, hidden or closed, and when this is dropped.
+pub(super) struct Parking {
+    game: GameId,
+    _listeners: ([EventListener; 2], EventListener),
+}
+
+impl Parking {
+    /// Begin and drop this after the driver, which saves the session on the same occasions.
+    pub(super) fn begin(game: GameId) -> Self {
+        identity::park(game);
+        let on_visibility = move |is_visible: bool| {
+            identity::park(game);
+            if !is_visible && let Some(invitation) = address::invitation() {
+                last_game::remember(invitation);
+            }
+        };
+        let _listeners = (
+            browser::listen(["pagehide", "pageshow"], move || identity::park(game)),
+            page_lifecycle::when_seen_or_hidden(on_visibility),
+        );
+        Self { game, _listeners }
+    }
+}
+
+impl Drop for Parking {
+    fn drop(&mut self) {
+        identity::park(self.game);
+    }
+}
