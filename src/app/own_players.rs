@@ -68,7 +68,12 @@ impl OwnPlayers {
         match self.players.iter_mut().find(|player| player.token == token) {
             Some(player) => player.tab = Tab::Open,
             None => {
-                self.players.push(OwnPlayer { token, name: None, tab: Tab::Open, is_former: false })
+                self.players.push(OwnPlayer {
+                    token,
+                    name: None,
+                    tab: Tab::Open,
+                    is_former: false,
+                });
             }
         }
     }
@@ -90,7 +95,7 @@ impl OwnPlayers {
     fn ask(&self, name: &str) -> Probe {
         let on_answer = self.on_answer.clone();
         Probe::ask(name, LATE_ANSWER_MS, move |token| {
-            token.into_iter().for_each(|it| on_answer.emit(it))
+            token.into_iter().for_each(|it| on_answer.emit(it));
         })
     }
 }
