@@ -9,10 +9,7 @@ use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
 
-use crate::action::Direction;
-use crate::limits::PACE_MARGIN;
 use crate::state::GameState;
-use crate::writer::Writer;
 
 /// The most presses that one player can make in `time`, with a burst.
 #[must_use]
@@ -20,38 +17,8 @@ pub fn most_presses(time: Duration) -> u64 {
     steady_presses(time).saturating_add(u64::from(PRESS_BURST))
 }
 
-/// Whether this page may count one more press of its own player, who has `played` the writer's round for so long.
-/// `page_age` is the time since the page was loaded.
-pub(crate) fn has_room_for(
-    direction: Direction,
-    writer: &Writer,
-    state: &GameState,
-    played: Duration,
-    page_age: Duration,
-) -> bool {
-    let me = writer.commitment().replica;
-    let (mut positive, mut negative) = writer.presses();
-    let on_this_page = u64::from(positive + negative);
-    for (replica, count) in state.counts(writer.round()) {
-        if replica.player == me.player && replica != me {
-            positive = positive.saturating_add(count.0);
-            negative = negative.saturating_add(count.1);
-        }
-    }
-    let raises_score = match direction {
-        Direction::Right => positive < negative,
-        Direction::Left => negative < positive,
-    };
-    // The last free press is kept for the side that is behind. Otherwise one of two alternating keys could get them all.
-    let needed = if raises_score { 1 } else { 2 };
-    let in_all = u64::from(positive) + u64::from(negative);
-    // After a crash, the state may lack presses of the player's earlier page. That page can have used up its own time,
-    // so this page has only the time since it was loaded, and the margin that the earlier page has left.
-    in_all + needed <= most_presses(played.saturating_sub(PACE_MARGIN))
-        && on_this_page + needed <= steady_presses(page_age + PACE_MARGIN)
-}
-
-fn steady_presses(time: Duration) -> u64 {
+/// As [`most_presses`], without the burst.
+pub(crate) fn steady_presses(time: Duration) -> u64 {
     let millis = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     millis.saturating_mul(u64::from(PRESSES_PER_SECOND)) / 1_000
 }

@@ -11,6 +11,7 @@ use protocol::id::Replica;
 use protocol::stage::RoundId;
 
 use crate::action::Direction;
+use crate::limits::PACE_MARGIN;
 use crate::pace;
 use crate::state::GameState;
 
@@ -79,6 +80,38 @@ impl Writer {
     /// The player has signed the statement.
     pub const fn sign(&mut self, signed_by: SignedBy) {
         self.commitment.signed_by = Some(signed_by);
+    }
+
+    /// Whether a host would accept one more press of this player, who has `played` the round for so long.
+    /// `page_age` is the time since the page was loaded.
+    pub(crate) fn has_room_for(
+        &self,
+        direction: Direction,
+        state: &GameState,
+        played: Duration,
+        page_age: Duration,
+    ) -> bool {
+        let me = self.commitment.replica;
+        let (mut positive, mut negative) = self.presses();
+        let on_this_page = u64::from(positive + negative);
+        for (replica, count) in state.counts(self.round) {
+            if replica.player == me.player && replica != me {
+                positive = positive.saturating_add(count.0);
+                negative = negative.saturating_add(count.1);
+            }
+        }
+        let raises_score = match direction {
+            Direction::Right => positive < negative,
+            Direction::Left => negative < positive,
+        };
+        // The last free press is kept for the side that is behind. Otherwise one of two alternating keys could get
+        // every press.
+        let needed = if raises_score { 1 } else { 2 };
+        let in_all = u64::from(positive) + u64::from(negative);
+        // After a crash, the state may lack presses of the player's earlier page. That page can have used up its own
+        // time, so this page has only the time since it was loaded, and the margin that the earlier page has left.
+        in_all + needed <= pace::most_presses(played.saturating_sub(PACE_MARGIN))
+            && on_this_page + needed <= pace::steady_presses(page_age + PACE_MARGIN)
     }
 
     /// Counts one press, unless the count is final or has reached the most that a person can press.

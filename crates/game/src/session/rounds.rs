@@ -30,7 +30,7 @@ use crate::action::Direction;
 use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
-use crate::{limits, pace, rules};
+use crate::{limits, rules};
 use finality::Finality;
 use gestures::Gestures;
 use meeting::Meeting;
@@ -155,7 +155,7 @@ impl Rounds {
     }
 
     /// A key was pressed. It counts if the round ran at the time stamp of the key event, and the player is within the
-    /// limit on the [`pace`].
+    /// limit on the [pace](crate::pace).
     pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
         let (state, me) = (facts.state(), facts.me());
         let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
@@ -183,7 +183,7 @@ impl Rounds {
         let direction = rules::direction(key, record.settings, since_start);
         rhythm.press(key, pressed_at);
         let page_age = pressed_at.saturating_since(self.loaded_at);
-        if !pace::has_room_for(direction, writer, state, since_start, page_age) {
+        if !writer.has_room_for(direction, state, since_start, page_age) {
             return None;
         }
         if at + limits::HIDDEN_FINISH < span.ends_at {
