@@ -6,7 +6,7 @@ use yew::Callback;
 
 use crate::storage::identity::{self, TabState};
 use crate::storage::other_tabs::{LATE_ANSWER_MS, Probe};
-use crate::storage::shared_notes::FORMER_PLAYERS;
+use crate::storage::shared_notes::{FORMER_PLAYERS, SECOND_PLAYERS};
 
 /// What is known of a player's tab. The person most likely wants the player whose tab comes first in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,7 +22,6 @@ pub(super) struct OwnPlayer {
     /// `None` if the tab has not parked its player, as in a browser without storage.
     pub(super) name: Option<Name>,
     pub(super) tab: Tab,
-    is_former: bool,
 }
 
 /// Reads the parked players, and asks the other tabs which of them are open.
@@ -56,9 +55,8 @@ impl OwnPlayers {
                 (_, None) => Tab::Silent,
                 (_, Some(_)) => Tab::Open,
             };
-            let is_former = FORMER_PLAYERS.about(&token).is_some();
             self._probes.push(self.ask(&token));
-            self.players.push(OwnPlayer { token, name, tab, is_former });
+            self.players.push(OwnPlayer { token, name, tab });
         }
         self.players.append(&mut open);
     }
@@ -67,14 +65,7 @@ impl OwnPlayers {
     pub(super) fn hear(&mut self, token: String) {
         match self.players.iter_mut().find(|player| player.token == token) {
             Some(player) => player.tab = Tab::Open,
-            None => {
-                self.players.push(OwnPlayer {
-                    token,
-                    name: None,
-                    tab: Tab::Open,
-                    is_former: false,
-                });
-            }
+            None => self.players.push(OwnPlayer { token, name: None, tab: Tab::Open }),
         }
     }
 
@@ -84,8 +75,11 @@ impl OwnPlayers {
     }
 
     /// The player as whom the person most likely wants to go on: one who is missing, or else one of an open tab.
+    /// Among equals, that is the device's own player.
     pub(super) fn likeliest(&self) -> Option<&OwnPlayer> {
-        self.players.iter().min_by_key(|player| (player.is_former, player.tab))
+        self.players.iter().min_by_key(|OwnPlayer { token, tab, .. }| {
+            (FORMER_PLAYERS.about(token).is_some(), *tab, SECOND_PLAYERS.about(token).is_some())
+        })
     }
 
     pub(super) fn all(&self) -> &[OwnPlayer] {

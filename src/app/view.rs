@@ -9,7 +9,7 @@ use super::content::Content;
 use super::home::Home;
 use super::lab_page::LabPage;
 use super::newcomer::{self, Newcomer, OtherTab};
-use super::own_players::{OwnPlayer, OwnPlayers};
+use super::own_players::{OwnPlayer, OwnPlayers, Tab};
 use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
@@ -209,10 +209,11 @@ impl App {
 fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<MouseEvent>)> {
     let words = text::current_language().words();
     let Some(likeliest) = players.likeliest() else { return Vec::new() };
-    let offer = |OwnPlayer { token, name, .. }: &OwnPlayer| {
+    let offer = |OwnPlayer { token, name, tab }: &OwnPlayer| {
         let label = match name {
             Some(name) if players.all().len() > 1 => {
-                text::fill(words.continue_as(), &[&text::isolated(name)])
+                let label = if *tab == Tab::Open { words.move_here() } else { words.continue_as() };
+                text::fill(label, &[&text::isolated(name)])
             }
             _ => words.continue_here().to_owned(),
         };

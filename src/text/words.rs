@@ -76,6 +76,8 @@ catalogue::catalogue! {
         continue_here: "Continue here as the same player",
         /// The same if this browser has several players in the game. `{0}` is a name.
         continue_as: "Continue here as {0}",
+        /// The same for a player whose tab is open.
+        move_here: "Move {0} to this tab",
         start_a_new_game: "Start a new game",
         connecting: "Connecting",
         /// Shown while the second part of the app's code is loaded.

@@ -182,19 +182,23 @@ fn both_players_come_back_after_both_tabs_were_closed() -> Result<()> {
     story(async |testbed| {
         let ana = &testbed.player("Ana", Device::Desktop).await?;
         let (browser, link) = (ana.browser(), ana.start_game().await?);
+        let second = "W".repeat(20);
+        let as_second = format!("Continue here as {second}");
         open_second_tab(ana).await?;
-        ana.join_as("Ben").await?.wait_for_number(2).await?;
+        ana.join_as(&second).await?.wait_for_number(2).await?;
         browser.new_tab().await?;
         browser.close_other_tabs().await?;
         browser.open(&link).await?;
-        browser.find(Role::Button, "Continue here as Ben").await?;
+        browser.find(Role::Button, &as_second).await?;
+        browser.set_viewport(Viewport { width: 320, ..HALF_A_LAPTOP }).await?;
         ana.inspect("7-two-players-to-continue").await?;
-        browser.click(Role::Button, "Continue here as Ana").await?;
+        press_main_button(ana, "Continue here as Ana").await?;
         ana.lobby().await?;
         browser.new_tab().await?;
         browser.open(&link).await?;
-        press_main_button(ana, "Continue here as Ben").await?;
-        ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+        browser.find(Role::Button, "Move Ana to this tab").await?;
+        press_main_button(ana, &as_second).await?;
+        ana.lobby().await?.wait_for_players(&["Ana", &second]).await
     })
 }
 
@@ -228,7 +232,7 @@ fn a_guest_who_has_begun_anew_goes_on_as_the_new_player() -> Result<()> {
         wait_for_main_button(ben, GO_ON).await?;
         ben.join_as("Cid").await?;
         open_second_tab(ben).await?;
-        wait_for_main_button(ben, "Continue here as Cid").await
+        wait_for_main_button(ben, "Move Cid to this tab").await
     })
 }
 
