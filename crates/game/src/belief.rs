@@ -97,7 +97,7 @@ impl Belief<'_> {
             return;
         };
         delta.retain_members(is_member);
-        pace::retain_counts(&mut delta.counts, &mut |count, kept| {
+        pace::retain_counts(delta, &mut |count, kept| {
             let presses = pace::presses_with(self.held, round, count, kept);
             keeps(presses.is_some_and(|presses| presses <= most))
         });

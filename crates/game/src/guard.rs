@@ -151,7 +151,7 @@ impl Guard<'_> {
         }
         delta.retain_members(is_member);
         let mut verdict = Ok(());
-        pace::retain_counts(&mut delta.counts, &mut |count, kept| {
+        pace::retain_counts(delta, &mut |count, kept| {
             let checked = self.check_pace(stage, round, count, kept);
             // The guest is not to blame for a count that it only forwards. Nor is it to blame for its own count in a
             // catch-up: this host may have slept, which stops its clock.

@@ -1,10 +1,9 @@
 //! The most presses that a person can make in a given time. A page counts no more than that, and a host refuses
 //! higher counts.
 
-use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::Count;
+use protocol::delta::{Count, RoundDelta};
 use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
@@ -57,8 +56,9 @@ pub(crate) fn presses_with(
 }
 
 /// Keeps the counts for which `is_kept` returns true. It gets each count, and those that were kept before it.
+/// A dropped count takes its seal with it, or an older count would pass for final.
 pub(crate) fn retain_counts(
-    counts: &mut Vec<Count>,
+    RoundDelta { counts, seals, .. }: &mut RoundDelta,
     is_kept: &mut dyn FnMut(Count, &[Count]) -> bool,
 ) {
     let mut kept = 0;
@@ -66,6 +66,8 @@ pub(crate) fn retain_counts(
         if is_kept(counts[at], &counts[..kept]) {
             counts[kept] = counts[at];
             kept += 1;
+        } else {
+            seals.retain(|seal| seal.replica != counts[at].replica);
         }
     }
     counts.truncate(kept);

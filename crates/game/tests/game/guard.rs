@@ -122,6 +122,19 @@ fn round_delta(round: RoundDelta) -> Delta {
     Delta { rounds: vec![round], ..Delta::default() }
 }
 
+/// With the seal alone, the host would declare a result without that player's presses.
+#[test]
+fn a_count_that_seems_too_fast_is_left_out_together_with_its_seal() {
+    let [fast, slow] = [3, 4].map(|player| replica(player, 0));
+    let seal = |replica| Seal { replica, unused: 1, element: Element::default() };
+    let delta = |counts, seals| round_delta(RoundDelta { counts, seals, ..RoundDelta::new(ROUND) });
+    let counts = vec![Count { positive: 300, ..count(fast)[0] }, count(slow)[0]];
+    let running = state(Stage::Round { starts_at: START, roster: vec![] });
+    let both = delta(counts, vec![seal(fast), seal(slow)]);
+    let admitted = admit(&running, START, both, Delivery::CatchUp);
+    assert_eq!(admitted, Ok(delta(count(slow), vec![seal(slow)])));
+}
+
 /// Its owner may have crashed since.
 #[test]
 fn a_guest_passes_on_the_seal_of_another_player_only_if_it_is_asked() {
