@@ -150,8 +150,10 @@ impl Game {
         origin: Origin,
         delta: &mut Delta,
     ) -> Result<bool, RefusalReason> {
+        let is_waking = room.is_waking();
         let (view, out) = room.split();
-        let must_call_again = self.replication.screen_guests(origin, delta, &view, out)?;
+        let must_call_again =
+            self.replication.screen_guests(origin, delta, is_waking, &view, out)?;
         // A catch-up may come from a parted group. Of that group's stage and this host's, the merge keeps the greater.
         let lesser_stage = (origin.delivery == Delivery::CatchUp)
             .then(|| delta.stage.as_ref().min(self.replication.state().stage()).cloned());

@@ -67,6 +67,7 @@ impl Replication {
         &mut self,
         Origin { link, delivery, meets_incumbent }: Origin,
         delta: &mut Delta,
+        is_waking: bool,
         view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
@@ -76,7 +77,7 @@ impl Replication {
                 self.leave_out_lone_stage(delta, view.peers.has_any_besides(guest.player()));
             delta.removals.retain(|it| !(meets_incumbent && view.presence().contains(it.player)));
         }
-        if !self.admit_guests(link, delta, delivery, view, out)? {
+        if !self.admit_guests(link, delta, delivery, is_waking, view, out)? {
             *delta = Delta::default();
         }
         // The guest chose its stage's tag. If that tag also belonged to another roster, guests that still hold that
@@ -93,6 +94,7 @@ impl Replication {
         id: LinkId,
         delta: &mut Delta,
         delivery: Delivery,
+        is_waking: bool,
         view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
@@ -100,15 +102,18 @@ impl Replication {
         let Some((peer, term)) = view.peers.get(id).zip(held.host_term()) else {
             return Ok(false);
         };
+        let now = view.clock.latest(view.now);
         let away = |player| {
             let Some(span) = held.round_span() else { return Duration::ZERO };
             let head_start = self.first_call.map(|first| first.head_start(span));
-            self.absences.away(player, span).max(head_start.unwrap_or_default())
+            // This host's clock may have stood still in its sleep, while its guests played the rest of the round.
+            let overslept = is_waking.then(|| span.ends_at.saturating_since(now));
+            self.absences.away(player, span).max(head_start.max(overslept).unwrap_or_default())
         };
         let guard = Guard {
             held,
             term,
-            now: view.clock.latest(view.now),
+            now,
             guest: peer.replica(),
             has_others: view.peers.has_any_besides(peer.player()),
             away: &away,

@@ -47,6 +47,19 @@ fn one_press_more_than_hands_can_make() {
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST) + 1, "20 ms make one more");
 }
 
+/// Its clock may have stood still while its guests played on.
+#[test]
+fn a_host_that_has_just_woken_up_accepts_the_presses_of_a_whole_round_and_no_more() {
+    let mut clients = one_second_in();
+    clients.input(0, Input::Resumed);
+    send(&mut clients, 400, 400);
+    assert_eq!(presses(&clients, 0, player(2)), 800);
+    let more = Count { positive: 401, ..count(replica(2), 400, 400) };
+    let message = live(clients.session(0).state(), &counts(ROUND, vec![more]));
+    clients.forge(2, 0, Channel::Live, &message);
+    assert_eq!(refusals(&clients, 0), [RefusalReason::TooFast]);
+}
+
 #[test]
 fn a_press_that_does_not_follow_from_its_chain() {
     let mut clients = playing();
