@@ -1,7 +1,7 @@
 //! The players that this browser has in a game, in open tabs and in closed ones.
 
+use protocol::delta::Profile;
 use protocol::id::GameId;
-use protocol::name::Name;
 use yew::Callback;
 
 use crate::storage::identity::{self, TabState};
@@ -20,7 +20,7 @@ pub(super) enum Tab {
 pub(super) struct OwnPlayer {
     pub(super) token: String,
     /// `None` if the tab has not parked its player, as in a browser without storage.
-    pub(super) name: Option<Name>,
+    pub(super) profile: Option<Profile>,
     pub(super) tab: Tab,
 }
 
@@ -48,7 +48,7 @@ impl OwnPlayers {
         // The question about the game finds a tab that has parked no player.
         self._probes = vec![self.ask(&self.game.to_string())];
         for parked in identity::all_parked(self.game) {
-            let (token, name) = (parked.identity.token, Some(parked.identity.profile.name));
+            let (token, profile) = (parked.identity.token, Some(parked.identity.profile));
             let known = open.iter().position(|it| it.token == token).map(|at| open.remove(at));
             let tab = match (parked.tab, known) {
                 (TabState::Closed, _) => Tab::Closed,
@@ -56,7 +56,7 @@ impl OwnPlayers {
                 (_, Some(_)) => Tab::Open,
             };
             self._probes.push(self.ask(&token));
-            self.players.push(OwnPlayer { token, name, tab });
+            self.players.push(OwnPlayer { token, profile, tab });
         }
         self.players.append(&mut open);
     }
@@ -65,7 +65,7 @@ impl OwnPlayers {
     pub(super) fn hear(&mut self, token: String) {
         match self.players.iter_mut().find(|player| player.token == token) {
             Some(player) => player.tab = Tab::Open,
-            None => self.players.push(OwnPlayer { token, name: None, tab: Tab::Open }),
+            None => self.players.push(OwnPlayer { token, profile: None, tab: Tab::Open }),
         }
     }
 

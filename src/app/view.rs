@@ -195,8 +195,11 @@ impl App {
         let offers = self.newcomer.as_ref().map_or_else(Vec::new, |it| offers(ctx, it.players()));
         // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
         let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
+        let returning =
+            self.newcomer.as_ref().and_then(|it| it.players().likeliest()?.profile.as_ref());
+        let colour = returning.filter(|_| continues_by_default).unwrap_or(profile).colour;
         html! {
-            <Join title={words.join_the_game()} colour={profile.colour} {hint} {offers} {continues_by_default}>
+            <Join title={words.join_the_game()} {colour} {hint} {offers} {continues_by_default}>
                 <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}
                     on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
                     on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
@@ -209,9 +212,9 @@ impl App {
 fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<MouseEvent>)> {
     let words = text::current_language().words();
     let Some(likeliest) = players.likeliest() else { return Vec::new() };
-    let offer = |OwnPlayer { token, name, tab }: &OwnPlayer| {
-        let label = match name {
-            Some(name) if players.all().len() > 1 => {
+    let offer = |OwnPlayer { token, profile, tab }: &OwnPlayer| {
+        let label = match profile {
+            Some(Profile { name, .. }) if players.all().len() > 1 => {
                 let label = if *tab == Tab::Open { words.move_here() } else { words.continue_as() };
                 text::fill(label, &[&text::isolated(name)])
             }
