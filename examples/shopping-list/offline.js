@@ -1,230 +1,150 @@
-// A service worker that opens a page of trunk without a network. It needs HTTPS or localhost. Copy it beside your
-// `index.html`, and add these lines there:
+// A service worker that opens a page of trunk without a network. If the server answers in time, a visit gets what it
+// would get without a worker. If the server is unreachable, failing or slow, the visit gets the copy that an earlier
+// visit has left. The worker needs HTTPS or localhost. Copy it beside your `index.html`, and add these lines there:
 //
 //     <link data-trunk rel="copy-file" href="offline.js" />
 //     <script>navigator.serviceWorker?.register('./offline.js')</script>
-//
-// - A release is the page with the files that its HTML names. It replaces the cached release only when all of them have
-//   arrived and are sound. A visit waits two seconds for that, and otherwise gets the cached release, also at a route.
-// - Other styles, scripts, fonts and images are cached when a later visit loads them.
-// - The worker withdraws when another site has taken its address.
-// - The worker leaves all other requests alone, and caches nothing of `trunk serve`.
 
-/**
- * @typedef {object} WorkerEvent
- * @property {Request} request
- * @property {(work: Promise<unknown>) => void} waitUntil
- * @property {(response: Promise<Response>) => void} respondWith
- *
- * @typedef {object} Scope
- * @property {ServiceWorkerRegistration} registration
- * @property {() => Promise<void>} skipWaiting
- * @property {(type: string, listener: (event: WorkerEvent) => void) => void} addEventListener
- *
- * @typedef {{response: Response, html: string}} Page
- */
-const worker = /** @type {Scope} */ (/** @type {unknown} */ (self));
-
-// How long a visitor waits for the network before the cache answers.
-const PATIENCE_MS = 2_000;
-
-// The address of the page, and of the folder with its files.
+const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (self));
 const HOME = worker.registration.scope;
 const CACHE = `offline ${HOME}`;
 const OWN_NAME = location.pathname.replace(/.*\//, '');
-
-// Trunk gives such a name to a file that never changes.
 const HASHED = /-[0-9a-f]{8,16}(_bg)?\.\w+$/;
-const CODE = /\.(css|m?js|wasm)($|\?)/;
-const PAGE_END = /<\/html>/i;
 const FILE_KINDS = ['font', 'image', 'manifest', 'script', 'style'];
 
-// If the last page came from the cache, its files do not wait for the network again.
-let isPageFromCache = false;
-
-// Each visit ends the downloads of the visit before, which may hang.
-let downloads = new AbortController();
+/** @typedef {Map<string, Promise<Response | undefined>>} Downloads */
+const twoSeconds = () => new Promise((resolve) => setTimeout(resolve, 2_000));
+const newVisit = () => ({ timeUp: twoSeconds(), usesCopy: false, showsApp: true, downloads: new Map() });
+/** @type {{timeUp: Promise<undefined>, usesCopy: boolean, showsApp: boolean, downloads: Downloads}} */
+let latestVisit = newVisit();
+let requests = new AbortController();
+let hasWithdrawn = false;
 
 worker.addEventListener('install', (event) => {
   worker.skipWaiting();
-  event.waitUntil(update(fetchPage(HOME), findOwnScript()));
+  event.waitUntil(update(event, askPage(HOME), new Map()).catch(console.info));
 });
-
 worker.addEventListener('fetch', (event) => {
   const { method, mode, destination, url } = event.request;
-  const [address] = url.split(/[?#]/);
-  if (method !== 'GET' || !address.startsWith(HOME)) return;
-  if (mode === 'navigate') {
-    event.respondWith(page(event, address));
-  } else if (FILE_KINDS.includes(destination) || address.endsWith('.wasm')) {
-    event.respondWith(file(event));
-  }
+  const address = url.split(/[?#]/)[0].replace(/\/index\.html$/, '/');
+  if (hasWithdrawn || method !== 'GET' || !address.startsWith(HOME)) return;
+  if (mode === 'navigate') event.respondWith(page(event, address));
+  else if (FILE_KINDS.includes(destination) || address.endsWith('.wasm')) event.respondWith(file(event));
 });
 
-/**
- * @param {WorkerEvent} event
- * @param {string} address
- */
+/** @type {(event: FetchEvent, address: string) => Promise<Response>} */
 async function page(event, address) {
-  const [inTime, script] = [timeLimit(), findOwnScript()];
-  const visited = fetchPage(event.request);
-  const home = address === HOME ? visited : fetchPage(HOME);
-  const updated = update(home, script);
-  event.waitUntil(updated);
-  const needsCache = async () => {
-    if (/\.\w+$/.test(address) && address !== `${HOME}index.html`) return false;
-    const { response, html = '' } = (await inTime(visited)) ?? {};
-    if (response && response.status < 500 && response.status !== 429) {
-      const mayBeOurs = response.ok && isHtml(response) && (html.includes('.wasm') || !PAGE_END.test(html));
-      const isMissing = address === HOME && response.status === 404;
-      if (!(mayBeOurs || isMissing) || (await inTime(updated))) return false;
-    }
-    // The delays and errors of a server without this script are those of another site.
-    return (await inTime(home))?.html.includes(OWN_NAME) || !(await inTime(script))?.isAbsent;
-  };
-  const stored = (await needsCache()) ? await cached(HOME) : undefined;
-  isPageFromCache = stored !== undefined;
-  if (!stored) return (await visited).response;
-  const html = await stored.text();
+  // Requests that still hang would hold up those of this visit.
+  if (latestVisit.usesCopy) requests.abort();
+  if (requests.signal.aborted) requests = new AbortController();
+  latestVisit = newVisit();
+  const [visit, answer] = [latestVisit, askPage(event.request)];
+  if (/\.\w+$/.test(address)) return answer;
+  const home = address === HOME ? answer : askPage(HOME);
+  const arrived = update(event, home, visit.downloads).then(() => true, console.info);
+  event.waitUntil(arrived);
+  const html = await Promise.race([htmlOf(answer), visit.timeUp]).catch(() => undefined);
+  const isAnswered = html !== undefined && !isFailure(await answer);
+  visit.showsApp = !isAnswered || html.includes('.wasm');
+  const hasFiles = (visit.showsApp || address === HOME) && (await Promise.race([arrived, visit.timeUp]));
+  if (isAnswered && (hasFiles || !visit.showsApp)) return answer;
+  const copy = await fromCopy(HOME);
+  if (!copy) return answer;
+  visit.usesCopy = true;
   // At a route, relative links must still begin at the folder.
-  const needsBase = new URL('.', address).href !== HOME && !/<base\s[^>]*href=["']?(\/|http)/i.test(html);
-  const body = needsBase ? html.replace(/<(base|link|script)\b/i, `<base href="${HOME}">$&`) : html;
-  return new Response(body, { headers: stored.headers });
+  const text = await copy.text();
+  const needsBase = new URL('.', address).href !== HOME && !/<base\s[^>]*href=["']?(\/|http)/i.test(text);
+  return new Response(needsBase ? text.replace(/<(base|link|script)\b/i, `<base href="${HOME}">$&`) : text, copy);
 }
 
-/** @param {WorkerEvent} event */
+/** @param {FetchEvent} event */
 async function file(event) {
   const { url } = event.request;
-  const html = await (await cached(HOME))?.text();
-  if (!html) return fetch(event.request);
-  const stored = await ifSound(await cached(url), url, html);
-  // Chromium would use its copy in the tab's memory again, even after this worker has mended the file.
-  const headers = { ...Object.fromEntries(stored?.headers ?? []), 'cache-control': 'no-cache' };
-  if (stored && (isPageFromCache || HASHED.test(url))) return new Response(stored.body, { headers });
-  const fetched = fetch(event.request, { cache: 'no-cache' });
-  const sound = fetched.then((response) => ifSound(response.clone(), url, html));
-  // The storage may be full, and the page gets its file all the same.
-  event.waitUntil(sound.then(async (copy) => copy && (await caches.open(CACHE)).put(url, copy)).catch(() => {}));
-  return stored && !(await timeLimit()(sound)) ? stored : fetched;
+  const [visit, copy] = [latestVisit, await fromCopy(url)];
+  const early = visit.downloads.get(url);
+  const answer = early ? undefined : fetch(event.request, { cache: 'no-cache', signal: copy && requests.signal });
+  const arriving = answer ? fileOf(answer) : early;
+  event.waitUntil(Promise.resolve(visit.showsApp && answer ? keep(url, arriving) : arriving).catch(console.info));
+  if (answer && !copy) return answer;
+  const timeUp = (early ? visit.timeUp : twoSeconds()).then(() => copy ?? arriving);
+  const first = (visit.usesCopy && copy) || (await Promise.race([arriving, timeUp]).catch(() => copy?.clone()));
+  if (copy && first === copy) visit.usesCopy = true;
+  const found = first?.clone() ?? (HASHED.test(url) && copy);
+  if (!found) return answer ?? fetch(event.request, { cache: 'no-cache' });
+  // Without this header, the tab's next visit would take the file from Chromium's memory, and not ask this worker.
+  return new Response(found.body, { headers: { ...Object.fromEntries(found.headers), 'cache-control': 'no-cache' } });
 }
 
-/**
- * Caches the server's release, or withdraws. Returns false if the server has no whole page to show.
- * @param {Promise<Page>} home
- * @param {ReturnType<typeof findOwnScript>} script
- */
-async function update(home, script) {
-  downloads.abort();
-  downloads = new AbortController();
-  const { signal } = downloads;
-  try {
-    const { response, html } = await home;
-    if (!response.ok) return false;
-    const isApplication = html.includes('.wasm') && !response.redirected;
-    if (!html.includes(OWN_NAME) && (await script).isAbsent) {
-      // A network's login page takes the place of this script too. But it is no application, and finds every file.
-      const isAnotherSite = isApplication || (await script).isNotFound;
-      if (isAnotherSite) await Promise.all([worker.registration.unregister(), caches.delete(CACHE)]);
-      return true;
-    }
-    if (html.includes('.well-known/trunk/ws')) return await caches.delete(CACHE).then(() => true);
-    const previous = (await (await cached(HOME))?.text()) ?? '';
-    if (PAGE_END.test(previous) && !PAGE_END.test(html)) throw new Error('the page does not end with </html>');
-    if (!isApplication) return true;
-    const files = await Promise.all(filesOf(html).map((link) => download(link, html, signal)));
-    // If the storage is full, the release comes from the network.
-    await store(files.flat(), { response, html }, previous).catch(console.info);
-    return true;
-  } catch (reason) {
-    console.info('The cached release stays:', reason);
-    return false;
-  }
+/** @type {(event: ExtendableEvent, home: Promise<Response>, downloads: Downloads) => Promise<unknown>} */
+async function update(event, home, downloads) {
+  const [html, { ok, status, headers }] = await Promise.all([htmlOf(home), home]);
+  const isApp = ok && html.includes('.wasm');
+  hasWithdrawn ||= !(isApp && html.includes(OWN_NAME)) && status !== 404 && (await isAnotherSite(isApp));
+  if (hasWithdrawn) return Promise.all([worker.registration.unregister(), caches.delete(CACHE)]);
+  if (html.includes('.well-known/trunk/ws')) return caches.delete(CACHE);
+  if (!isApp) return;
+  const links = linksOf(html);
+  for (const { url } of links) downloads.set(url, fileOf(fetch(url, { cache: 'no-cache', signal: requests.signal })));
+  for (const download of downloads.values()) download.catch(console.info);
+  // The page waits only for the files for which the copy can't stand in.
+  const awaited = links.filter(({ url, isProgram }) => isProgram || HASHED.test(url));
+  const files = await Promise.all(awaited.map(async (link) => ({ ...link, found: await downloads.get(link.url) })));
+  if (files.some(({ isProgram, found }) => isProgram && !found)) return;
+  await store(html, headers, files).catch(console.info);
+  const others = links.filter((link) => !awaited.includes(link)).map(({ url }) => keep(url, downloads.get(url)));
+  event.waitUntil(Promise.race([Promise.allSettled(others), twoSeconds()]));
 }
 
-/**
- * Returns the file if the cache needs it. Fails without a sound copy, but not for a dead link to a picture or the like.
- * @param {{url: string, integrity?: string}} link
- * @param {string} html
- * @param {AbortSignal} signal
- */
-async function download({ url, integrity }, html, signal) {
-  const stored = HASHED.test(url) && (await ifSound(await cached(url), url, html));
-  if (stored) {
-    // A part of a file can look sound. With a range, the server tells the length before compression.
-    const head = await fetch(url, { method: 'HEAD', cache: 'no-store', headers: { Range: 'bytes=0-' }, signal });
-    const length = head.ok && !isHtml(head) ? Number(head.headers.get('Content-Length')) : 0;
-    if (length <= (await stored.blob()).size) return [];
-  }
-  /** @param {RequestCache} cache */
-  const get = async (cache) => ifSound(await fetch(url, { cache, integrity, signal }), url, html);
-  // The browser's own cache may hold a part too, with the same date as the whole file.
-  const response = (!stored && (await get('no-cache').catch(() => undefined))) || (await get('reload'));
-  if (!response && (CODE.test(url) || HASHED.test(url))) throw new Error(`${url} has not arrived whole`);
-  return response ? [{ url, response }] : [];
+/** @type {(html: string, headers: Headers, files: {url: string, found?: Response}[]) => Promise<void>} */
+async function store(html, headers, files) {
+  const [cache, previous] = [await caches.open(CACHE), await htmlOf(fromCopy(HOME))];
+  await Promise.all(files.map(({ url, found }) => found && cache.put(url, found.clone())));
+  await cache.put(HOME, new Response(html, { headers }));
+  // Another tab may still be loading the previous release.
+  const needed = [HOME, ...linksOf(html + previous).map(({ url }) => url)];
+  if (html !== previous) for (const { url } of await cache.keys()) if (!needed.includes(url)) await cache.delete(url);
 }
 
-/**
- * @param {{url: string, response: Response}[]} files
- * @param {Page} page
- * @param {string} previous The cached page. Its files stay, because another tab may still be loading them.
- */
-async function store(files, { response, html }, previous) {
-  const cache = await caches.open(CACHE);
-  await Promise.all(files.map((it) => cache.put(it.url, it.response)));
-  if (html === previous) return;
-  await cache.put(HOME, new Response(html, { headers: response.headers }));
-  const needed = [HOME, ...filesOf(html + previous).map(({ url }) => url)];
-  for (const { url } of await cache.keys()) if (!needed.includes(url)) await cache.delete(url);
+/** @type {(url: string, arriving?: Promise<Response | undefined>) => Promise<void>} Adds a single file to the copy. */
+async function keep(url, arriving) {
+  const [found, html] = [(await arriving)?.clone(), await htmlOf(fromCopy(HOME))];
+  const isProgram = linksOf(html).some((link) => link.url === url && link.isProgram);
+  if (found && html && !isProgram) await (await caches.open(CACHE)).put(url, found);
 }
 
-/**
- * Returns the response once it has arrived, unless it is an error, a page in place of the file, or visibly cut off.
- * @param {Response | undefined} response
- * @param {string} url
- * @param {string} html
- */
-async function ifSound(response, url, html) {
-  if (!response?.ok || isHtml(response)) return undefined;
-  const bytes = await response.clone().arrayBuffer();
-  if (url.endsWith('.wasm')) return WebAssembly.validate(bytes) ? response : undefined;
-  // The script that loads the WebAssembly ends with its default export, and the library's script with `open`.
-  const loader = html.match(/\bfrom\s*["'][^"']*?([^"'/]+)\.js["'][^<]*\/\1_bg\.wasm/)?.[1];
-  const last = url.endsWith(`/${loader}.js`) ? 'default' : /\/seesaw-yew-\w+\/js\/keys\.js$/.test(url) && 'open';
-  const end = new RegExp(`\\bexport\\b[^;]*\\b${last}\\b[^;}]*[;}]`);
-  return !last || end.test(new TextDecoder().decode(bytes)) ? response : undefined;
-}
-
-/** Asks for this script, past the browser's cache, which a hung request locks. A failing server may still have it. */
-async function findOwnScript() {
+/** @param {boolean} isApp A login page takes the place of this script too, but has no WebAssembly. */
+async function isAnotherSite(isApp) {
   const headers = { Accept: 'text/javascript' };
-  const answer = await fetch(location.href, { cache: 'no-store', redirect: 'manual', headers }).catch(() => undefined);
-  const isNotFound = answer?.status === 404 || answer?.status === 410;
-  return { isNotFound, isAbsent: isNotFound || (answer?.ok && isHtml(answer)) };
+  const script = await fetch(location.href, { cache: 'no-store', redirect: 'manual', headers });
+  if (!script.ok) return [404, 410].includes(script.status);
+  return isHtml(script) ? isApp : !(await script.text()).includes('only this worker has these words');
 }
 
-/** @param {RequestInfo} request */
-async function fetchPage(request) {
-  const response = await fetch(request, { cache: 'reload' });
-  return { response, html: isHtml(response) ? await response.clone().text() : '' };
+/** @type {(answer: Promise<Response>, isFresh?: boolean) => Promise<Response | undefined>} A whole file, if any. */
+async function fileOf(answer, isFresh = false) {
+  const response = (await answer).clone();
+  const [{ url, ok, status, headers }, bytes] = [response, await response.clone().arrayBuffer()];
+  if (isFailure(response)) throw new Error(`${url} has status ${status}`);
+  const isBroken = url.endsWith('.wasm') && !WebAssembly.validate(bytes);
+  // The browser's own cache may hold half a file with the date of the whole file. Only an ETag tells them apart.
+  const isInDoubt = isBroken || (/\.(css|js)$/.test(url) && headers.has('Last-Modified') && !headers.has('ETag'));
+  if (ok && isInDoubt && !isFresh) return fileOf(fetch(url, { cache: 'reload', signal: requests.signal }), true);
+  return ok && !isHtml(response) && !isBroken ? response : undefined;
 }
 
-/** @returns {<T>(work: Promise<T>) => Promise<T | undefined>} Gives the result of work that succeeds in time. */
-function timeLimit() {
-  const timeUp = new Promise((resolve) => setTimeout(resolve, PATIENCE_MS));
-  return (work) => Promise.race([work, timeUp]).catch(() => undefined);
-}
-
-/** @param {string} url */
-const cached = (url) => caches.match(url, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
-
-/** @param {Response} response */
-const isHtml = (response) => response.headers.get('Content-Type')?.startsWith('text/html');
-
-/** @param {string} html */
-function filesOf(html) {
+/** @param {string} html The program is the WebAssembly and its scripts, which work only together. */
+function linksOf(html) {
   const plain = html.replace(/<!--.*?-->/gs, '').replace(/&#(x?\w+);/g, (_, code) => String.fromCharCode(+`0${code}`));
-  const tags = plain.matchAll(/<(?:img|link|script)\b[^>]*?\s(?:href|src)=["']?([^"'\s>]+)[^>]*/gi);
-  const hash = /\sintegrity=["']?([^"'\s]+)/;
-  const links = Array.from(tags, ([tag, link]) => ({ url: new URL(link, HOME).href, integrity: tag.match(hash)?.[1] }));
-  return links.filter(({ url }) => url.startsWith(HOME) && url !== HOME);
+  return Array.from(plain.matchAll(/<(?:img|link|script)\b[^>]*?\s(?:href|src)=["']?([^"'\s>]+)[^>]*/gi))
+    .filter(([, link]) => link.startsWith(HOME) || !/^(\w+:|\/\/)/.test(link))
+    .map(([tag, link]) => ({ url: new URL(link, HOME).href, isProgram: /\bmodulepreload\b|\.wasm\b/.test(tag) }))
+    .filter(({ url }) => url.startsWith(HOME) && url !== HOME);
 }
+
+const askPage = (/** @type {RequestInfo} */ request) => fetch(request, { cache: 'reload', redirect: 'manual' });
+const isFailure = (/** @type {Response} */ { status }) => status >= 500 || status === 429;
+const isHtml = (/** @type {Response} */ { headers }) => headers.get('Content-Type')?.startsWith('text/html');
+/** @param {Promise<Response | undefined>} answer */
+const htmlOf = (answer) => answer.then((response) => (response && isHtml(response) ? response.clone().text() : ''));
+/** @param {string} url Reading fails where the browser grants no storage. */
+const fromCopy = (url) => caches.match(url, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);

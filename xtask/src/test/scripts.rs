@@ -13,20 +13,18 @@ use xtask_play::{
 };
 
 /// The scripts that are older than these checks. The list does not grow.
-const EXEMPT: [&str; 4] = [
-    "crates/broker/tests/golden/record.mjs",
-    "static/counter.js",
-    "crates/yew/js/keys.js",
-    "static/sw.js",
-];
+const EXEMPT: [&str; 3] =
+    ["crates/broker/tests/golden/record.mjs", "static/counter.js", "crates/yew/js/keys.js"];
+
+/// The service workers, which have other globals than a page.
+const WORKERS: [&str; 2] = ["static/sw.js", "examples/shopping-list/offline.js"];
 
 /// The names of folders that hold no sources.
 const GENERATED: [&str; 5] = [".git", "artifacts", "dist", "node_modules", "target"];
 
 /// Each script is a module for a browser.
 const TSC: &str = "--allowJs --checkJs --noEmit --strict --skipLibCheck --target es2022 \
-                   --module esnext --moduleResolution bundler --moduleDetection force \
-                   --lib es2023,dom,dom.iterable";
+                   --module esnext --moduleResolution bundler --moduleDetection force";
 
 /// Checks all scripts that are not [exempt](EXEMPT).
 ///
@@ -39,7 +37,13 @@ pub(super) fn check(step: &Step, workspace: &Workspace) -> Result<()> {
         return Ok(());
     }
     let tools = Toolbox::obtain(step, workspace, &[&BIOME, &TYPESCRIPT])?;
-    for (program, options) in [("biome", "lint --error-on-warnings"), ("tsc", TSC)] {
+    let is_worker = |script: &PathBuf| WORKERS.iter().any(|worker| script == Path::new(worker));
+    let (workers, others) = scripts.iter().cloned().partition(is_worker);
+    for (program, options, scripts) in [
+        ("biome", "lint --error-on-warnings", scripts),
+        ("tsc", &format!("{TSC} --lib es2023,dom,dom.iterable"), others),
+        ("tsc", &format!("{TSC} --lib es2023,webworker,webworker.iterable"), workers),
+    ] {
         let mut command = tools.command(program, options)?;
         command.current_dir(workspace.root()).args(&scripts);
         run_quietly(step, command)?;
@@ -74,7 +78,9 @@ mod tests {
     #[test]
     fn a_new_script_is_checked_wherever_it_is() {
         let root = tempfile::tempdir().unwrap();
-        for name in ["static/sw.js", "static/new.js", "e2e/sw.mjs", "dist/app.js", "static/a.css"] {
+        for name in
+            ["static/counter.js", "static/new.js", "e2e/sw.mjs", "dist/app.js", "static/a.css"]
+        {
             let file = root.path().join(name);
             fs::create_dir_all(file.parent().unwrap()).unwrap();
             fs::write(file, "").unwrap();

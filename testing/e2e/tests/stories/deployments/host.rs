@@ -1,17 +1,21 @@
 //! A file server whose files and faults a story changes while a browser visits it.
 
-use std::{collections::BTreeMap, fs, net::Ipv4Addr, path::Path, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+    net::Ipv4Addr,
+    path::Path,
+};
 
 use anyhow::Result;
 use axum::{
     Router,
-    body::{Body, Bytes},
+    body::Bytes,
     extract::State,
     response::{Html, IntoResponse, Redirect, Response},
 };
-use futures_util::{StreamExt, stream};
 use http::{HeaderMap, StatusCode, Uri, header};
-use tokio::{net::TcpListener, sync::watch, task::JoinHandle, time::sleep};
+use tokio::{net::TcpListener, sync::watch, task::JoinHandle};
 
 /// The name of the site's first page.
 pub(super) const HOME: &str = "";
@@ -30,8 +34,6 @@ pub(super) enum Answer {
     Redirect(&'static str),
     /// The request waits until the site has another answer.
     Held,
-    /// A blank script that takes three seconds at 8 Mbit/s.
-    LongScript,
 }
 
 impl Answer {
@@ -51,10 +53,14 @@ impl Answer {
     }
 }
 
+/// The paths that browsers have asked for, with their queries.
+type Asked = watch::Sender<BTreeSet<String>>;
+
 /// The server. It stops when this is dropped.
 pub(super) struct Host {
     pub(super) address: String,
     site: watch::Sender<Site>,
+    asked: Asked,
     running: JoinHandle<std::io::Result<()>>,
 }
 
@@ -63,9 +69,15 @@ impl Host {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         let address = format!("http://{}/", listener.local_addr()?);
         let (site, served) = watch::channel(Site::new());
-        let router = Router::new().fallback(respond).with_state(served);
+        let asked = Asked::default();
+        let router = Router::new().fallback(respond).with_state((served, asked.clone()));
         let running = tokio::spawn(axum::serve(listener, router).into_future());
-        Ok(Self { address, site, running })
+        Ok(Self { address, site, asked, running })
+    }
+
+    pub(super) async fn wait_for_request(&self, path: &str) -> Result<()> {
+        self.asked.subscribe().wait_for(|asked| asked.contains(path)).await?;
+        Ok(())
     }
 
     /// From now on, serves this site with these changes.
@@ -97,10 +109,11 @@ pub(super) fn read_folder(folder: &Path, prefix: &str) -> Result<Site> {
 }
 
 async fn respond(
-    State(mut site): State<watch::Receiver<Site>>,
+    State((mut site, asked)): State<(watch::Receiver<Site>, Asked)>,
     uri: Uri,
     request: HeaderMap,
 ) -> Response {
+    asked.send_if_modified(|asked| asked.insert(uri.to_string()));
     let name = &uri.path()[1..];
     let find = |site: &Site| site.get(name).or(site.get(ANY)).cloned();
     let ready = site.wait_for(|site| !matches!(find(site), Some(Answer::Held))).await;
@@ -108,17 +121,8 @@ async fn respond(
         Some(Answer::File(bytes)) => file(name, bytes, &request),
         Some(Answer::Page(status, html)) => (status, Html(html)).into_response(),
         Some(Answer::Redirect(to)) => Redirect::temporary(to).into_response(),
-        Some(Answer::LongScript) => long_script(),
         Some(Answer::Held) | None => StatusCode::NOT_FOUND.into_response(),
     }
-}
-
-fn long_script() -> Response {
-    let parts = stream::iter(0..30).then(|_| async {
-        sleep(Duration::from_millis(100)).await;
-        anyhow::Ok(" ".repeat(100_000))
-    });
-    ([(header::CONTENT_TYPE, "text/javascript")], Body::from_stream(parts)).into_response()
 }
 
 /// The worst case for a part of a file: browsers may keep it for a year, and it has the date of the whole file.

@@ -19,6 +19,8 @@ const PLUGIN: &str = "window.hasBegun = true;window.hasEnded = true;";
 pub(super) struct App {
     pub(super) dist: PathBuf,
     pub(super) worker: &'static str,
+    /// The name of the worker's cache in all releases, as an expression of JavaScript.
+    pub(super) cache: &'static str,
     /// How the names of its WebAssembly and of that module's script begin.
     pub(super) program: &'static str,
     /// A selector of something that only its WebAssembly draws.
@@ -40,10 +42,20 @@ pub(super) struct Release {
     pub(super) plugin: String,
 }
 
+impl Release {
+    /// The release with a replacement in its page.
+    pub(super) fn edited(mut self, old: &str, new: &str) -> Self {
+        if let Some(Answer::Page(_, html)) = self.site.get_mut(HOME) {
+            *html = html.replace(old, new);
+        }
+        self
+    }
+}
+
 pub(super) struct Visitor {
     pub(super) player: Rc<Player>,
     pub(super) host: Rc<Host>,
-    app: App,
+    pub(super) app: App,
     limits: Limits,
 }
 
@@ -77,6 +89,18 @@ impl Visitor {
             player.browser().ignore_console(failure);
         }
         Ok(Self { player, host: testbed.keep(Host::start().await?), app, limits })
+    }
+
+    /// Allows the errors of a visit that falls into an upload.
+    pub(super) fn expect_broken_files(&self) {
+        for error in ["CompileError", "SyntaxError", "WebAssembly", "failed to fetch Wasm"] {
+            self.player.browser().ignore_console(error);
+        }
+    }
+
+    pub(super) async fn wait_for_copy(&self, release: usize) -> Result<()> {
+        let page = "await (await caches.match('./')).text()";
+        self.until(&format!("({page}).includes('Release {release} ')")).await
     }
 
     pub(super) async fn wait_for_worker(&self) -> Result<()> {
