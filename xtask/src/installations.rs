@@ -3,6 +3,7 @@
 
 mod pebble;
 mod readme;
+mod share;
 
 use std::{
     path::{Path, PathBuf},
@@ -64,6 +65,8 @@ enum Way {
     TrunkServe,
     /// The README's `trunk build --release` and the server for its files, over plain HTTP
     TrunkBuild,
+    /// The README's `play --share`, with a stand-in for cloudflared and without a round
+    Share,
 }
 
 /// The empty folder for one way of installing, and the programs needed to play a round on it.
@@ -105,6 +108,7 @@ fn try_ways(suite: &mut Suite<'_>, workspace: &Workspace, ways: &[Way]) {
             Way::WithoutGame => ("cargo install without the game", |trial| trial.without_game()),
             Way::TrunkServe => ("trunk serve", |trial| trial.trunk_serve()),
             Way::TrunkBuild => ("trunk build --release", |trial| trial.trunk_build()),
+            Way::Share => ("play --share", |trial| trial.share()),
         };
         suite.open(name, || {
             let ((setup, round), folder) = (programs.get()?, tempfile::tempdir()?);
@@ -224,6 +228,10 @@ impl Trial<'_> {
         let mut server = self.as_in_readme(readme::SERVE_DIST)?;
         server.env("SEESAW_PORT", "0");
         self.play_on(server)
+    }
+
+    fn share(&self) -> Result<()> {
+        share::check(self.as_in_readme(readme::SHARE)?, self.workspace.root(), BUILD_TIMEOUT)
     }
 
     /// The README's command with these `words`, except that it opens no browser.

@@ -4,10 +4,7 @@ use std::{
     io::{self, BufRead, BufReader, IsTerminal},
     path::Path,
     process::{Child, Command, Stdio},
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, Mutex, MutexGuard},
 };
 
 use anyhow::{Context, Result, ensure};
@@ -21,11 +18,14 @@ pub(crate) struct Foreground {
     stopper: Stopper,
 }
 
-/// Asks the server to end.
+/// Ends the command, and with it the server that runs at that time.
 #[derive(Clone)]
-pub(crate) struct Stopper {
-    id: u32,
-    was_used: Arc<AtomicBool>,
+pub(crate) struct Stopper(Arc<Mutex<Serving>>);
+
+#[derive(Default)]
+struct Serving {
+    server: Option<u32>,
+    is_stopped: bool,
 }
 
 /// The command that runs `server` for friends on the local network.
@@ -39,20 +39,17 @@ pub(crate) fn command(server: &Path) -> Command {
 }
 
 impl Foreground {
-    /// Starts a [`command`]. A request to end this process is passed on to the server.
+    /// Starts a [`command`].
     ///
     /// # Errors
     /// The server can't be started.
-    pub(crate) fn start(mut command: Command) -> Result<Self> {
+    pub(crate) fn start(mut command: Command, stopper: &Stopper) -> Result<Self> {
         let child = command.spawn().context("can't start the server")?;
-        let stopper = Stopper { id: child.id(), was_used: Arc::default() };
-        let at_signal = stopper.clone();
-        ctrlc::set_handler(move || at_signal.stop()).context("can't handle Ctrl-C")?;
-        Ok(Self { child, stopper })
-    }
-
-    pub(crate) fn stopper(&self) -> Stopper {
-        self.stopper.clone()
+        stopper.serving().server = Some(child.id());
+        if stopper.is_stopped() {
+            stopper.end_server();
+        }
+        Ok(Self { child, stopper: stopper.clone() })
     }
 
     /// Prints the server's output, and hands each line to `on_line`, until the server ends.
@@ -65,10 +62,10 @@ impl Foreground {
             println!("{line}");
             on_line(&line);
         }
+        self.stopper.serving().server = None;
         let status = self.child.wait()?;
-        let was_stopped = self.stopper.was_used.load(Ordering::Relaxed);
         ensure!(
-            status.success() || was_stopped,
+            status.success() || self.stopper.is_stopped(),
             "the server failed ({status}); its last messages are above"
         );
         Ok(())
@@ -76,11 +73,33 @@ impl Foreground {
 }
 
 impl Stopper {
-    /// Asks the server to stop; it closes its connections within a second. A terminal's Ctrl-C reaches the server
-    /// directly, but a signal sent only to this process must be forwarded.
+    /// A stopper that a request to end this process uses too. A terminal's Ctrl-C reaches the server directly, but a
+    /// signal sent only to this process must be forwarded.
+    pub(crate) fn at_ctrl_c() -> Result<Self> {
+        let stopper = Self(Arc::default());
+        let at_signal = stopper.clone();
+        ctrlc::set_handler(move || at_signal.stop()).context("can't handle Ctrl-C")?;
+        Ok(stopper)
+    }
+
     pub(crate) fn stop(&self) {
-        self.was_used.store(true, Ordering::Relaxed);
-        terminate(self.id);
+        self.serving().is_stopped = true;
+        self.end_server();
+    }
+
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.serving().is_stopped
+    }
+
+    /// Asks only the server to stop; it closes its connections within a second.
+    pub(crate) fn end_server(&self) {
+        if let Some(id) = self.serving().server {
+            terminate(id);
+        }
+    }
+
+    fn serving(&self) -> MutexGuard<'_, Serving> {
+        self.0.lock().expect("nothing panics while it holds the lock")
     }
 }
 

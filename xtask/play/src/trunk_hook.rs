@@ -23,7 +23,7 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System,
 use crate::{
     arguments, poll,
     program::{self, Build, SERVER},
-    serve::{self, Foreground},
+    serve::{self, Foreground, Stopper},
     workspace::Workspace,
 };
 
@@ -91,8 +91,9 @@ fn guard(mut server: Command, trunk: Pid) -> Result<()> {
     if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != usual) {
         server.arg("--dist").arg(dist);
     }
-    let server = Foreground::start(server)?;
-    let stopper = server.stopper();
+    println!("Friends in other networks need a tunnel to port {PORT}: see docs/PLAYING.md.");
+    let stopper = Stopper::at_ctrl_c()?;
+    let server = Foreground::start(server, &stopper)?;
     thread::spawn(move || {
         let mut system = System::new();
         poll::until(|| Ok((!is_running(&mut system, trunk)).then(|| stopper.stop())))

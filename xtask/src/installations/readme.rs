@@ -13,6 +13,9 @@ pub(super) const TRUNK_BUILD: &str = "trunk build";
 /// Words of the command that serves that folder.
 pub(super) const SERVE_DIST: &str = "--dist dist";
 
+/// Words of the command that opens a tunnel.
+pub(super) const SHARE: &str = "play --share";
+
 /// Cargo's arguments in the first command with these `words`.
 pub(super) fn cargo_line(words: &str) -> Result<&'static str> {
     let blocks = README.split("```").filter_map(|block| block.strip_prefix("sh"));
@@ -30,7 +33,7 @@ mod tests {
 
     #[test]
     fn the_readme_has_each_command_that_the_installations_run() {
-        for words in [TRUNK_SERVE, TRUNK_BUILD, SERVE_DIST] {
+        for words in [TRUNK_SERVE, TRUNK_BUILD, SERVE_DIST, SHARE] {
             let line = cargo_line(words).unwrap();
             assert!(line.contains(words) && !line.contains('#'), "{line}");
         }

@@ -1,0 +1,226 @@
+//! The tunnel of `play --share`: the user's `cloudflared`, which gives this machine a public address without an account.
+
+use std::{
+    collections::VecDeque,
+    io::{self, BufRead, BufReader, Write},
+    mem,
+    net::SocketAddr,
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    sync::mpsc::{self, Receiver, TryRecvError},
+    thread,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, bail};
+use tempfile::NamedTempFile;
+
+use crate::{
+    poll,
+    process::command,
+    serve::{Foreground, Stopper},
+};
+
+const MISSING: &str =
+    "`--share` needs Cloudflare's program `cloudflared`, which needs no account. Install it:
+  macOS    brew install cloudflared
+  Windows  winget install --id Cloudflare.cloudflared
+  Linux    https://github.com/cloudflare/cloudflared/releases has the program and its packages
+docs/PLAYING.md describes another tunnel, which needs only ssh.";
+
+const NO_TUNNEL: &str = "There is no link to share. Check your connection and try again, or leave out `--share`. \
+    docs/PLAYING.md describes another tunnel.";
+
+/// Takes the place of the user's `config.yaml`, whose rules would answer all requests. The default protocol needs UDP,
+/// which many networks block.
+const CONFIG: &str = "no-autoupdate: true\nprotocol: http2\n";
+
+/// Cloudflared waits 15 s for its address, and then tries to connect for ever.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Enough lines of the log for an error and the shutdown that follows.
+const LAST_LINES: usize = 6;
+
+/// A running `cloudflared`, which ends when this is dropped.
+pub(crate) struct Tunnel {
+    child: Child,
+    log: Receiver<String>,
+    last_lines: VecDeque<String>,
+    url: Option<String>,
+    is_connected: bool,
+    /// When the tunnel counts as failed. `None` once it has worked.
+    deadline: Option<Instant>,
+    _config: NamedTempFile,
+}
+
+/// The path of `cloudflared`, or an error that says how to install it.
+pub(crate) fn find() -> Result<PathBuf> {
+    which::which("cloudflared").ok().context(MISSING)
+}
+
+/// Waits for the tunnel's address, and runs the `server` for that address until either of them ends.
+pub(crate) fn serve(
+    mut tunnel: Tunnel,
+    server: impl FnOnce(&str) -> Command,
+    stopper: &Stopper,
+    on_line: impl FnMut(&str) + Send,
+) -> Result<()> {
+    println!("Opening a tunnel with cloudflared…");
+    let url = poll::until(|| match stopper.is_stopped() {
+        true => Ok(Some(None)),
+        false => Ok(tunnel.poll(Instant::now())?.map(Some)),
+    });
+    let Some(url) = url.context(NO_TUNNEL)? else { return Ok(()) };
+    println!("Anybody with the address below can reach this server, through Cloudflare.");
+    let server = Foreground::start(server(&url), stopper)?;
+    thread::scope(|scope| {
+        let serving = scope.spawn(|| server.wait(on_line));
+        let followed = follow(&mut tunnel, || serving.is_finished() || stopper.is_stopped());
+        // The server must not go on offering the dead link.
+        stopper.end_server();
+        let served = serving.join().expect("printing lines does not panic");
+        if let (Err(ending), false) = (followed, stopper.is_stopped()) {
+            println!("{ending}\nIts link is dead. The game goes on in your own network.");
+            return Ok(());
+        }
+        stopper.stop();
+        served
+    })
+}
+
+/// Says when the tunnel loses its connection and when it is back, until `is_over`. Fails if the tunnel ends before.
+fn follow(tunnel: &mut Tunnel, is_over: impl Fn() -> bool) -> Result<()> {
+    let mut was_connected = true;
+    poll::until(|| {
+        let is_connected = tunnel.poll(Instant::now())?.is_some();
+        match (mem::replace(&mut was_connected, is_connected), is_connected) {
+            _ if is_over() => return Ok(Some(())),
+            (true, false) => println!("{}", tunnel.report("is interrupted, and tries again")),
+            (false, true) => println!("The tunnel is connected again."),
+            _ => {}
+        }
+        Ok(None)
+    })
+}
+
+impl Tunnel {
+    /// Starts a tunnel to `server`, which need not listen yet.
+    pub(crate) fn start(program: &Path, server: SocketAddr) -> Result<Self> {
+        let mut config = NamedTempFile::with_suffix(".yaml")?;
+        config.write_all(CONFIG.as_bytes())?;
+        let (reader, writer) = io::pipe()?;
+        let mut tunnel = command(program, &format!("tunnel --url http://{server} --config"));
+        tunnel.arg(config.path()).env("TUNNEL_LOGLEVEL", "info");
+        tunnel.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
+        let child = tunnel.spawn().with_context(|| format!("can't start {}", program.display()))?;
+        let (send, log) = mpsc::channel();
+        let mut lines = BufReader::new(reader).split(b'\n').map_while(Result::ok);
+        thread::spawn(move || {
+            lines.try_for_each(|line| send.send(String::from_utf8_lossy(&line).into_owned()))
+        });
+        let (last_lines, deadline) = (VecDeque::new(), Some(Instant::now() + CONNECT_TIMEOUT));
+        Ok(Self {
+            child,
+            log,
+            last_lines,
+            url: None,
+            is_connected: false,
+            deadline,
+            _config: config,
+        })
+    }
+
+    /// Reads what is new in the log, and returns the public address while the tunnel is connected.
+    ///
+    /// # Errors
+    /// The tunnel has ended, or has not connected in time.
+    fn poll(&mut self, now: Instant) -> Result<Option<String>> {
+        loop {
+            match self.log.try_recv() {
+                Ok(line) => self.read(line),
+                Err(TryRecvError::Empty) => break,
+                Err(TryRecvError::Disconnected) => bail!(self.report("has ended")),
+            }
+        }
+        let url = self.url.clone().filter(|_| self.is_connected);
+        self.deadline = self.deadline.filter(|_| url.is_none());
+        if self.deadline.is_some_and(|deadline| now >= deadline) {
+            bail!(self.report(&format!("has not connected within {CONNECT_TIMEOUT:?}")));
+        }
+        Ok(url)
+    }
+
+    /// Says what has happened to the tunnel, with the end of its log.
+    fn report(&self, event: &str) -> String {
+        let lines = Vec::from(self.last_lines.clone()).join("\n  ");
+        format!("The tunnel {event}. The last words of cloudflared were:\n  {lines}")
+    }
+
+    fn read(&mut self, line: String) {
+        // The box is left out of the last words, because its address is dead when they are shown.
+        if let Some(boxed) = line.split('|').nth(1).map(str::trim) {
+            if boxed.starts_with("https://") && boxed.contains(".trycloudflare.com") {
+                self.url = Some(boxed.trim_end_matches('/').to_owned());
+            }
+        } else if !line.trim_end().ends_with("-+") {
+            // A quick tunnel has only one connection.
+            self.is_connected |= line.contains("Registered tunnel connection");
+            self.is_connected &= !line.contains("Retrying connection");
+            if self.last_lines.len() == LAST_LINES {
+                self.last_lines.pop_front();
+            }
+            self.last_lines.push_back(line);
+        }
+    }
+}
+
+impl Drop for Tunnel {
+    /// After a gentler signal, cloudflared would wait half a minute for its connections.
+    fn drop(&mut self) {
+        let _has_ended = self.child.kill().and_then(|()| self.child.wait());
+    }
+}
+
+#[cfg(test)]
+#[cfg(unix)]
+mod tests {
+    use super::*;
+
+    const STAND_IN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/stand-in/cloudflared");
+
+    /// The stand-in fails in its own way for each of the first ports.
+    fn tunnel(port: u16) -> Tunnel {
+        Tunnel::start(STAND_IN.as_ref(), ([127, 0, 0, 1], port).into()).unwrap()
+    }
+
+    #[test]
+    fn the_link_is_the_address_in_the_box_while_the_tunnel_is_connected() {
+        let mut tunnel = tunnel(8080);
+        let url = poll::until(|| tunnel.poll(Instant::now())).unwrap();
+        assert_eq!(url, "https://four-plain-test-words.trycloudflare.com");
+        let later = Instant::now() + CONNECT_TIMEOUT;
+        tunnel.read("INF Retrying connection in up to 1s".into());
+        assert_eq!(tunnel.poll(later).unwrap(), None);
+        tunnel.read("INF Registered tunnel connection".into());
+        assert_eq!(tunnel.poll(later).unwrap(), Some(url));
+    }
+
+    #[test]
+    fn the_address_in_the_error_without_a_network_is_no_link() {
+        let mut tunnel = tunnel(1);
+        let error = poll::until(|| tunnel.poll(Instant::now())).unwrap_err().to_string();
+        assert!(error.contains("has ended") && error.contains("no such host"), "{error}");
+    }
+
+    #[test]
+    fn the_address_of_a_tunnel_that_never_connects_is_not_shown() {
+        let mut tunnel = tunnel(2);
+        let has_failed = poll::until(|| {
+            assert_eq!(tunnel.poll(Instant::now())?, None);
+            Ok(tunnel.report("").contains("i/o timeout").then_some(()))
+        });
+        has_failed.unwrap();
+        let error = tunnel.poll(Instant::now() + CONNECT_TIMEOUT).unwrap_err().to_string();
+        assert!(error.contains("has not connected") && !error.contains("test-words"), "{error}");
+    }
+}

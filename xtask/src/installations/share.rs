@@ -1,0 +1,46 @@
+//! Runs the README's `play --share` with a stand-in for `cloudflared`, and ends each of the two programs.
+
+use std::{env, iter, path::Path, process::Command, time::Duration};
+
+use anyhow::{Context, Result, ensure};
+use fs_err as fs;
+use harness::{Process, wait_until};
+use xtask_play::process::{capture, command};
+
+/// The address that the stand-in logs.
+const TUNNEL: &str = "https://four-plain-test-words.trycloudflare.com";
+
+/// How soon a server is back without its tunnel, on a busy machine.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// `play` is the command, which may take `timeout` to build the game in the repository at `root`.
+pub(super) fn check(mut play: Command, root: &Path, timeout: Duration) -> Result<()> {
+    let (path, id_file) =
+        (env::var_os("PATH").unwrap_or_default(), tempfile::NamedTempFile::new()?);
+    let path = iter::once(root.join("xtask/play/stand-in")).chain(env::split_paths(&path));
+    play.env("PATH", env::join_paths(path)?).env("TUNNEL_PIDFILE", id_file.path());
+    play.args(["--no-open", "--port", "0"]);
+    let end_tunnel = || {
+        let mut kill = command("sh", "-c");
+        kill.arg(format!("kill {}", fs::read_to_string(id_file.path())?));
+        capture(kill)
+    };
+    for tunnel_ends_first in [false, true] {
+        let play = Process::start(&mut play)?.with_timeout(timeout);
+        let home = play.wait_for_line("listening on")?;
+        let origins = || capture(command("curl", &format!("--fail --noproxy * {home}invite.json")));
+        ensure!(play.wait_for_line("Players can open:\n")?.starts_with(TUNNEL), "{}", play.log()?);
+        ensure!(origins()?.contains(TUNNEL), "the lobby's link does not name the tunnel");
+        if tunnel_ends_first {
+            end_tunnel()?;
+            play.wait_for_line("The tunnel has ended")?;
+            let origins = wait_until(RESTART_TIMEOUT, || Ok(origins().ok()))?;
+            let origins = origins.context("the server has ended with its tunnel")?;
+            ensure!(!origins.contains(TUNNEL), "the lobby offers a dead link");
+        }
+        play.signal("TERM")?;
+        play.wait_for_success()?;
+        ensure!(end_tunnel().is_err() && origins().is_err(), "a program has outlived `play`");
+    }
+    Ok(())
+}
