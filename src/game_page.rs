@@ -145,7 +145,7 @@ impl Component for GamePage {
         let confirmation = (!is_display).then(|| Confirmation::new(on_back));
         let mut page = Self {
             cooldown: (!is_display).then(Cooldown::new),
-            window_state: WindowState::new(game.is_some(), link.callback(Msg::WindowState)),
+            window_state: WindowState::new(&link.callback(Msg::WindowState)),
             entry,
             reception: Reception::new(is_display, &link.callback(Msg::Reception)),
             notices: Notices::new(link.callback(Msg::Notices)),
@@ -215,6 +215,7 @@ impl GamePage {
         let words = ctx.props().language.words();
         match msg {
             Msg::View(new) => {
+                self.window_state.follow(new.snapshot.connection);
                 let Some(playing) = self.entry.playing() else { return false };
                 let mut draw = false;
                 for effect in playing.shown().effects(&new) {

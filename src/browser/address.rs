@@ -165,22 +165,6 @@ fn fragment(invitation: Invitation) -> String {
     format!("#{invitation}")
 }
 
-/// Whether the page's host name is a loopback name, so that its links work on no other machine.
-#[must_use]
-pub(crate) fn is_local() -> bool {
-    is_loopback(&browser::window().location().hostname().unwrap_or_default())
-}
-
-/// `host` is spelled as browsers do: in small letters, and an IP address in its shortest form.
-fn is_loopback(host: &str) -> bool {
-    let host = host.strip_suffix('.').unwrap_or(host);
-    let is_ipv4 = host.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-    matches!(host, "localhost" | "localhost.localdomain" | "ip6-localhost" | "ip6-loopback")
-        || matches!(host, "0.0.0.0" | "[::]" | "[::1]" | "[::ffff:7f00:1]")
-        || host.ends_with(".localhost")
-        || (is_ipv4 && host.starts_with("127."))
-}
-
 /// Loads the page again.
 pub(crate) fn reload() {
     // It fails only for a page of another origin.
@@ -202,21 +186,4 @@ pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 
     // Most browsers fire both events when the person types another fragment. The back button fires `hashchange` only if
     // the fragments differ.
     browser::listen(["hashchange", "popstate"], on_change)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn loopback_names_are_known() {
-        let names = ["localhost", "localhost.", "a.localhost", "a.localhost.", "ip6-localhost."];
-        for host in names.into_iter().chain(["127.0.0.1", "127.0.1.1", "0.0.0.0", "[::1]", "[::]"])
-        {
-            assert!(is_loopback(host), "{host}");
-        }
-        for host in ["192.168.1.7", "seesaw.example", "localhost.example", "127.example"] {
-            assert!(!is_loopback(host), "{host}");
-        }
-    }
 }

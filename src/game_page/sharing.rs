@@ -8,6 +8,7 @@ use crate::browser::{address, share_sheet};
 use crate::components::{
     CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, SharedLink, Sheet, use_words,
 };
+use crate::view_model::Reach;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct InviteProps {
@@ -35,10 +36,11 @@ pub(super) struct ChallengeProps {
 #[component]
 pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
     let words = use_words();
-    let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string(), false));
+    let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string()));
     html! {
         <Sheet name={words.challenge()} button_class="quiet">
             <p class="hint">{ words.challenge_sentence() }</p>
+            <p class="hint">{ link.reach(words) }</p>
             <LinkButtons id={CHALLENGE_FIELD} label={words.challenge_link()} {link}
                 message={words.challenge_text()} {notice} />
         </Sheet>
@@ -47,10 +49,11 @@ pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
 
 /// The link to a game, for a page that only shows it.
 pub(super) fn game_link(invitation: invitation::Invitation, origin: Option<&str>) -> SharedLink {
-    link_to(address::link_to(invitation, origin), origin.is_none() && address::is_local())
+    link_to(address::link_to(invitation, origin))
 }
 
-fn link_to(url: String, local: bool) -> SharedLink {
+fn link_to(url: String) -> SharedLink {
+    let local = Reach::of(&url) == Reach::Computer;
     SharedLink { url, local, on_copy: Callback::noop(), on_share: None }
 }
 

@@ -1,5 +1,6 @@
 //! What a game page knows about its window and its device's network.
 
+use game::Connection;
 use gloo::events::EventListener;
 use yew::prelude::*;
 
@@ -8,7 +9,7 @@ use crate::browser::{focus, online, reachable_origin};
 pub(crate) enum Msg {
     LacksFocus(bool),
     Online(bool),
-    Origin(String),
+    Origin(Option<String>),
 }
 
 pub(super) struct WindowState {
@@ -17,25 +18,42 @@ pub(super) struct WindowState {
     pub(super) is_online: bool,
     /// The origin at which other machines reach the page, if it differs from the page's own origin.
     pub(super) origin: Option<AttrValue>,
+    on_origin: Callback<Option<String>>,
+    has_lost_server: bool,
     _listeners: ([EventListener; 3], [EventListener; 2]),
 }
 
 impl WindowState {
-    /// `send` must forward its messages to [`Self::update`]. Only a page that invites others needs the origin.
-    pub(super) fn new(needs_origin: bool, send: Callback<Msg>) -> Self {
+    /// `send` must forward its messages to [`Self::update`].
+    pub(super) fn new(send: &Callback<Msg>) -> Self {
         let (on_focus, on_online) = (send.reform(Msg::LacksFocus), send.reform(Msg::Online));
-        if needs_origin {
-            reachable_origin::ask(move |origin| send.emit(Msg::Origin(origin)));
-        }
-        Self {
+        let state = Self {
             lacks_focus: focus::is_elsewhere(),
             is_online: online::is_online(),
             origin: None,
+            on_origin: send.reform(Msg::Origin),
+            has_lost_server: false,
             _listeners: (
                 focus::listen(move |it| on_focus.emit(it)),
                 online::listen(move |it| on_online.emit(it)),
             ),
+        };
+        state.ask_for_origin();
+        state
+    }
+
+    /// Asks for the origin again when the server is back, because it may have restarted with another address.
+    pub(super) fn follow(&mut self, connection: Connection) {
+        let has_server = connection == Connection::Connected { server: true };
+        if has_server && self.has_lost_server {
+            self.ask_for_origin();
         }
+        self.has_lost_server = !has_server;
+    }
+
+    fn ask_for_origin(&self) {
+        let on_origin = self.on_origin.clone();
+        reachable_origin::ask(move |origin| on_origin.emit(origin));
     }
 
     /// Returns whether the page must be drawn again.
@@ -44,7 +62,8 @@ impl WindowState {
             Msg::LacksFocus(lacks_focus) if lacks_focus == self.lacks_focus => return false,
             Msg::LacksFocus(lacks_focus) => self.lacks_focus = lacks_focus,
             Msg::Online(is_online) => self.is_online = is_online,
-            Msg::Origin(origin) => self.origin = Some(origin.into()),
+            Msg::Origin(origin) if origin.as_deref() == self.origin.as_deref() => return false,
+            Msg::Origin(origin) => self.origin = origin.map(Into::into),
         }
         true
     }

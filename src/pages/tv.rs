@@ -57,7 +57,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
                 if page != Page::Lobby && !can_be_joined(snapshot) {
                     <p role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
-                    <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
+                    <p class="way-in"><small>{ link.reach(words) }</small>{ " " }{ link.site() }{ " " }<GameCode /></p>
                 }
             </footer>
         </main>
@@ -70,11 +70,17 @@ fn can_be_joined(snapshot: &Snapshot) -> bool {
 }
 
 fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
+    let is_open = can_be_joined(snapshot) && !snapshot.door_closed;
     html! {
         <>
             <div class="welcome">
                 <div>
-                    <h1 tabindex="-1">{ words.title() }</h1>
+                    <div class="headline">
+                        <h1 tabindex="-1">{ words.title() }</h1>
+                        if is_open && !link.local {
+                            <p>{ link.reach(words) }</p>
+                        }
+                    </div>
                     if !can_be_joined(snapshot) {
                         <p class="how" role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                     } else if snapshot.door_closed {
@@ -89,7 +95,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                         <GameCode />
                     }
                 </div>
-                if can_be_joined(snapshot) && !snapshot.door_closed {
+                if is_open {
                     if link.local {
                         <p class="hint">{ words.local_hint() }</p>
                     } else {

@@ -190,8 +190,13 @@ catalogue::catalogue! {
         qr_code: "QR code of the link",
         /// 0 is the site’s address.
         share_sentence: "Friends type the code at {0}, or open the link.",
-        local_hint: "This address works on this computer only. To invite others, open the page at the \
-            network address that the server prints.",
+        local_hint: "This address works on this computer only. To invite others, open the page at this \
+            computer’s network address.",
+        /// 0 is the site’s address.
+        share_in_network: "Friends in the same network type the code at {0}, or open the link.",
+        /// These two stand beside a link.
+        this_computer_only: "This computer only",
+        same_network_only: "Same network only",
         players: "Players",
         you: "you",
         host: "host",
@@ -380,7 +385,7 @@ catalogue::catalogue! {
         podium: "Podium",
         /// The button that shows the link of a challenge.
         challenge: "Challenge a friend",
-        challenge_sentence: "This link holds your best round. Whoever opens it can play against that round at any time.",
+        challenge_sentence: "This link holds your best round. Whoever opens it can play against that round.",
         /// The label of the field with the link.
         challenge_link: "Link to your challenge",
         /// Shared before the link.

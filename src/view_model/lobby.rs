@@ -2,4 +2,5 @@
 
 pub(super) mod first_presses;
 pub(super) mod pasted;
+pub(super) mod reach;
 pub(super) mod route;

@@ -4,8 +4,8 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::components::{QrCode, use_words};
-use crate::text;
-use crate::view_model::display_link;
+use crate::text::{self, Words};
+use crate::view_model::{Reach, display_link};
 
 /// The id of the text field with the link to the game.
 pub(crate) const LINK_FIELD: &str = "link";
@@ -28,6 +28,14 @@ pub struct SharedLink {
 }
 
 impl SharedLink {
+    /// A few words on where the link works, unless it is public.
+    pub(crate) fn reach(&self, words: &Words) -> Option<&'static str> {
+        let is_for_network = Reach::of(&self.url) == Reach::Network;
+        self.local
+            .then(|| words.this_computer_only())
+            .or(is_for_network.then(|| words.same_network_only()))
+    }
+
     /// The address of the game's site as people type it: without scheme, fragment or trailing slash.
     pub(crate) fn site(&self) -> &str {
         let address = self.url.split('#').next().unwrap_or_default();
@@ -49,9 +57,11 @@ pub(crate) struct InvitationProps {
 #[component]
 pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &InvitationProps) -> Html {
     let words = use_words();
+    let reach = link.reach(words);
     let sentence = match is_closed {
         true => words.door_is_closed().into(),
         false if link.local => words.local_hint().into(),
+        false if reach.is_some() => text::fill(words.share_in_network(), &[link.site()]),
         false => text::fill(words.share_sentence(), &[link.site()]),
     };
     // The big screen's window has no opener, so it gets no copy of this tab's identity. It opens at the page's origin
@@ -66,6 +76,7 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
             <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={*notice}>
                 <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words.show_on_tv() }</a>
             </LinkButtons>
+            <p class="hint reach">{ reach }</p>
         </section>
     }
 }

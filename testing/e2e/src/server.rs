@@ -31,11 +31,12 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts a server with these options on a free port of `host`. Its log is written to
+    /// Starts a server with these options on `host`, and on a free port unless they name one. Its log is written to
     /// `folder`.
     pub(crate) async fn start(host: &str, options: &[String], folder: &Path) -> Result<Self> {
-        let address = ["--port=0", "--listen", host];
-        let arguments = address.into_iter().chain(options.iter().map(String::as_str));
+        let has_port = options.iter().any(|option| option.starts_with("--port="));
+        let address = ["--listen", host].into_iter().chain((!has_port).then_some("--port=0"));
+        let arguments = address.chain(options.iter().map(String::as_str));
         let process = Process::start_group(program()?, arguments, folder)?;
         let address = until_line(&process, "listening on").await?;
         Ok(Self { process, address })

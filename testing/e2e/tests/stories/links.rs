@@ -1,7 +1,7 @@
-//! Links that a chat program has changed, and addresses at which there is nothing.
+//! Whom a link reaches, links that a chat program has changed, and addresses at which there is nothing.
 
-use anyhow::Result;
-use e2e::{Device, Role, StaticSite, story};
+use anyhow::{Result, ensure};
+use e2e::{Device, Role, StaticSite, story, wait::until_page};
 
 /// An invitation to a game that nobody plays. The page asks for a name before it looks for the game.
 const INVITATION: &str = "0123456789ab0123456789ab";
@@ -41,5 +41,48 @@ fn a_changed_link_leads_to_the_game_and_a_wrong_one_is_explained() -> Result<()>
         ana.check_fits_viewport("no such page").await?;
         ana.browser().click(Role::Link, "To the game").await?;
         ana.landing().await.map(drop)
+    })
+}
+
+#[test]
+fn an_open_lobby_follows_the_address_of_its_server_and_says_whom_the_link_reaches() -> Result<()> {
+    story(async |testbed| {
+        let mut server = testbed.start_server(&[]).await?;
+        let (home, port) = (server.address().to_owned(), format!("--port={}", server.port()?));
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        for failure in ["WebSocket connection", "net::ERR_", "when fetching the script"] {
+            ana.browser().ignore_console(failure);
+        }
+        ana.start_game().await?;
+        let limits @ [network, computer] = ["same network", "this computer only"];
+        for (name, public, limit) in [
+            ("network", Some("http://192.168.1.20:8080/"), Some(network)),
+            ("public", Some("https://games.example/"), None),
+            ("computer", None, Some(computer)),
+        ] {
+            server.kill()?;
+            let mut options = vec![port.clone()];
+            options.extend(public.map(|url| format!("--public-url={url}")));
+            server = testbed.start_server(&options).await?;
+            let site = public.unwrap_or(&home);
+            until_page(
+                &ana,
+                &format!("document.getElementById('link').value.startsWith('{site}')"),
+            )
+            .await?;
+            for width in [480, 720, 1440] {
+                ana.browser().resize((width, 720)).await?;
+                let text: String = ana
+                    .browser()
+                    .script("return document.body.innerText.toLowerCase()", Vec::new())
+                    .await?;
+                ensure!(
+                    limits.into_iter().find(|it| text.contains(it)) == limit,
+                    "{width}: {text}"
+                );
+                ana.check_fits_viewport(&format!("{name} at {width}")).await?;
+            }
+        }
+        Ok(())
     })
 }
