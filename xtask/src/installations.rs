@@ -143,7 +143,7 @@ impl Trial<'_> {
         let mut server = self.server(&self.setup.server);
         server.args(["--domain", NAME, "--state", "state"]).args(&pebble.options);
         let server = Process::start(&mut server)?;
-        let address = server.wait_for_line("Players can open:\n")?;
+        let address = server.wait_for_line("can players open:\n")?;
         server.wait_for_line("a new certificate is served")?;
         let mut round = self.round(&address);
         // Each run of pebble has a new root. The tests of the server check the certificate against it.

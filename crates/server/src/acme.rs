@@ -89,6 +89,7 @@ pub enum AcmeError {
 pub(crate) struct Acme {
     /// The port for plain HTTP.
     pub(crate) listener: TcpListener,
+    pub(crate) port: u16,
     pub(crate) routes: Router,
     pub(crate) keeper: Keeper,
 }
@@ -100,13 +101,13 @@ impl Acme {
         address: Option<IpAddr>,
         public_url: &PublicUrl,
     ) -> Result<(Self, Tls), AcmeError> {
-        let (listener, _) = listen(address, config.http_port, ["--listen", "--http-port"])?;
+        let (listener, bound) = listen(address, config.http_port, ["--listen", "--http-port"])?;
         let store = Store::open(config)?;
         let challenges = Arc::new(Challenges::default());
         let authority = Authority::new(config, store.account_key()?, Arc::clone(&challenges))?;
         let tls = Tls::without_certificate()?;
         let routes = plain_http::routes(challenges, tls.clone(), public_url);
         let keeper = Keeper::new(authority, store, tls.clone())?;
-        Ok((Self { listener, routes, keeper }, tls))
+        Ok((Self { listener, port: bound.port(), routes, keeper }, tls))
     }
 }

@@ -8,6 +8,14 @@ use qrcode::render::unicode::Dense1x2;
 
 use crate::net::addresses;
 use crate::service::Server;
+use crate::system::container;
+
+/// The port on which a public authority checks a domain (RFC 8555, section 8.3).
+const CHALLENGE_PORT: u16 = 80;
+
+const IN_CONTAINER: &str = "In a container, this server can't see the address that players open.\n\
+    That is usually the address of the container's host, with the port that you have published.\n\
+    Name it in `--public-url` (SEESAW_PUBLIC_URL) to put it into the lobby's link.";
 
 /// Writes the addresses to `out`. The first line is for programs: `listening on ` and the address
 /// for this machine. The public URL follows, or if there is none the addresses for other machines on the
@@ -21,24 +29,36 @@ pub fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Res
     let listening = server.local_addr();
     writeln!(out, "listening on {}{path}", addresses::local_origin(scheme, listening))?;
     out.flush()?;
-    let (heading, urls) = match server.public_url() {
-        Some(url) => ("Players can open:", vec![url.to_string()]),
-        None => {
-            let origins = addresses::lan_origins(scheme, listening);
-            let urls = origins.iter().map(|origin| format!("{origin}{path}")).collect();
-            ("Others on your network can open:", urls)
-        }
-    };
-    if let Some(first) = urls.first() {
+    if let Some((heading, urls)) = for_others(server, container::has_own_network()) {
         writeln!(out, "\n{heading}")?;
         for url in &urls {
             writeln!(out, "  {url}")?;
         }
-        if with_qr {
+        if let Some(first) = urls.first().filter(|_| with_qr) {
             writeln!(out, "\n{}", qr_code(first))?;
         }
     }
     out.flush()
+}
+
+/// How others get in: a sentence, and the addresses that are known. `None` if only this machine is served.
+fn for_others(server: &Server, is_in_container: bool) -> Option<(String, Vec<String>)> {
+    if let Some(url) = server.public_url() {
+        let heading = match server.challenge_port().filter(|&port| port != CHALLENGE_PORT) {
+            Some(port) => format!(
+                "A certificate authority asks only on port {CHALLENGE_PORT}, so your router or firewall must \
+                 forward that port to port {port}.\nOnly with a certificate can players open:"
+            ),
+            None => "Players can open:".to_owned(),
+        };
+        return Some((heading, vec![url.to_string()]));
+    }
+    if is_in_container {
+        return Some((IN_CONTAINER.to_owned(), Vec::new()));
+    }
+    let origins = addresses::lan_origins(addresses::scheme(server.uses_tls()), server.local_addr());
+    let urls = Vec::from_iter(origins.into_iter().map(|origin| origin + server.path().as_str()));
+    (!urls.is_empty()).then(|| ("Others on your network can open:".to_owned(), urls))
 }
 
 /// A QR code in Unicode block characters, drawn for light text on a dark terminal.
@@ -51,7 +71,10 @@ fn qr_code(url: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use clap::Parser;
+
     use super::*;
+    use crate::cli::Cli;
     use crate::config::Config;
 
     #[tokio::test]
@@ -67,7 +90,22 @@ mod tests {
         assert_eq!(text.lines().next(), Some(&*expected));
     }
 
-    /// The addresses of a container are of no use to anybody.
+    #[tokio::test]
+    async fn the_address_of_a_container_is_not_offered() {
+        let server = Server::bind(Config { port: 0, ..Config::default() }).unwrap();
+        let (heading, urls) = for_others(&server, true).unwrap();
+        assert!(heading.contains("--public-url") && urls.is_empty(), "{heading} {urls:?}");
+    }
+
+    #[tokio::test]
+    async fn a_domain_on_other_ports_is_not_promised_to_work() {
+        let state = tempfile::tempdir().unwrap();
+        let line = "server --domain games.example --port 0 --http-port 0 --state".split(' ');
+        let cli = Cli::parse_from(line.chain(state.path().to_str()));
+        let (heading, _) = for_others(&Server::bind(Config::from(&cli)).unwrap(), false).unwrap();
+        assert!(heading.contains("port 80") && !heading.contains("Players can open"), "{heading}");
+    }
+
     #[tokio::test]
     async fn others_are_told_the_public_url() {
         let public_url = "https://seesaw.example".parse().ok();

@@ -232,6 +232,11 @@ impl Server {
         self.config.public_url.as_ref()
     }
 
+    /// The port that answers the certificate authority, if the server has a domain.
+    pub(crate) fn challenge_port(&self) -> Option<u16> {
+        self.acme.as_ref().map(|acme| acme.port)
+    }
+
     /// The path below which everything is served.
     #[must_use]
     pub const fn path(&self) -> &BasePath {
@@ -311,7 +316,7 @@ impl Server {
 
     /// Serves the port for plain HTTP and keeps the certificate valid, if the server has a domain.
     fn start_acme(&mut self, stop: &CancellationToken, tasks: &TaskTracker) {
-        if let Some(Acme { listener, routes, keeper }) = self.acme.take() {
+        if let Some(Acme { listener, routes, keeper, .. }) = self.acme.take() {
             tasks.spawn(self.port(routes, stop, tasks).serve(listener));
             tasks.spawn(stop.clone().run_until_cancelled_owned(keeper.run()));
         }

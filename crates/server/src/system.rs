@@ -1,5 +1,6 @@
-//! Reads the system's clock and the files that options name, and raises the limit of open files.
+//! Reads the system's clock and the files that options name, recognises a container, and raises the limit of open files.
 
 pub(crate) mod clock;
+pub(crate) mod container;
 pub(crate) mod file_limit;
 pub(crate) mod text_file;

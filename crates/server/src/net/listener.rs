@@ -1,5 +1,6 @@
 //! Opens the listening socket, with errors that tell the operator what to do.
 
+use std::env;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream};
 use std::time::Duration;
@@ -40,7 +41,7 @@ pub enum BindError {
         option: &'static str,
     },
     /// The port needs privileges; on many systems all ports below 1024 do.
-    #[error("port {port} needs an administrator's rights: choose one above 1023 with `{option}`")]
+    #[error("port {port} needs an administrator's rights: {}", low_port_advice(*port, option))]
     Forbidden {
         /// The port.
         port: u16,
@@ -115,6 +116,24 @@ fn refused(port: u16, option: &'static str) -> BindError {
     }
 }
 
+/// No other port can replace those of the web, because certificate authorities connect only to these.
+fn low_port_advice(port: u16, option: &str) -> String {
+    if !matches!(port, 80 | 443) {
+        return format!("choose one above 1023 with `{option}`");
+    }
+    // `sudo` does not search the folder into which cargo installs.
+    let program = env::current_exe().unwrap_or_else(|_| "seesaw-server".into());
+    let program = program.display();
+    let sudo = format!("start the server with `sudo '{program}'`");
+    if !cfg!(target_os = "linux") {
+        return sudo;
+    }
+    format!(
+        "use the systemd unit `seesaw-server.service`, or run `sudo setcap cap_net_bind_service=+ep \
+         '{program}'` once, or {sudo}"
+    )
+}
+
 fn is_answered_locally(port: u16) -> bool {
     TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, port).into(), PROBE_TIMEOUT).is_ok()
 }
@@ -176,7 +195,16 @@ mod tests {
     fn only_a_low_port_is_said_to_need_an_administrator() {
         let advises_high_port = |port| refused(port, "--port").to_string().contains("above 1023");
         assert!(!advises_high_port(8080) && !advises_high_port(1024));
-        assert_eq!(advises_high_port(80), cfg!(unix));
+        assert_eq!(advises_high_port(81), cfg!(unix));
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn no_other_port_is_advised_in_place_of_those_of_a_domain() {
+        for advice in [80, 443].map(|port| refused(port, "--port").to_string()) {
+            assert!(["unit", "setcap", "sudo"].iter().all(|way| advice.contains(way)), "{advice}");
+            assert!(!advice.contains("--port"), "{advice}");
+        }
     }
 
     #[tokio::test]
