@@ -16,10 +16,11 @@ COPY seesaw-server /
 FROM scratch
 # A new volume takes the owner of the folder on which it is mounted.
 COPY --from=folders --chown=65534:65534 /folders /
-COPY --chmod=0755 seesaw-server /seesaw-server
+# The file must be executable for everybody, because only BuildKit could change that here.
+COPY seesaw-server /seesaw-server
 # Nobody: the server needs no rights. It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
 USER 65534:65534
-ENV SEESAW_METRICS=0.0.0.0:9464
+ENV SEESAW_METRICS=0.0.0.0:9464 container=oci
 EXPOSE 8080 8080/udp 9464
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/seesaw-server"]

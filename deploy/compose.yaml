@@ -12,7 +12,8 @@ name: seesaw
 
 services:
   server:
-    build: .
+    # With `BUILD_FROM=..` in `.env`, Docker compiles the server, and you can leave out `cargo xtask dist`.
+    build: ${BUILD_FROM:-.}
     restart: unless-stopped
     # Docker's default driver never deletes a log.
     logging: { driver: local }
@@ -20,7 +21,8 @@ services:
     # Each variable that `seesaw-server --help` names can be set in `.env`. Three of them have a short name too.
     env_file: [{ path: .env, required: false }]
     environment:
-      SEESAW_DOMAIN: ${SEESAW_DOMAIN:-${DOMAIN:?set DOMAIN to the name that players open}}
+      # The server refuses the last default. With `:?`, Compose would demand DOMAIN even beside the long name.
+      SEESAW_DOMAIN: ${SEESAW_DOMAIN:-${DOMAIN:-set DOMAIN in .env to the name that players open}}
       SEESAW_STATE: ${SEESAW_STATE:-/counts}
       # An empty value switches the world counter off.
       SEESAW_STORE: ${STORE-${SEESAW_STORE-/counts/counter}}

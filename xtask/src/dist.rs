@@ -15,7 +15,7 @@ use fs_err as fs;
 use sha2::{Digest, Sha256};
 use xtask_play::{
     app,
-    files::files_below,
+    files::{files_below, permit},
     process::{command, run_quietly},
     program::SERVER,
     progress::{self, Skip, Step},
@@ -66,7 +66,9 @@ pub(crate) fn build(workspace: &Workspace) -> Result<Packages> {
     let binaries = Binaries::build(workspace)?;
     let (root, out) = (workspace.root(), folder(workspace));
     if IS_STATIC {
-        fs::copy(&binaries.server, root.join("deploy").join(SERVER.1))?;
+        let for_image = root.join("deploy").join(SERVER.1);
+        fs::copy(&binaries.server, &for_image)?;
+        permit(&for_image, EXECUTABLE)?;
     }
     if out.exists() {
         fs::remove_dir_all(&out)?;

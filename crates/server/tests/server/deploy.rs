@@ -77,6 +77,26 @@ fn the_compose_file_drops_no_variable_of_the_operator() {
     }
 }
 
+/// Compose 2.40 evaluates an inner variable even if the outer one is set.
+#[test]
+fn the_compose_file_demands_neither_name_of_the_domain_and_starts_no_server_without_one() {
+    assert!(!compose_value("SEESAW_DOMAIN").contains('?'));
+    let advice = compose_default("SEESAW_DOMAIN");
+    let error = Cli::command().try_get_matches_from(["server", "--domain", &advice]).unwrap_err();
+    assert!(error.to_string().contains("set DOMAIN"), "{error}");
+}
+
+#[test]
+fn both_images_build_without_buildkit_and_run_the_server_alike() {
+    let [of_binary, of_source] = ["Dockerfile", "../Dockerfile"].map(deploy);
+    for feature in ["--chmod", "--mount", "--link", "<<", "# syntax"] {
+        assert!(!of_binary.contains(feature) && !of_source.contains(feature), "{feature}");
+    }
+    let settings = |file: &str| file.split_once("\nUSER ").expect("a user").1.to_owned();
+    assert_eq!(settings(&of_binary), settings(&of_source));
+    assert!(of_source.contains(concat!("rust:", env!("CARGO_PKG_RUST_VERSION"), "-")));
+}
+
 /// The counts and the certificate must outlast the container.
 #[test]
 fn the_compose_file_keeps_the_state_in_its_volume_and_opens_the_ports_of_a_domain() {
