@@ -1,4 +1,4 @@
-# Publishes the static game to GitHub Pages. In the repository's settings, choose "GitHub Actions" as the source of Pages.
+# Publishes the static game to GitHub Pages. docs/OPERATING.md has the steps, with values to paste.
 #
 # Two optional repository variables name the servers:
 #   SEESAW_SIGNALLING  a PeerServer's WebSocket with its key, such as wss://peers.example/peerjs?key=peerjs

@@ -1,7 +1,7 @@
 //! Packs the app into a zip for static hosting: any file server, or the pages of a code host, with
 //! any `PeerServer` for the signalling. docs/OPERATING.md tells what to do with it.
 
-use std::{io::Write as _, path::PathBuf};
+use std::{io::Write as _, net::Ipv6Addr, num::NonZeroU16, path::PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
@@ -36,8 +36,8 @@ pub(crate) struct Options {
     #[arg(long, conflicts_with = "signalling")]
     no_signalling: bool,
 
-    /// A STUN server, such as `stun:stun.example:3478`; may be given more than once [default: none;
-    /// then only players in one network can connect]
+    /// A STUN server, such as `stun.example:3478`; may be given more than once, or with commas
+    /// [default: none; then only players in one network can connect]
     #[arg(long, value_name = "URL")]
     stun: Vec<String>,
 }
@@ -47,6 +47,12 @@ pub(crate) struct Options {
 /// # Errors
 /// The app can't be built, or an option has no place in the page.
 pub(crate) fn run(options: &Options) -> Result<()> {
+    for entry in entries(&options.stun).filter(|entry| stun_url(entry).is_none()) {
+        println!(
+            "! `--stun {entry}` is left out, because it is not HOST:PORT or stun:HOST:PORT. A TURN server needs \
+             credentials, which you can write into the zip's file `{ICE}`."
+        );
+    }
     let workspace = Workspace::load()?;
     app::build(&workspace)?;
     let zip = progress::step("zip", |_| pack(&workspace, options))?;
@@ -108,8 +114,32 @@ fn with_signalling(page: &str, address: &str) -> Result<String> {
 
 /// The file with the ICE servers, an `RTCConfiguration`.
 fn ice(stun: &[String]) -> String {
+    let stun: Vec<_> = entries(stun).filter_map(stun_url).collect();
     let servers = if stun.is_empty() { json!([]) } else { json!([{ "urls": stun }]) };
     json!({ "iceServers": servers }).to_string()
+}
+
+fn entries(values: &[String]) -> impl Iterator<Item = &str> {
+    values.iter().flat_map(|value| value.split(',')).flat_map(str::split_whitespace)
+}
+
+/// The URL of a STUN server as browsers take it (RFC 7064), if `entry` names such a server.
+fn stun_url(entry: &str) -> Option<String> {
+    let entry = entry.trim_matches(['"', '\'']).to_lowercase();
+    let (scheme, address) = match entry.split_once(':') {
+        Some((scheme @ ("stun" | "stuns"), address)) => (scheme, address.trim_matches('/')),
+        _ => ("stun", &*entry),
+    };
+    let has_port = |(_, port): &(&str, &str)| port.parse::<NonZeroU16>().is_ok();
+    let host = address.rsplit_once(':').filter(has_port).map_or(address, |(host, _)| host);
+    let is_host = match host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+        Some(ipv6) => ipv6.parse::<Ipv6Addr>().is_ok(),
+        None => {
+            !host.is_empty()
+                && host.chars().all(|it| it.is_ascii_alphanumeric() || ".-_".contains(it))
+        }
+    };
+    is_host.then(|| format!("{scheme}:{address}"))
 }
 
 #[cfg(test)]
@@ -125,6 +155,19 @@ mod tests {
         assert_eq!(written.len() - address.len(), page.len() - "peerjs?key=peerjs".len());
         assert!(parse_signalling("wss://peers.example").is_err(), "no key");
         assert!(parse_signalling("\"><script>?key=").is_err());
+    }
+
+    #[test]
+    fn a_stun_server_may_be_written_in_each_usual_way() {
+        for entry in ["a.example:3478", " stun:a.example:3478,", "STUN://A.example:3478/"] {
+            assert!(ice(&[entry.to_owned()]).contains(r#"["stun:a.example:3478"]"#), "{entry}");
+        }
+        for url in ["stuns:a.example", "stun:[::1]", "stun:[::1]:3478", "stun:192.0.2.1:443"] {
+            assert_eq!(stun_url(url).as_deref(), Some(url));
+        }
+        for entry in ["turn:a.example:3478", "https://a.example", "stun:", "a.example:70000"] {
+            assert_eq!(stun_url(entry), None, "{entry}");
+        }
     }
 
     #[test]

@@ -1,14 +1,16 @@
 //! The app on static hosting, below a path of its own, with the official `PeerServer` for the
 //! signalling, or without any server.
 
-use std::rc::Rc;
+use std::{fs, rc::Rc};
 
 use anyhow::{Result, ensure};
 use e2e::{
     Arrow::{Left, Right},
-    Device, FlakyProxy, PeerServer, Player, Role, StaticSite, Testbed,
+    Device, Engine, FlakyProxy, PeerServer, Player, Role, StaticSite, Testbed,
     pages::ResultRow,
-    round_length, start_match, story, wait_for_result,
+    round_length, start_match, story,
+    wait::until_page,
+    wait_for_result,
 };
 use tokio::try_join;
 
@@ -85,6 +87,60 @@ fn a_site_without_a_server_says_so_and_offers_the_games_on_one_device() -> Resul
 
         browser.open(&format!("{}#lab", site.address())).await?;
         ana.wait_for_text("Converging").await
+    })
+}
+
+/// Records the last configuration that the browser has accepted, and the console's warnings.
+const RECORD_ICE: &str = "const set = RTCPeerConnection.prototype.setConfiguration;
+    RTCPeerConnection.prototype.setConfiguration = function (configuration) {
+        set.call(this, configuration);
+        const { iceServers, iceTransportPolicy } = this.getConfiguration();
+        window.accepted = [iceTransportPolicy, ...iceServers.flatMap(it => it.urls)].join(' ');
+    };
+    window.warnings = '';
+    window.console.warn = (...words) => { window.warnings += words.join(' ') };";
+
+/// The text of `ice`, the policy and the URLs that must get through, and what the console must name.
+const ICE_FILES: [(&str, &str, &str); 6] = [
+    (r#"{"iceServers":[{"urls":["127.0.0.1:7","GOOD"]}]}"#, "all GOOD", "127.0.0.1:7"),
+    (r#"{"iceServers":[{"urls":["GOOD",],},],}"#, "all GOOD", ""),
+    (r#"{"bundlePolicy":"max-bundle","iceServers":[{"urls":"GOOD"}]}"#, "all GOOD", ""),
+    (
+        r#"{"iceTransportPolicy":"relay","iceServers":[{"urls":"turn:127.0.0.1"},7,{"urls":"GOOD"}]}"#,
+        "relay GOOD",
+        "turn:127.0.0.1",
+    ),
+    (r#"{"iceServers":["#, "all", "not JSON"),
+    (r#"{"ice_servers":[{"urls":"GOOD"}]}"#, "all", "iceServers"),
+];
+
+#[test]
+fn in_chromium_and_firefox_a_flaw_in_the_file_ice_is_named_and_drops_no_good_server() -> Result<()>
+{
+    story(async |testbed| {
+        let site = testbed.path("site");
+        host_statically(testbed).await?;
+        let fill = |text: &str| text.replace("GOOD", "stun:127.0.0.1:3478");
+        for engine in [Engine::Chromium, Engine::Firefox] {
+            let ana = testbed.player_in(engine, &format!("{engine:?}"), Device::Desktop).await?;
+            let browser = ana.browser();
+            browser.ignore_console("invite.json");
+            let link = ana.start_game().await?;
+            let home = link.split('#').next().unwrap_or_default();
+            for (number, (file, accepted, named)) in ICE_FILES.into_iter().enumerate() {
+                fs::write(site.join("ice"), fill(file))?;
+                browser.open(&format!("{home}?{number}")).await?;
+                browser.script::<()>(RECORD_ICE, Vec::new()).await?;
+                ana.landing().await?.start_game("Ana").await?;
+                until_page(&ana, &format!("window.accepted === '{}'", fill(accepted))).await?;
+                let said: String = browser.script("return window.warnings", Vec::new()).await?;
+                ensure!(
+                    said.contains(named) && said.is_empty() == named.is_empty(),
+                    "{file}: {said}"
+                );
+            }
+        }
+        Ok(())
     })
 }
 

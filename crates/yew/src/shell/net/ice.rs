@@ -3,14 +3,14 @@
 //! The configuration also says whether players may see each other's addresses. That fails closed: a connection gathers
 //! no candidates until the policy is known.
 
-use js_sys::{Object, Reflect, SyntaxError};
+use js_sys::{Array, JSON, JsString, Object, Reflect, RegExp, TypeError};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
 use crate::shell::web::wants_relay;
-use crate::shell::web::{fetch, meta, property, spawn, window};
+use crate::shell::web::{fetch, has, meta, property, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
@@ -21,6 +21,9 @@ const RELAY_ONLY: &str = "seesaw-relay-only";
 
 /// The member of an `RTCConfiguration` that is `relay` if direct paths are forbidden.
 const POLICY: &str = "iceTransportPolicy";
+
+/// The member of an `RTCConfiguration` that lists the servers.
+const SERVERS: &str = "iceServers";
 
 /// A connection without ICE servers.
 ///
@@ -69,22 +72,72 @@ fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
 pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsValue> {
     let query = window().location().search().unwrap_or_default();
     let configuration =
-        match fetch(&format!("{FILE}?{}", query.trim_start_matches('?')), "json").await {
-            Ok(configuration) if configuration.is_object() => configuration,
-            Err(error) if !is_missing(&error) => return Err(error),
-            _ => Object::new().into(),
+        match fetch(&format!("{FILE}?{}", query.trim_start_matches('?')), "text").await {
+            Ok(text) => parse(text.unchecked_ref()),
+            Err(error) if is_missing(&error) => Object::new().into(),
+            Err(error) => return Err(error),
         };
     choose_policy(&configuration)?;
-    let applied = call(connection, "setConfiguration", &[&configuration]);
+    let applied =
+        apply(connection, &configuration).or_else(|_| apply_in_parts(connection, &configuration));
+    if let Err(error) = &applied
+        && error.is_instance_of::<TypeError>()
+    {
+        warn("its policy is unknown", error);
+    }
     let is_private =
         property(&configuration, POLICY).as_string().is_some_and(|policy| policy != "all");
-    if is_private { applied.map(drop) } else { Ok(()) }
+    if is_private { applied } else { Ok(()) }
 }
 
-/// Whether a failed fetch shows that the site has no such file. File servers answer with 404 or 403, or with a page.
+/// Whether a failed fetch shows that the site has no such file.
 fn is_missing(error: &JsValue) -> bool {
-    let status = property(error, "status").as_f64();
-    error.is_instance_of::<SyntaxError>() || matches!(status, Some(403.0 | 404.0 | 410.0))
+    matches!(property(error, "status").as_f64(), Some(403.0 | 404.0 | 410.0))
+}
+
+/// The configuration in the file's text, which people write by hand. It is empty if the text is unreadable.
+fn parse(text: &JsString) -> JsValue {
+    let trailing_commas = RegExp::new(r#"("(?:\\.|[^"\\])*")|,(?=\s*[\]}])"#, "g");
+    let json = String::from(text.trim().replace_by_pattern(&trailing_commas, "$1"));
+    match JSON::parse(&json) {
+        Ok(found) if has(&found, SERVERS) || has(&found, POLICY) => return found,
+        // Some file servers answer with a page in place of a missing file.
+        _ if matches!(&*json, "" | "{}") || json.starts_with('<') => {}
+        Ok(_) => warn("it lacks", &SERVERS.into()),
+        Err(error) => warn("it is not JSON", &error),
+    }
+    Object::new().into()
+}
+
+fn apply(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), JsValue> {
+    call(connection, "setConfiguration", &[configuration]).map(drop)
+}
+
+/// Applies the policy and each URL that the browser accepts. A browser refuses a whole configuration for one bad URL,
+/// and for a member such as `bundlePolicy`, which can't change once the connection exists.
+fn apply_in_parts(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), JsValue> {
+    let (accepted, servers) = (Object::new(), Array::new());
+    Reflect::set(&accepted, &POLICY.into(), &property(configuration, POLICY))?;
+    Reflect::set(&accepted, &SERVERS.into(), &servers)?;
+    apply(connection, &accepted)?;
+    let one_or_more = |value: JsValue| Array::of1(&value).flat(1);
+    for server in one_or_more(property(configuration, SERVERS)).iter().filter(JsValue::is_truthy) {
+        for url in one_or_more(property(&server, "urls")) {
+            let single = Object::assign(&Object::new(), server.unchecked_ref());
+            Reflect::set(&single, &"urls".into(), &url)?;
+            servers.push(&single);
+            if let Err(error) = apply(connection, &accepted) {
+                servers.pop();
+                let entry = JSON::stringify(if url.is_undefined() { &server } else { &url })?;
+                warn(&format!("{} is left out", String::from(entry)), &error);
+            }
+        }
+    }
+    Ok(())
+}
+
+fn warn(problem: &str, cause: &JsValue) {
+    web_sys::console::warn_2(&format!("The site's file `{FILE}`: {problem}:").into(), cause);
 }
 
 /// Whether a connection's selected path leads through a relay, on either side (W3C WebRTC
