@@ -199,6 +199,8 @@ impl Trial<'_> {
             .with_timeout(BUILD_TIMEOUT);
         trunk.wait_for_line("listening on")?;
         trunk.wait_for_port(TRUNK_PORT)?;
+        let log = trunk.log()?;
+        ensure!(!log.contains("target_features"), "wasm-bindgen warns:\n{log}");
         self.check_first_download()?;
         run_openly(self.round(&format!("http://127.0.0.1:{TRUNK_PORT}/")))?;
         // Friends on other machines open the port of the server.

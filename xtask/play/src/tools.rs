@@ -46,8 +46,15 @@ enum Source {
     Npm(&'static str),
 }
 
+/// Whether a crate is compiled if it can't be downloaded.
+#[derive(Clone, Copy)]
+pub(crate) enum Compile {
+    IfNeeded,
+    Never,
+}
+
 /// Bundles the app without xtask. It is built without the features that download tools and check for updates.
-const TRUNK: Tool = Tool {
+pub(crate) const TRUNK: Tool = Tool {
     name: "trunk",
     source: Source::Crates("trunk", "--locked --no-default-features"),
     programs: &["trunk"],
@@ -55,7 +62,7 @@ const TRUNK: Tool = Tool {
 
 /// The command of wasm-bindgen, which trunk runs. It is not compiled with its lock file, which names a withdrawn
 /// version of a dependency.
-const WASM_BINDGEN: Tool = Tool {
+pub(crate) const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen",
     source: Source::Crates("wasm-bindgen-cli", "--bin wasm-bindgen"),
     programs: &["wasm-bindgen"],
@@ -190,25 +197,6 @@ impl Toolbox {
         Ok(Self { installed })
     }
 
-    /// Finds or installs [trunk and its tools](WITH_TRUNK), for a project with this version of wasm-bindgen.
-    pub(crate) fn for_trunk(
-        step: &Step,
-        workspace: &Workspace,
-        wasm_bindgen: String,
-    ) -> Result<Self> {
-        let mut installed = vec![
-            TRUNK.obtain(step, workspace)?,
-            WASM_BINDGEN.obtain_version(step, workspace, wasm_bindgen)?,
-        ];
-        match BINARYEN.obtain(step, workspace) {
-            Ok(binaryen) => installed.push(binaryen),
-            Err(error) => step.warn(format!(
-                "{error:#}\nOnly `--release` needs binaryen, and trunk then tries to download it from GitHub."
-            )),
-        }
-        Ok(Self { installed })
-    }
-
     /// Whether the optional `tool` is in the box.
     pub fn has(&self, tool: &Tool) -> bool {
         self.installed.iter().any(|installed| installed.name == tool.name)
@@ -266,15 +254,16 @@ impl Tool {
         SHRINKING.iter().any(|tool| tool.name == self.name)
     }
 
-    fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
-        self.obtain_version(step, workspace, self.version(workspace)?)
+    pub(crate) fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
+        self.obtain_version(step, workspace, self.version(workspace)?, Compile::IfNeeded)
     }
 
-    fn obtain_version(
+    pub(crate) fn obtain_version(
         &self,
         step: &Step,
         workspace: &Workspace,
         version: String,
+        compile: Compile,
     ) -> Result<Installed> {
         let name = self.name;
         let folder = match (self.folder_on_path(&version), &self.source) {
@@ -282,11 +271,16 @@ impl Tool {
             (None, Source::Crates(package, flags)) => {
                 let home = cache()?.join(format!("{name}-{version}"));
                 if !self.is_in(&home) {
-                    step.begin(&format!("installing {name} {version}"));
+                    step.begin(&format!("looking for a download of {name} {version}"));
                     let by_hand = format!("cargo install {package} --version {version} {flags}");
                     self.install_from_conda_forge(step, &version, &home)
                         .or_else(|_| install_prebuilt(step, workspace, package, &version, &home))
-                        .or_else(|_| self.compile(step, package, &version, flags, &home))
+                        .or_else(|error| match compile {
+                            Compile::IfNeeded => {
+                                self.compile(step, package, &version, flags, &home)
+                            }
+                            Compile::Never => Err(error),
+                        })
                         .with_context(|| format!("can't install {name}: run `{by_hand}`"))?;
                     step.outcome(&format!("{name} {version} installed"));
                 }
@@ -333,7 +327,7 @@ impl Tool {
     }
 
     /// The pinned version. wasm-bindgen must have the version of the library, which is in `Cargo.lock`.
-    fn version(&self, workspace: &Workspace) -> Result<String> {
+    pub(crate) fn version(&self, workspace: &Workspace) -> Result<String> {
         match self.source {
             Source::Npm(folder) => Project::read(workspace, folder)?.version(self.name),
             Source::Crates(..) if self.name == WASM_BINDGEN.name => {

@@ -1,18 +1,25 @@
 //! Runs trunk in its pinned version. Trunk would download wasm-bindgen and wasm-opt from GitHub, which many networks
-//! can't reach, so this module obtains them as [tools](crate::tools).
+//! can't reach, so this module obtains them as [tools](crate::tools). Compiling wasm-bindgen's command takes minutes,
+//! so `bin/bindgen-stand-in.rs` takes its place where the versions fit.
 
-use std::{env, ffi::OsString, path::Path, process::Command};
+use std::{
+    env::{self, consts},
+    ffi::OsString,
+    path::Path,
+    process::Command,
+};
 
 use anyhow::{Context, Result, ensure};
 use cargo_metadata::MetadataCommand;
 use fs_err as fs;
 
 use crate::{
-    arguments,
-    process::hand_over,
+    arguments, files,
+    process::{capture, hand_over},
+    program,
     progress::{self, Step},
     rust::{self, WASM_TARGET},
-    tools::Toolbox,
+    tools::{BINARYEN, Compile, Installed, TRUNK, Toolbox, WASM_BINDGEN},
     trunk_hook,
     workspace::{APP_IS_BUILT, Workspace},
 };
@@ -26,18 +33,73 @@ pub(crate) fn run(words: &[OsString]) -> Result<()> {
         None => (workspace.root().to_owned(), workspace.root().to_owned()),
     };
     let project = config.parent().filter(|_| config.is_file()).unwrap_or(&config);
-    let mut trunk = progress::step("trunk", |step| command(step, &workspace, project))?;
+    let mut trunk = progress::step("trunk", |step| {
+        let mut tools = tools(step, &workspace, project)?;
+        let mut show = prepare(&tools, &workspace, project)?;
+        show.args(["config", "show", "--config"]).arg(&config);
+        if is_release(words, &capture(show)?) {
+            add_wasm_opt(step, &workspace, &mut tools);
+        }
+        prepare(&tools, &workspace, project)
+    })?;
     trunk.args(words).current_dir(folder);
     hand_over(trunk).context("can't run trunk")
 }
 
-/// Trunk in the folder `project`, with the tools that it needs there.
+/// Trunk in the folder `project`, with the tools that a release needs there.
 ///
 /// # Errors
 /// The folder has no project that uses wasm-bindgen, or a tool can't be installed.
 pub fn command(step: &Step, workspace: &Workspace, project: &Path) -> Result<Command> {
+    let mut tools = tools(step, workspace, project)?;
+    add_wasm_opt(step, workspace, &mut tools);
+    prepare(&tools, workspace, project)
+}
+
+/// The tools that every build needs.
+fn tools(step: &Step, workspace: &Workspace, project: &Path) -> Result<Toolbox> {
     rust::ensure_wasm_target(step)?;
-    let tools = Toolbox::for_trunk(step, workspace, wasm_bindgen_version(workspace, project)?)?;
+    let version = wasm_bindgen_version(workspace, project)?;
+    let trunk = TRUNK.obtain(step, workspace)?;
+    let real = |compile| WASM_BINDGEN.obtain_version(step, workspace, version.clone(), compile);
+    let wasm_bindgen = if version == WASM_BINDGEN.version(workspace)? {
+        real(Compile::Never).or_else(|_| stand_in(step, workspace, &version))
+    } else {
+        real(Compile::IfNeeded)
+    };
+    Ok(Toolbox { installed: vec![trunk, wasm_bindgen?] })
+}
+
+/// Builds the stand-in for wasm-bindgen, and gives it the name under which trunk looks for it.
+fn stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Installed> {
+    let cargo = workspace.cargo("build --package xtask-play --bin bindgen-stand-in");
+    let built = program::executables(step, cargo, |_| true)?.pop();
+    let built = built.context("cargo has not said where the stand-in for wasm-bindgen is")?;
+    let (name, folder) = ("wasm-bindgen", workspace.scratch().join("stand-in"));
+    let copy = folder.join(name).with_extension(consts::EXE_EXTENSION);
+    files::update(&copy, &fs::read(built)?)?;
+    files::permit(&copy, 0o755)?;
+    step.outcome("with a stand-in for wasm-bindgen; CONTRIBUTING.md has the quicker command");
+    Ok(Installed { name, version: version.to_owned(), folder })
+}
+
+/// Whether trunk may build a release, by its arguments, its variable, or the `settings` that `trunk config show` prints.
+fn is_release(words: &[OsString], settings: &str) -> bool {
+    words.iter().any(|word| word.to_string_lossy().starts_with("--release"))
+        || env::var_os("TRUNK_BUILD_RELEASE").is_some()
+        || settings.contains(" release: true")
+}
+
+fn add_wasm_opt(step: &Step, workspace: &Workspace, tools: &mut Toolbox) {
+    match BINARYEN.obtain(step, workspace) {
+        Ok(binaryen) => tools.installed.push(binaryen),
+        Err(error) => {
+            step.warn(format!("{error:#}\nTrunk tries to download wasm-opt from GitHub."));
+        }
+    }
+}
+
+fn prepare(tools: &Toolbox, workspace: &Workspace, project: &Path) -> Result<Command> {
     let mut trunk = tools.command("trunk", "")?;
     workspace.prepare(&mut trunk);
     trunk.current_dir(project).env("TRUNK_SKIP_VERSION_CHECK", "true");
@@ -73,7 +135,16 @@ fn wasm_bindgen_version(workspace: &Workspace, project: &Path) -> Result<String>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::update;
+    use crate::{arguments::tests::words, files::update};
+
+    #[test]
+    fn only_a_release_needs_wasm_opt() {
+        let usual = "build: Build { release: false }";
+        assert!(!is_release(&words("serve --open"), usual));
+        assert!(is_release(&words("serve --release"), usual));
+        assert!(is_release(&words("build --release=true"), usual));
+        assert!(is_release(&words("build"), "build: Build { release: true }"));
+    }
 
     #[test]
     fn a_project_gets_the_wasm_bindgen_of_its_own_dependencies() {

@@ -40,8 +40,9 @@ mod tests {
     }
 
     #[test]
-    fn the_readme_installs_the_pinned_trunk() {
+    fn the_manual_installs_the_pinned_trunk() {
         let version = Workspace::load().unwrap().tool_version("trunk").unwrap();
-        assert!(README.contains(&format!("`cargo install --locked trunk@{version}`")));
+        let page = include_str!("../../../CONTRIBUTING.md");
+        assert!(page.contains(&format!("`cargo install --locked trunk@{version}`")));
     }
 }
