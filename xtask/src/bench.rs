@@ -8,6 +8,7 @@ mod library;
 
 use std::{num::NonZeroUsize, path::PathBuf};
 
+use anstream::println;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
 use xtask_play::{

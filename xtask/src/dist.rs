@@ -10,6 +10,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use anstream::println;
 use anyhow::{Context, Result};
 use fs_err as fs;
 use sha2::{Digest, Sha256};

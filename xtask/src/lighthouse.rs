@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use anstream::println;
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
 use harness::Process;

@@ -9,6 +9,7 @@
 
 use std::{collections::BTreeMap, process::Command};
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;

@@ -6,6 +6,7 @@ use std::{
     thread,
 };
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use serde_json::{Map, Value, json};

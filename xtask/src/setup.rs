@@ -1,6 +1,7 @@
 //! Installs the tools that `cargo xtask test` needs, and trunk for `trunk serve`. The test command would also install
 //! its tools by itself.
 
+use anstream::println;
 use anyhow::Result;
 use xtask_play::{
     progress, rust,

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use anstream::println;
 use anyhow::{Result, bail};
 use fs_err as fs;
 use xtask_play::{

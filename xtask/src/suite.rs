@@ -10,6 +10,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use anstream::{eprintln, println};
 use anyhow::{Result, bail, ensure};
 use xtask_play::{
     process::run_quietly,

@@ -14,6 +14,7 @@ mod scripts;
 
 use std::{env, path::PathBuf, process::Command};
 
+use anstream::println;
 use anyhow::Result;
 use clap::Args;
 use xtask_play::{

@@ -3,6 +3,7 @@
 
 use std::{io::Write as _, net::Ipv6Addr, num::NonZeroU16, path::PathBuf};
 
+use anstream::println;
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use fs_err as fs;

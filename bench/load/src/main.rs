@@ -18,6 +18,7 @@ mod signalling;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use anstream::eprintln;
 use clap::Parser;
 
 /// Options that lift the limits of our server, so that one machine can load it.

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use anstream::println;
 use serde_json::{Value, json};
 
 /// Prints a table as a line of JSON. Each row is a list of cells, which are texts, numbers or null.

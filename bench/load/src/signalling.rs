@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
+use anstream::eprintln;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use tokio::task::{JoinSet, LocalSet};

@@ -6,6 +6,7 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 use bot::GameAddress;
 use bot::crowd::{self, Hosting, News, Options};
@@ -77,7 +78,9 @@ struct HostOptions {
 fn main() -> Result<()> {
     let cli = Cli::parse();
     if let Some(shell) = cli.completions {
-        clap_complete::generate(shell, &mut Cli::command(), "seesaw-bot", &mut std::io::stdout());
+        let mut script = Vec::new();
+        clap_complete::generate(shell, &mut Cli::command(), "seesaw-bot", &mut script);
+        anstream::print!("{}", String::from_utf8_lossy(&script));
         return Ok(());
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;

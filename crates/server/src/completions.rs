@@ -1,7 +1,6 @@
 //! The option `--completions SHELL`, which prints a completion script for that shell and exits.
 
-use std::io::stdout;
-
+use anstream::print;
 use clap::{Arg, ArgMatches, Command, value_parser};
 use clap_complete::Shell;
 
@@ -16,7 +15,10 @@ pub(crate) fn with_option(command: Command) -> Command {
 
 /// Prints the script if `--completions` was given. Returns whether it was given.
 pub(crate) fn print_if_asked(command: &mut Command, matches: &ArgMatches) -> bool {
-    let name = command.get_name().to_owned();
-    let shell = matches.get_one::<Shell>(OPTION);
-    shell.map(|&shell| clap_complete::generate(shell, command, name, &mut stdout())).is_some()
+    let Some(&shell) = matches.get_one::<Shell>(OPTION) else { return false };
+    // `generate` would panic at a closed pipe.
+    let (name, mut script) = (command.get_name().to_owned(), Vec::new());
+    clap_complete::generate(shell, command, name, &mut script);
+    print!("{}", String::from_utf8_lossy(&script));
+    true
 }

@@ -1,5 +1,6 @@
 //! The command `seesaw-server rooms`. It is no variant of the library's `Command`, because programs match on that enum.
 
+use anstream::println;
 use clap::{ArgMatches, Command, FromArgMatches, Subcommand};
 use server::{RoomsCommand, RoomsError, logs};
 use tracing::Level;

@@ -2,6 +2,7 @@
 
 use std::io::{self, Write as _};
 
+use anstream::println;
 use anyhow::Result;
 use serde_json::{Value, json};
 

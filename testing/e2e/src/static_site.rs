@@ -7,6 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use anstream::eprintln;
 use anyhow::{Context, Result, ensure};
 use axum::Router;
 use tokio::{net::TcpListener, task::JoinHandle};

@@ -10,6 +10,7 @@ use std::{
     thread,
 };
 
+use anstream::eprintln;
 use anyhow::{Context, Result, ensure};
 use futures_util::{FutureExt as _, future::try_join_all};
 use tempfile::TempDir;

@@ -3,6 +3,7 @@
 
 use std::{ops::Range, time::Duration};
 
+use anstream::println;
 use anyhow::{Result, ensure};
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
 use simulation::{Succession, run_with_lossy_crowd};

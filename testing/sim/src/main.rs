@@ -16,6 +16,7 @@ mod topology;
 
 use std::{ops::Range, process::ExitCode};
 
+use anstream::{eprintln, println};
 use anyhow::{Result, bail};
 use clap::Parser;
 use simulation::shared::Traffic;

@@ -30,7 +30,7 @@ fn find_all<S: crate::subject::Subject, M: std::fmt::Debug + Copy>(
     for &mutant in mutants {
         choose(mutant);
         match seeds.clone().map(S::run).find(|played| !played.is_sound) {
-            Some(played) => println!("✓ {mutant:?} is found: {}", played.line),
+            Some(played) => anstream::println!("✓ {mutant:?} is found: {}", played.line),
             None => survivors.push(mutant),
         }
     }

@@ -18,10 +18,10 @@ pub(crate) fn run(seeds: &Range<u64>) -> Result<()> {
     const VALUES_MS: [u32; 7] = [100, 200, 300, 350, 500, 1_000, NEVER_MS];
     const QUICK: Duration = Duration::from_millis(100);
 
-    println!(
+    anstream::println!(
         "| suspected after | died | replaced after, p50 | p99 | most | p99 of quick links | false alarms | lost in a stall |"
     );
-    println!("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
+    anstream::println!("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
     for ms in VALUES_MS {
         set_suspicion_ms(ms);
         let play = |seed| match run_with_silent_host(seed) {
@@ -37,7 +37,7 @@ pub(crate) fn run(seeds: &Range<u64>) -> Result<()> {
         };
         let [median, p99, most] = [50, 99, 100].map(|percent| after(percent, Duration::MAX));
         let value = if ms == NEVER_MS { "never".into() } else { format!("{ms} ms") };
-        println!(
+        anstream::println!(
             "| {value} | {} | {median} | {p99} | {most} | {} | {} | {} |",
             losses.deaths.len(),
             after(99, QUICK),

@@ -1,5 +1,6 @@
 //! Compares the game's star with a tree of relays on several networks. `simulation::topology` has the model.
 
+use anstream::println;
 use simulation::topology::{Conditions, run};
 
 /// The number of relays in the tree. The host then has nine links, and each relay eleven.

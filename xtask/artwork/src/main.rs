@@ -9,6 +9,7 @@ mod picture;
 
 use std::fs;
 
+use anstream::println;
 use anyhow::{Context, Result};
 
 use crate::picture::PICTURES;

@@ -16,6 +16,7 @@ use std::{
     thread,
 };
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;

@@ -17,6 +17,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use anstream::println;
 use anyhow::Result;
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 

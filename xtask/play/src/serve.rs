@@ -7,6 +7,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard},
 };
 
+use anstream::println;
 use anyhow::{Context, Result, ensure};
 
 /// Makes the server print its address as a QR code although its standard output is a pipe.

@@ -12,6 +12,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use anstream::println;
 use anyhow::{Context, Result, bail};
 use tempfile::NamedTempFile;
 

@@ -16,6 +16,7 @@ use std::{
     time::Duration,
 };
 
+use anstream::{eprintln, println};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Parser;
 use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System, UpdateKind};

@@ -8,6 +8,7 @@ use std::{
     process::{Child, Command, Stdio},
 };
 
+use anstream::{print, println};
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use tempfile::NamedTempFile;

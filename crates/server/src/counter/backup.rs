@@ -9,6 +9,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
 use ::counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, stored_counters};
+use anstream::eprintln;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use clap::{Args, Subcommand};

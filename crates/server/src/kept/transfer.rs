@@ -3,6 +3,8 @@
 
 use std::path::Path;
 
+use anstream::eprintln;
+
 use super::error::RoomsError;
 use super::file::{Backup, FileStore, Snapshot, note};
 use super::index::Room;

@@ -377,3 +377,31 @@ async fn sighup_takes_a_new_certificate_into_use() {
     within(async { while !trusts(&second).await {} }).await;
     assert!(!trusts(&path("kept.crt")).await);
 }
+
+#[tokio::test]
+async fn no_command_panics_at_a_closed_pipe() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let mut server = program(&["--port=0", "--keep-rooms=rooms", "--store=counter"]);
+    server.current_dir(&folder);
+    started(server).await.0.kill().await.expect("it runs");
+    // A command fails only if what it could not write was its result.
+    for (line, status) in [
+        ("rooms back-up --keep-rooms rooms copy", 0),
+        ("rooms restore --keep-rooms restored copy", 0),
+        ("rooms back-up --keep-rooms rooms -", 1),
+        ("counter export --store counter", 1),
+        ("counter verify --store missing", 1),
+        ("--completions bash", 0),
+        ("--help", 0),
+    ] {
+        let (reader, writer) = std::io::pipe().expect("a pipe");
+        drop(reader);
+        let mut command = program(&Vec::from_iter(line.split(' ')));
+        command.current_dir(&folder).stderr(writer.try_clone().expect("a pipe")).stdout(writer);
+        assert_eq!(
+            within(command.status()).await.expect("it starts").code(),
+            Some(status),
+            "{line}"
+        );
+    }
+}

@@ -2,6 +2,7 @@
 
 use std::env;
 
+use anstream::println;
 use anyhow::{Context, Result};
 use e2e::{named_story, pages::ResultRow, round_length, start_match, wait_for_result};
 use tokio::try_join;

@@ -5,6 +5,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use anstream::println;
 use anyhow::{Result, ensure};
 use e2e::{Area, ColorScheme, Player, Viewport};
 

@@ -12,6 +12,7 @@ mod languages;
 
 use std::{env, path::PathBuf, rc::Rc};
 
+use anstream::eprintln;
 use anyhow::{Context, Result, ensure};
 use e2e::{Device, Player, Testbed, named_story};
 
