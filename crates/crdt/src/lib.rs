@@ -232,7 +232,8 @@
 //! ```
 //!
 //! A delta has counts, not differences. So a lost delta is made good by any later delta or state
-//! that contains the *same entry*, but not by a delta of other entries. A sender must therefore
+//! that contains the *same count*: that of the same replica, and in a PN-Counter that of the
+//! [same direction](PnCounter::decrement_delta). No other delta mends the loss. A sender must therefore
 //! repeat a delta until it is acknowledged, or from time to time send what `delta_since` says the
 //! receiver lacks.
 //!
@@ -255,7 +256,7 @@
 //! - `serde` (off by default) implements `Serialize` and `Deserialize` for every lattice and
 //!   the handoff counter. A G-Counter is a list of (replica, count), a PN-Counter a list of
 //!   (replica, increments, decrements), and a set a list of values, in every format, so that JSON
-//!   works with keys of any type. Equal states have equal bytes. (The encoding of a `BTreeMap` is
+//!   works with replica ids of any type. Equal states have equal bytes. (The encoding of a `BTreeMap` is
 //!   `serde`'s own; its keys in JSON must be strings or numbers.)
 //! - `shared` (off by default) adds the types that are edited in place. It needs `serde`, `postcard`
 //!   and a derive macro.
