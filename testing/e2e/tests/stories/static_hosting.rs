@@ -125,6 +125,7 @@ fn in_chromium_and_firefox_a_flaw_in_the_file_ice_is_named_and_drops_no_good_ser
             let ana = testbed.player_in(engine, &format!("{engine:?}"), Device::Desktop).await?;
             let browser = ana.browser();
             browser.ignore_console("invite.json");
+            fs::write(site.join("ice"), "{}")?;
             let link = ana.start_game().await?;
             let home = link.split('#').next().unwrap_or_default();
             for (number, (file, accepted, named)) in ICE_FILES.into_iter().enumerate() {
