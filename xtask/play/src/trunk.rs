@@ -79,7 +79,7 @@ fn stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Install
     let copy = folder.join(name).with_extension(consts::EXE_EXTENSION);
     files::update(&copy, &fs::read(built)?)?;
     files::permit(&copy, 0o755)?;
-    step.outcome("with a stand-in for wasm-bindgen; CONTRIBUTING.md has the quicker command");
+    step.outcome("with a stand-in for wasm-bindgen; `cargo xtask setup` makes rebuilds quicker");
     Ok(Installed { name, version: version.to_owned(), folder })
 }
 
