@@ -9,15 +9,22 @@
 # The image has no shell. `docker run seesaw --help` lists the options; each has a variable too.
 
 # Without a shell, only WORKDIR can make an empty folder, and only COPY can give it an owner.
-FROM scratch AS folders
+FROM scratch AS copied
 WORKDIR /folders/data
 COPY seesaw-server /
 
+# A download may leave the binary without the right to run. BuildKit can restore that right, but the
+# classic builder refuses the option. So ONBUILD leaves the step to a stage that starts from this
+# one, and the next stage does that only under BuildKit, which sets BUILDPLATFORM.
+FROM copied AS copied-executable
+ONBUILD COPY --chmod=0755 seesaw-server /
+
+FROM copied${BUILDPLATFORM:+-executable} AS files
+
 FROM scratch
 # A new volume takes the owner of the folder on which it is mounted.
-COPY --from=folders --chown=65534:65534 /folders /
-# The file must be executable for everybody, because only BuildKit could change that here.
-COPY seesaw-server /seesaw-server
+COPY --from=files --chown=65534:65534 /folders /
+COPY --from=files /seesaw-server /seesaw-server
 # Nobody: the server needs no rights. It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
 USER 65534:65534
 ENV SEESAW_METRICS=0.0.0.0:9464 container=oci

@@ -89,12 +89,22 @@ fn the_compose_file_demands_neither_name_of_the_domain_and_starts_no_server_with
 #[test]
 fn both_images_build_without_buildkit_and_run_the_server_alike() {
     let [of_binary, of_source] = ["Dockerfile", "../Dockerfile"].map(deploy);
+    // The classic builder does not reach the stage that would run this step.
+    let classic = of_binary.replace("\nONBUILD COPY --chmod=0755 ", "\n");
     for feature in ["--chmod", "--mount", "--link", "<<", "# syntax"] {
-        assert!(!of_binary.contains(feature) && !of_source.contains(feature), "{feature}");
+        assert!(!classic.contains(feature) && !of_source.contains(feature), "{feature}");
     }
     let settings = |file: &str| file.split_once("\nUSER ").expect("a user").1.to_owned();
     assert_eq!(settings(&of_binary), settings(&of_source));
+    assert_eq!(settings(&of_binary), settings(&deploy("Containerfile")));
     assert!(of_source.contains(concat!("rust:", env!("CARGO_PKG_RUST_VERSION"), "-")));
+}
+
+#[test]
+fn buildkit_and_podman_make_a_downloaded_binary_executable() {
+    for file in ["Dockerfile", "Containerfile"] {
+        assert!(deploy(file).contains("COPY --chmod=0755 seesaw-server /"), "{file}");
+    }
 }
 
 /// The counts and the certificate must outlast the container.
