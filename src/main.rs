@@ -11,7 +11,12 @@ fn main() {
     #[cfg(target_arch = "wasm32")]
     seesaw::mount();
     #[cfg(not(target_arch = "wasm32"))]
-    println!(
-        "Seesaw runs in a browser. To build the game, serve it and open it, run:\n\n    cargo xtask play"
-    );
+    {
+        use std::io::{Write, stdout};
+        // `println!` would panic at a closed pipe.
+        _ = writeln!(
+            stdout(),
+            "Seesaw runs in a browser. To build the game, serve it and open it, run:\n\n    cargo xtask play"
+        );
+    }
 }

@@ -28,7 +28,7 @@ const EVERYWHERE: &[&str] = &["core", "std::collections", "std::rc"];
 /// The table. A folder or file that is not in it is a violation, and so is an entry that nothing
 /// uses.
 const ROWS: &[Row] = &[
-    ("main", &["seesaw::mount", "talc::wasm"]),
+    ("main", &["seesaw::mount", "std::io::Write", "std::io::stdout", "talc::wasm"]),
     ("bin", &["seesaw_ed25519", "seesaw_lab"]),
     ("lib", &[]),
     (
