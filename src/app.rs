@@ -223,7 +223,8 @@ impl App {
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
         if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
-            (self.second_part, self.failures) = (SecondPart::Coming, 0);
+            self.second_part = SecondPart::Coming;
+            self.failures = 0;
             self._download = load_second_part(ctx, 0);
         }
         let key = address::route().key();
@@ -232,7 +233,8 @@ impl App {
             // The player may have changed its name in the game.
             self.suggestion = person::suggestion();
             self.newcomer = newcomer(ctx, content);
-            (self.content, self.key) = (content, key);
+            self.content = content;
+            self.key = key;
             self.prepare();
         }
         is_new

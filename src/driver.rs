@@ -178,7 +178,8 @@ impl Driver {
     }
 
     fn handle(&self, queued: Queued<Action>) {
-        let (mut engine, now) = (self.engine.borrow_mut(), clock::now());
+        let mut engine = self.engine.borrow_mut();
+        let now = clock::now();
         match queued {
             Queued::Action(action) => engine.act(now, |session| session.act(now, action)),
             Queued::Incoming(incoming) => {
@@ -193,7 +194,8 @@ impl Driver {
 
     /// Runs the engine until neither it nor the bots have anything to do, and collects the session's events.
     fn carry_out_tasks(&self, events: &mut Vec<GameEvent>) {
-        let (mut engine, mut backend) = (self.engine.borrow_mut(), self.backend.borrow_mut());
+        let mut engine = self.engine.borrow_mut();
+        let mut backend = self.backend.borrow_mut();
         while let Some(transfer) =
             engine.poll_transfer().or_else(|| backend.poll_input().map(Transfer::Input))
         {
@@ -264,14 +266,21 @@ impl Driver {
     }
 
     fn statistics(&self) -> Statistics {
-        let (engine, backend, at) = (self.engine.borrow(), self.backend.borrow(), clock::now());
+        let engine = self.engine.borrow();
+        let backend = self.backend.borrow();
+        let at = clock::now();
         let session = engine.session().statistics(at);
         let online = backend.online().zip(engine.transport());
         let is_relayed =
             |&link: &_| online.is_some_and(|(it, transport)| it.is_relayed(transport, at, link));
         let relayed = session.links.iter().map(|link| link.link).filter(is_relayed).collect();
-        let (traffic, frames) = (*self.traffic.borrow(), self.screen.frames());
-        Statistics { at, traffic, frames, relayed, session }
+        Statistics {
+            at,
+            traffic: *self.traffic.borrow(),
+            frames: self.screen.frames(),
+            relayed,
+            session,
+        }
     }
 }
 

@@ -128,7 +128,8 @@ impl Component for GamePage {
     type Properties = GamePageProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let (&GamePageProps { game, is_display, .. }, link) = (ctx.props(), ctx.link());
+        let &GamePageProps { game, is_display, .. } = ctx.props();
+        let link = ctx.link();
         let callbacks = entry::Callbacks {
             send: link.callback(Msg::Entry),
             on_identity_lost: ctx.props().on_identity_lost.clone(),
@@ -190,8 +191,8 @@ impl Component for GamePage {
         {
             return on_score.emit(playing.records().progress().score);
         }
-        let (snapshot, knock) =
-            (self.entry.snapshot().map(Rc::as_ref), self.reception.question(page));
+        let snapshot = self.entry.snapshot().map(Rc::as_ref);
+        let knock = self.reception.question(page);
         self.page_focus.after_drawing(page);
         browser::set_title(&text::title(
             words,
@@ -272,7 +273,8 @@ impl GamePage {
         else {
             return;
         };
-        let (page, shown) = (self.entry.page(), self.entry.playing().map(Playing::shown));
+        let page = self.entry.page();
+        let shown = self.entry.playing().map(Playing::shown);
         let knock = self.reception.question(page).map(|it| it.number);
         confirmation.before_drawing(shown);
         cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());

@@ -27,9 +27,11 @@ pub(super) struct HomeProps {
 /// The landing page with its keys and its counts.
 #[component]
 pub(super) fn Home(props: &HomeProps) -> Html {
-    let (first_presses, redraw) = (use_mut_ref(FirstPresses::default), use_force_update());
+    let first_presses = use_mut_ref(FirstPresses::default);
+    let redraw = use_force_update();
     let on_press = use_callback((), {
-        let (first_presses, on_play) = (first_presses.clone(), props.on_play.clone());
+        let first_presses = first_presses.clone();
+        let on_play = props.on_play.clone();
         move |(direction, _): Press, ()| {
             let before = first_presses.replace_with(|first_presses| first_presses.after(direction));
             if before.after(direction).lesson() != Lesson::Learned {

@@ -62,7 +62,8 @@ impl Newcomer {
     /// `send` must forward its messages to [`Self::update`]. `on_arrival` is called once this tab has stored the player of
     /// another tab.
     pub(super) fn new(game: GameId, send: Callback<Msg>, on_arrival: Callback<()>) -> Self {
-        let (token, on_storage) = (random::token(), send.clone());
+        let token = random::token();
+        let on_storage = send.clone();
         warm_up(&token);
         Self {
             game,
@@ -84,7 +85,8 @@ impl Newcomer {
             Msg::Continue(token) => self.take_over(token),
             Msg::NotHandedOver(token) => {
                 self.players.forget(&token);
-                (self.takeover, self.has_lost_player) = (None, true);
+                self.takeover = None;
+                self.has_lost_player = true;
             }
         }
     }
@@ -124,8 +126,9 @@ impl Newcomer {
     }
 
     fn take_over(&mut self, token: String) {
-        let (on_arrival, send, wanted) =
-            (self.on_arrival.clone(), self.send.clone(), token.clone());
+        let on_arrival = self.on_arrival.clone();
+        let send = self.send.clone();
+        let wanted = token.clone();
         let on_silence = move || send.emit(Msg::NotHandedOver(token));
         self.takeover =
             Some(Takeover::ask(self.game, &wanted, move || on_arrival.emit(()), on_silence));

@@ -48,7 +48,8 @@ impl OwnPlayers {
         // The question about the game finds a tab that has parked no player.
         self._probes = vec![self.ask(&self.game.to_string())];
         for parked in identity::all_parked(self.game) {
-            let (token, profile) = (parked.identity.token, Some(parked.identity.profile));
+            let token = parked.identity.token;
+            let profile = Some(parked.identity.profile);
             let known = open.iter().position(|it| it.token == token).map(|at| open.remove(at));
             let tab = match (parked.tab, known) {
                 (TabState::Closed, _) => Tab::Closed,

@@ -123,7 +123,8 @@ pub(crate) fn follow(pasted: &Pasted) -> bool {
         push(&pasted.route, pasted.wants_relay);
         return true;
     };
-    let (query, fragment) = (keeping_relay("", pasted.wants_relay), pasted.route.to_fragment());
+    let query = keeping_relay("", pasted.wants_relay);
+    let fragment = pasted.route.to_fragment();
     // `assign` throws for an invalid address, and then the page stays where it is.
     let _ = browser::window().location().assign(&format!("{site}{query}{fragment}"));
     false

@@ -25,9 +25,11 @@ pub(crate) struct BackGuard {
 impl BackGuard {
     /// Calls `on_back` for each step back that is caught.
     pub(crate) fn new(on_back: impl Fn() + 'static) -> Self {
-        let (is_armed, guarded) = (Rc::new(Cell::new(false)), Rc::new(Cell::new(None)));
+        let is_armed = Rc::new(Cell::new(false));
+        let guarded = Rc::new(Cell::new(None));
         let listener = EventListener::new(&browser::window(), "popstate", {
-            let (is_armed, guarded) = (Rc::clone(&is_armed), Rc::clone(&guarded));
+            let is_armed = Rc::clone(&is_armed);
+            let guarded = Rc::clone(&guarded);
             move |_| {
                 if is_on_guard() || guarded.take() != fragment() {
                     return;

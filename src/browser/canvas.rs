@@ -117,7 +117,8 @@ impl Canvas {
         let Some(snapshot) = show.snapshot().filter(|_| scene != surface.painted) else { return };
         if surface.paint(&scene).is_some() {
             report(&scene, snapshot);
-            (surface.painted, surface.retry) = (scene, None);
+            surface.painted = scene;
+            surface.retry = None;
         } else {
             let paint = self.task(Self::paint);
             surface.painted = Scene::default();
@@ -157,7 +158,8 @@ impl Canvas {
         };
         if !new.suits_painter_of(&surface.layout) {
             new.place(&surface.canvas);
-            (surface.painter, surface.painted) = (None, Scene::default());
+            surface.painter = None;
+            surface.painted = Scene::default();
         }
         surface.layout = new;
         drop(state);

@@ -16,8 +16,8 @@ pub(crate) fn open_sheet() -> Option<Element> {
 pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 2] {
     // A sheet takes the focus when it opens. Its event `close` does not bubble.
     ["focusin", "close"].map(|kind| {
-        let (on_change, options) =
-            (on_change.clone(), EventListenerOptions::run_in_capture_phase());
+        let on_change = on_change.clone();
+        let options = EventListenerOptions::run_in_capture_phase();
         EventListener::new_with_options(&browser::window(), kind, options, move |_| on_change())
     })
 }

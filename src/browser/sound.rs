@@ -57,7 +57,8 @@ pub(crate) fn play(notes: &[Note]) {
 fn tone(context: &AudioContext, note: &Note) -> Result<(), JsValue> {
     let from = context.current_time() + note.at_secs;
     let until = from + note.fades_in_secs;
-    let (oscillator, gain) = (context.create_oscillator()?, context.create_gain()?);
+    let oscillator = context.create_oscillator()?;
+    let gain = context.create_gain()?;
     // Small loudspeakers hardly play a sine, and a square is harsh.
     oscillator.set_type(OscillatorType::Triangle);
     oscillator.frequency().set_value(note.hertz);

@@ -70,7 +70,8 @@ pub fn podium(
 
 /// The entries of the menu in a game with people. `reactions` is the switch that shows or hides reactions.
 pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Control>) -> Html {
-    let (snapshot, on_control) = (Rc::new(snapshot.clone()), on_control.clone());
+    let snapshot = Rc::new(snapshot.clone());
+    let on_control = on_control.clone();
     let shown = Rc::clone(&snapshot);
     let on_control = move |control| {
         let follow_up = view_model::follow_up(&control, &shown);

@@ -82,7 +82,8 @@ impl<S: Side> ReceptionDriver<S> {
 }
 
 fn reporter(heard: &Rc<RefCell<Vec<Heard>>>, on_news: &Callback<()>) -> impl Fn(Heard) + use<> {
-    let (heard, on_news) = (Rc::clone(heard), on_news.clone());
+    let heard = Rc::clone(heard);
+    let on_news = on_news.clone();
     move |news| {
         heard.borrow_mut().push(news);
         on_news.emit(());

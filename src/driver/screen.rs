@@ -65,7 +65,8 @@ impl Screen {
         if page_lifecycle::is_visible() {
             return self.tell(FrameSchedule::change);
         }
-        let (refresh, now) = (Rc::clone(&self.refresh), clock::now());
+        let refresh = Rc::clone(&self.refresh);
+        let now = clock::now();
         let mut alarm = self.hidden_alarm.borrow_mut();
         alarm
             .get_or_insert_with(|| Alarm::new(move || refresh()))

@@ -11,7 +11,8 @@ use crate::view_model::{GameView, Obstacle, Penalty, Scorecard};
 
 /// What there is to show at `now`.
 pub(super) fn of(engine: &Engine<Session>, now: Instant) -> GameView {
-    let (session, state) = (engine.session(), engine.session().state());
+    let session = engine.session();
+    let state = engine.session().state();
     let mut snapshot = session.snapshot(now);
     // The transport notices a dead socket some seconds before the session does.
     if let Connection::Connected { server } = &mut snapshot.connection {

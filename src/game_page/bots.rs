@@ -10,7 +10,8 @@ use crate::text;
 pub(super) fn profiles(count: u8, seed: u64, players: Colour) -> impl Iterator<Item = Profile> {
     let words = text::current_language().words();
     (0..count).map(move |index| {
-        let (animals, at) = (words.animals(), usize::from(index));
+        let animals = words.animals();
+        let at = usize::from(index);
         let animal = animals[(usize::from(seed.to_le_bytes()[0]) + at) % animals.len()];
         let name = match (text::fill(words.bot_name(), &[animal]), at / animals.len()) {
             (name, 0) => name,

@@ -31,7 +31,8 @@ fn one_round(secs: u8) -> Settings {
 /// The opponents of a practice: bots, and the ghost of the person's own best round.
 pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     let words = text::current_language().words();
-    let (count, settings) = (address::bots(), one_round(Settings::default().round_secs()));
+    let count = address::bots();
+    let settings = one_round(Settings::default().round_secs());
     let mut opponents: Vec<_> =
         bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
     let own = Scores::of(&me.name).best_round(settings.round_length().as_secs());

@@ -110,7 +110,8 @@ impl Entry {
             Msg::TabChecked { game, identity, .. } => *state = come_back(game, identity, callbacks),
             Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
-                let (key, backend) = (keys.public(), BackendChoice::Browser(keys));
+                let key = keys.public();
+                let backend = BackendChoice::Browser(keys);
                 *state = State::Playing(Playing::start(
                     game,
                     key,
@@ -222,7 +223,8 @@ fn enter(game: GameId, callbacks: &Callbacks) -> State {
     if !identity::is_held(game) && is_unused {
         return come_back(game, identity, callbacks);
     }
-    let (token, send) = (identity.token.clone(), callbacks.send.clone());
+    let token = identity.token.clone();
+    let send = callbacks.send.clone();
     let done = move |holder: Option<String>| {
         send.emit(Msg::TabChecked { game, identity, in_use: holder.is_some() });
     };
@@ -269,7 +271,8 @@ fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     if !identity.profile.is_display() {
         identity::park(game);
     }
-    let (name, send) = (identity.token.clone(), callbacks.send.clone());
+    let name = identity.token.clone();
+    let send = callbacks.send.clone();
     browser::open_keys(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
     State::OpeningKey
 }
@@ -314,7 +317,8 @@ fn duel(callbacks: &Callbacks) -> State {
         let symbol = words.symbols()[usize::from(u8::from(seat.colour()))];
         Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
     });
-    let (game, seed) = (GameId::from_random(random::bits()), random::bits());
+    let game = GameId::from_random(random::bits());
+    let seed = random::bits();
     let key = ideal::key(seed);
     let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
     let identity = Identity::fresh(Opening::Create, host);

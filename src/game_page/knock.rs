@@ -46,8 +46,8 @@ impl Component for KnockPage {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let (before, waited) =
-            (self.knocker.side().answer(), self.knocker.side().waits_for_round());
+        let before = self.knocker.side().answer();
+        let waited = self.knocker.side().waits_for_round();
         match msg {
             Msg::News => self.knocker.work(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
@@ -87,7 +87,8 @@ impl KnockPage {
 
 fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
-    let (name, former) = (profile.name.clone(), last_game::recent());
+    let name = profile.name.clone();
+    let former = last_game::recent();
     let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
     ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::News))
 }

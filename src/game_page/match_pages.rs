@@ -17,9 +17,12 @@ pub(super) fn draw(
     playing: &Playing,
 ) -> Html {
     let words = ctx.props().language.words();
-    let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
-    let (props, snapshot, origin) =
-        (ctx.props(), &view.snapshot, game.window_state.origin.as_deref());
+    let shown = playing.shown();
+    let records = playing.records();
+    let driver = playing.driver();
+    let props = ctx.props();
+    let snapshot = &view.snapshot;
+    let origin = game.window_state.origin.as_deref();
     let on_control = ctx.link().callback(Msg::Control);
     let scorecard = || view.scorecard.clone();
     let reaction_switch = || props.game.map(|_| reactions(ctx));
@@ -61,7 +64,8 @@ pub(super) fn solo_result(
     round: &FinishedRound,
     recording: Recording,
 ) -> Html {
-    let (props, words) = (ctx.props(), ctx.props().language.words());
+    let props = ctx.props();
+    let words = ctx.props().language.words();
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}

@@ -53,7 +53,8 @@ impl Notices {
         if self.toasts.len() == MAX_TOASTS {
             self.toasts.remove(0);
         }
-        let (id, send) = (self.last_id, self.send.clone());
+        let id = self.last_id;
+        let send = self.send.clone();
         let _expiry = Timeout::new(SHOWN_MS, move || send.emit(Msg::Expired(id)));
         self.toasts.push(Toast { id, text, _expiry });
     }

@@ -66,8 +66,15 @@ impl Playing {
                     TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
                 (responder, Parking::begin(game))
             });
-        let (shown, records) = (Shown::new(company), Records::default());
-        Box::new(Self { game, identity, driver, shown, records, hosted_lobby: None, _other_tabs })
+        Box::new(Self {
+            game,
+            identity,
+            driver,
+            shown: Shown::new(company),
+            records: Records::default(),
+            hosted_lobby: None,
+            _other_tabs,
+        })
     }
 
     pub(super) const fn driver(&self) -> &Rc<Driver> {

@@ -59,7 +59,8 @@ struct QuestionProps {
 #[component]
 fn Question(props: &QuestionProps) -> Html {
     let [(first, means_first), (second, means_second)] = props.answers;
-    let (question, button) = (use_node_ref(), use_node_ref());
+    let question = use_node_ref();
+    let button = use_node_ref();
     use_effect_with((button.clone(), props.is_own), |(button, is_own)| {
         let focus = button.cast().filter(|_| *is_own).map(|it| BorrowedFocus::for_control(&it));
         || drop(focus)

@@ -48,8 +48,14 @@ pub(super) struct Reception {
 impl Reception {
     /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
-        let (on_news, on_open) = (send.reform(|()| Msg::News), send.reform(Msg::Open));
-        Self { is_display, on_news, on_open, driver: None, chosen: None, policy: Policy::Ask }
+        Self {
+            is_display,
+            on_news: send.reform(|()| Msg::News),
+            on_open: send.reform(Msg::Open),
+            driver: None,
+            chosen: None,
+            policy: Policy::Ask,
+        }
     }
 
     /// Returns whether the page must be drawn again.

@@ -70,7 +70,8 @@ fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'s
         });
     let url = link.url.clone();
     let on_copy = Callback::from(move |_| {
-        let (last_copy, url) = (last_copy.clone(), url.clone());
+        let last_copy = last_copy.clone();
+        let url = url.clone();
         clipboard::copy_field(field, move |copied| last_copy.set(Some((url, copied))));
     });
     let url = link.url.clone();

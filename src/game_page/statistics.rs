@@ -67,7 +67,8 @@ impl Component for StatisticsPanel {
             let on_copied = on_copied.clone();
             clipboard::copy_field(FIELD, move |copied| on_copied.emit(copied));
         };
-        let (label, rows) = (words.statistics(), self.text.lines().count().to_string());
+        let label = words.statistics();
+        let rows = self.text.lines().count().to_string();
         html! {
             <aside class="statistics" aria-label={label}>
                 <textarea id={FIELD} readonly=true {rows} value={&self.text} aria-label={label} />

@@ -31,11 +31,13 @@ impl GamePage {
         if self.plays_meanwhile {
             return self.practice_meanwhile(ctx);
         }
-        let (props, snapshot) = (ctx.props(), self.entry.snapshot());
+        let props = ctx.props();
+        let snapshot = self.entry.snapshot();
         let is_offline = !self.window_state.is_online && props.game.is_some();
         let presses_are_lost =
             self.window_state.lacks_focus && snapshot.is_some_and(|it| view_model::is_running(it));
-        let (code, reception) = (self.reception.code(), self.reception.switch());
+        let code = self.reception.code();
+        let reception = self.reception.switch();
         let caveats = self.entry.playing().and_then(|it| text::caveats(words, it.shown().view()?));
         let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());
         let early_end = ended_by.zip(snapshot).map(|(host, it)| text::ended_by(words, it, host));
@@ -92,7 +94,8 @@ impl GamePage {
 
     /// The question whether the player means a control, or else whether somebody who knocks is let in.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
-        let (words, link) = (ctx.props().language.words(), ctx.link());
+        let words = ctx.props().language.words();
+        let link = ctx.link();
         if let Some(control) = self.confirmation.as_ref()?.unconfirmed() {
             let on_answer = link.callback(Msg::Confirm);
             return Some(question::confirm(words, self.entry.snapshot()?, control, &on_answer));
@@ -104,7 +107,8 @@ impl GamePage {
 
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        let (props, page) = (ctx.props(), self.entry.page().heading_of());
+        let props = ctx.props();
+        let page = self.entry.page().heading_of();
         // A round has no time to search the storage whenever the page is drawn.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let wants_sounds = preferences::wants_sounds();
@@ -121,7 +125,8 @@ impl GamePage {
             }
             Some(snapshot) if props.game.is_some() => {
                 let on_control = ctx.link().callback(Msg::Control);
-                let (invitation, reaction_switch) = (self.invite(snapshot), reactions(ctx));
+                let invitation = self.invite(snapshot);
+                let reaction_switch = reactions(ctx);
                 // This menu is long, and whoever must mute a phone has no time to scroll.
                 html! {
                     <>
@@ -139,7 +144,8 @@ impl GamePage {
 
     /// The ways out of a practice or a duel. During a duel's match, the only way out is the one that asks first.
     fn exits_on_this_device(&self, ctx: &Context<Self>) -> Html {
-        let (props, words) = (ctx.props(), ctx.props().language.words());
+        let props = ctx.props();
+        let words = ctx.props().language.words();
         let shown = self.entry.playing().map(Playing::shown);
         let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
         let is_needed = shown.is_some_and(view_model::is_needed_by_others);
@@ -199,7 +205,8 @@ impl GamePage {
 
     /// The page of a running session.
     fn page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
-        let (words, snapshot) = (ctx.props().language.words(), &view.snapshot);
+        let words = ctx.props().language.words();
+        let snapshot = &view.snapshot;
         let is_shared = ctx.props().is_display || playing.shown().company() == Company::Partner;
         match playing.shown().page() {
             Page::Lobby if !is_shared => html! {

@@ -26,7 +26,8 @@ pub(super) struct WindowState {
 impl WindowState {
     /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(send: &Callback<Msg>) -> Self {
-        let (on_focus, on_online) = (send.reform(Msg::LacksFocus), send.reform(Msg::Online));
+        let on_focus = send.reform(Msg::LacksFocus);
+        let on_online = send.reform(Msg::Online);
         let state = Self {
             lacks_focus: focus::is_elsewhere(),
             is_online: online::is_online(),

@@ -32,7 +32,8 @@ pub(crate) fn listen(
         (pair.last_element_child()?, Direction::Right),
     ]);
     Some(EVENTS.map(|(kind, stream, moment)| {
-        let (paddles, see) = (paddles.clone(), see.clone());
+        let paddles = paddles.clone();
+        let see = see.clone();
         let options = EventListenerOptions::enable_prevent_default();
         EventListener::new_with_options(pair, kind, options, move |event| {
             if event.cancelable() {
@@ -76,7 +77,8 @@ impl Paddles {
         moment: Moment,
         see: impl Fn(i32, Direction, Moment),
     ) -> bool {
-        let (changed, all) = (self.read(&event.changed_touches()), self.read(&event.touches()));
+        let changed = self.read(&event.changed_touches());
+        let all = self.read(&event.touches());
         // Two fingers that land on both paddles at once fire two events, and each event lists both fingers.
         for &(id, _) in changed.iter().filter(|&&(_, on)| on == side) {
             see(id, side, moment);

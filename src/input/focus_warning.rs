@@ -27,8 +27,10 @@ pub(crate) fn listen(
     warning: Element,
     on_input: impl Fn() + Clone + 'static,
 ) -> [EventListener; 2] {
-    let (window, options) = (browser::window(), EventListenerOptions::run_in_capture_phase());
-    let (on_key, mut on_warning) = (on_input.clone(), None);
+    let window = browser::window();
+    let options = EventListenerOptions::run_in_capture_phase();
+    let on_key = on_input.clone();
+    let mut on_warning = None;
     [
         EventListener::new_with_options(&window, "keydown", options, move |_| on_key()),
         EventListener::new_with_options(&window, "pointerdown", options, move |event| {

@@ -177,9 +177,10 @@ impl Gamepads {
     }
 
     fn listen(&self) -> [EventListener; 2] {
-        let (reading, press) =
-            (Rc::new(RefCell::<Option<Interval>>::default()), Rc::clone(&self.press));
-        let (pads, confirm) = (Rc::default(), self.confirm.clone());
+        let reading = Rc::new(RefCell::<Option<Interval>>::default());
+        let press = Rc::clone(&self.press);
+        let pads = Rc::default();
+        let confirm = self.confirm.clone();
         let update = move || {
             let mut reading = reading.borrow_mut();
             if connected().next().is_none() {

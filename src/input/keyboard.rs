@@ -206,7 +206,8 @@ impl Keyboard {
         // scrolling can be prevented.
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let down = {
-            let (held, by_pointer) = (Rc::clone(&held), Rc::clone(&by_pointer));
+            let held = Rc::clone(&held);
+            let by_pointer = Rc::clone(&by_pointer);
             move |event: &Event| {
                 let Some(key) = key_for_the_page(event) else { return };
                 if !is_genuine(event) {

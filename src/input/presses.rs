@@ -27,9 +27,11 @@ pub(crate) struct PressListeners {
 impl PressListeners {
     /// Outside of a duel, all presses belong to the second seat.
     pub(crate) fn new(is_duel: bool, on_press: &Callback<(Seat, Press)>) -> Self {
-        let (seating, in_round) = (Rc::<RefCell<Seating>>::default(), Rc::default());
+        let seating = Rc::<RefCell<Seating>>::default();
+        let in_round = Rc::default();
         let by_hand = |seat| {
-            let (seating, on_press) = (Rc::clone(&seating), on_press.clone());
+            let seating = Rc::clone(&seating);
+            let on_press = on_press.clone();
             move |press| {
                 seating.borrow_mut().record_hands(seat);
                 on_press.emit((seat, press));

@@ -57,7 +57,8 @@ fn nearest(scope: &Element, from: Option<&Element>, (x, y): (f64, f64)) -> Optio
             continue;
         }
         let Some(from) = &from else { return Some(control) };
-        let ((x0, y0), (x1, y1)) = (middle(from), middle(&area));
+        let (x0, y0) = middle(from);
+        let (x1, y1) = middle(&area);
         let ahead = (x1 - x0) * x + (y1 - y0) * y;
         let aside = ((x1 - x0) * y).abs() + ((y1 - y0) * x).abs();
         // Up and down prefer the next row. Left and right prefer the same row.

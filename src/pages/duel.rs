@@ -22,7 +22,8 @@ pub(crate) struct DuelProps {
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
 pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let canvas_element = use_canvas(canvas);
     let title = match snapshot.phase {
         Phase::Lobby => words.duel_start().into(),

@@ -30,7 +30,8 @@ pub(crate) struct JoinProps {
 /// The rule of the game, and the form.
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let JoinProps { title, colour, dare, hint, offers, continues_by_default, children } = props;
     let (main, others) = offers.split_at(offers.len().min((*continues_by_default).into()));
     let buttons = |offers: &[(String, Callback<MouseEvent>)], class: Option<&'static str>| {

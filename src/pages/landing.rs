@@ -27,7 +27,8 @@ pub(crate) struct LandingProps {
 /// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
 #[component]
 pub(crate) fn Landing(props: &LandingProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let &LandingProps { first_presses, colour, best, .. } = props;
     let is_in_form = use_state_eq(|| false);
     let on_focus = |is_in| {

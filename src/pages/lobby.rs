@@ -37,7 +37,8 @@ pub(crate) struct LobbyProps {
 /// The invitation, the players, the rules, the start of the match, and paddles to warm up.
 #[component]
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);

@@ -45,7 +45,8 @@ pub(super) struct MainActionProps {
 /// applies, a placeholder reserves the space.
 #[component]
 pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let has_vote = match snapshot.phase {
         Phase::Result { last: false, .. } => !view_model::lacks_opponent(snapshot),
         _ => view_model::waited_for(snapshot).count() > 1,

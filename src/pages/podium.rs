@@ -109,7 +109,8 @@ fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control
 
 /// An invisible element by which `static/counter.js` adds this player's presses to the world counter, once a match.
 fn count_for_world(snapshot: &Snapshot) -> Html {
-    let (p, n) = (snapshot.pressed.positive, snapshot.pressed.negative);
+    let p = snapshot.pressed.positive;
+    let n = snapshot.pressed.negative;
     let match_id = format!("{}/{}", snapshot.invitation.game, snapshot.match_no);
     html! {
         if p + n > 0 {

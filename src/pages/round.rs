@@ -33,7 +33,8 @@ pub(crate) struct RoundProps {
 pub(crate) fn Round(
     &RoundProps { ref snapshot, ref canvas, penalty, ref on_press, is_solo }: &RoundProps,
 ) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let canvas_element = use_canvas(canvas);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);

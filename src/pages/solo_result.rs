@@ -31,13 +31,15 @@ pub(crate) struct SoloResultProps {
 /// The result; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
-    let (words, keys) = (use_words(), use_keys());
+    let words = use_words();
+    let keys = use_keys();
     let SoloResultProps { snapshot, recording, progress, .. } = props;
     let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
     else {
         return Html::default();
     };
-    let (achievement, has_won) = (progress.achievement(), winners.contains(&me.id));
+    let achievement = progress.achievement();
+    let has_won = winners.contains(&me.id);
     let celebrates = has_won || matches!(achievement, Achievement::NewBest(_));
     let mood = match achievement {
         Achievement::NoScore => Mood::Worried,

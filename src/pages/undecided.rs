@@ -14,7 +14,8 @@ use crate::view_model::{self, Page};
 #[component]
 pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     let words = use_words();
-    let (problem, next) = (words.undecided(), after_result(words, snapshot));
+    let problem = words.undecided();
+    let next = after_result(words, snapshot);
     let is_round = matches!(snapshot.phase, Phase::Result { .. });
     let columns: &[_] =
         if is_round { &[Column::Left, Column::Right, Column::Balanced] } else { &[Column::Total] };

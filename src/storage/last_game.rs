@@ -25,7 +25,8 @@ pub(crate) fn remember(invitation: Invitation) {
 pub(crate) fn recent() -> Option<Invitation> {
     let text = Memory::Person.load(KEY)?;
     let (at, invitation) = text.split_once(' ')?;
-    let (at, invitation): (u64, Invitation) = (at.parse().ok()?, invitation.parse().ok()?);
+    let at: u64 = at.parse().ok()?;
+    let invitation: Invitation = invitation.parse().ok()?;
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
     (is_recent && identity::has_unseen_player(invitation.game)).then_some(invitation)
 }

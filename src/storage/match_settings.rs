@@ -24,7 +24,8 @@ pub(crate) fn last() -> Option<Settings> {
 fn encode(it: Settings) -> String {
     let pause = it.pause().map_or(0, |pause| pause.as_secs());
     let twist = TWISTS.iter().position(|&twist| twist == it.twist()).unwrap_or(0);
-    let (teams, party) = (u8::from(it.teams()), u8::from(it.party()));
+    let teams = u8::from(it.teams());
+    let party = u8::from(it.party());
     format!("{} {} {pause} {twist} {teams} {party}", it.rounds(), it.round_secs())
 }
 

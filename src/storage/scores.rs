@@ -46,7 +46,8 @@ pub(crate) fn assign_old_scores(last_name: &Name) {
 /// that were made under the suggested name, unless it has scores of its own. Until a round was played under it, that
 /// name may be a slip of the finger, so the copy moves on to the next name.
 pub(super) fn pass_to_first_name(name: &Name) {
-    let (visitor, to) = (Scores { owner: String::new() }, Scores::of(name));
+    let visitor = Scores { owner: String::new() };
+    let to = Scores::of(name);
     if let Some(owner) = Memory::Person.load(UNPLAYED_KEY).filter(|it| *it != to.owner) {
         let former = Scores { owner };
         // A page of an earlier version records rounds without removing the key.

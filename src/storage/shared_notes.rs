@@ -51,7 +51,8 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn the_notes_of_version_0_1_7_are_read() {
-        let (game, token) = ("j2wvdwte21rn", "020bnds75jjk38ybcvcsks0qhw");
+        let game = "j2wvdwte21rn";
+        let token = "020bnds75jjk38ybcvcsks0qhw";
         Memory::Person.save("seesaw.hosted-lobbies", &format!("{game} Ana B\n"));
         Memory::Person.save("seesaw.second-players", &format!("{token} \n"));
         assert_eq!(HOSTED_LOBBIES.about(game).as_deref(), Some("Ana B"));

@@ -32,7 +32,8 @@ pub(crate) fn team_numbers(words: &Words, per_head: [u64; 2]) -> [String; 3] {
     let tells_lead = |&[one, other]: &[u64; 2]| (one == other) == (per_head[0] == per_head[1]);
     let [one, other] = finer.find(tells_lead).unwrap_or(per_head);
     [one, other, one.abs_diff(other)].map(|millionths| {
-        let (whole, fraction) = (millionths / WHOLE, (WHOLE + millionths % WHOLE).to_string());
+        let whole = millionths / WHOLE;
+        let fraction = (WHOLE + millionths % WHOLE).to_string();
         match fraction[1..].trim_end_matches('0') {
             "" => whole.to_string(),
             decimals => fill_in("{2}{0}{1}", &[words.decimal(), decimals], &[whole]),

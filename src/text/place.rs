@@ -233,9 +233,10 @@ mod tests {
         snapshot.players[0].rank = 0;
         assert_eq!(own_place(words, &snapshot), None);
         let winners = vec![snapshot.me];
-        (snapshot.players[0].rank, snapshot.players[1].rank) = (1, 2);
-        (snapshot.players[0].balanced, snapshot.phase) =
-            (11, Phase::Result { winners, last: false });
+        snapshot.players[0].rank = 1;
+        snapshot.players[1].rank = 2;
+        snapshot.players[0].balanced = 11;
+        snapshot.phase = Phase::Result { winners, last: false };
         assert_eq!(own(&snapshot), "You win the round · 6 ahead of Ana");
         let places: Vec<String> =
             [1, 3, 11, 12, 13, 21, 22, 104].map(|it| ordinal(words, it)).into();
@@ -246,7 +247,8 @@ mod tests {
     fn a_podium_says_what_orders_players_without_points_and_each_step_has_a_number() {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
-        (snapshot.players[2].points, snapshot.phase) = (313, Phase::Podium { winners: Vec::new() });
+        snapshot.players[2].points = 313;
+        snapshot.phase = Phase::Podium { winners: Vec::new() };
         assert_eq!(own(&snapshot), "3rd of 3 · level on points, but Ana scored 107 to your 86");
         let steps = steps(words, &snapshot);
         let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
@@ -259,7 +261,8 @@ mod tests {
 
     #[test]
     fn only_a_loser_is_told_of_close_rounds() {
-        let (words, card) = (&Words::english(), scorecard(&[&[35, 36], &[18, 35], &[30, 32]]));
+        let words = &Words::english();
+        let card = scorecard(&[&[35, 36], &[18, 35], &[30, 32]]);
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot.phase = Phase::Podium { winners: vec![snapshot.players[1].id] };
         assert_eq!(

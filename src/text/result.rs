@@ -25,7 +25,8 @@ pub(crate) fn why(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> S
 /// The line that says how the two sums make the pot. `None` between teams, who play for no pot.
 #[must_use]
 pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String> {
-    let ([left, right], weight) = (view_model::sums(snapshot), snapshot.round_kind().weight());
+    let [left, right] = view_model::sums(snapshot);
+    let weight = snapshot.round_kind().weight();
     let single = snapshot.pot / weight;
     let template = match weight {
         1 => words.sums_make_pot(),
@@ -258,14 +259,16 @@ mod tests {
     #[test]
     fn the_line_about_the_pot_adds_up_in_a_final_too() {
         let mut snapshot = snapshot(&[("Ana", 2), ("Ben", 4)]);
-        (snapshot.players[0].negative, snapshot.players[1].positive) = (4, 5);
+        snapshot.players[0].negative = 4;
+        snapshot.players[1].positive = 5;
         snapshot.round = snapshot.settings.rounds();
         for (is_party, pot, rule) in [
             (false, 7, "The smaller sum is the pot: 7."),
             (true, 14, "The final doubles the smaller sum: 14."),
             (true, 60, "The final doubles an earlier, larger pot of 30 to 60."),
         ] {
-            (snapshot.settings, snapshot.pot) = (snapshot.settings.with_party(is_party), pot);
+            snapshot.settings = snapshot.settings.with_party(is_party);
+            snapshot.pot = pot;
             let line = pot_from_sums(&Words::english(), &snapshot).unwrap();
             assert_eq!(line, format!("Together ←\u{202f}8 and →\u{202f}7. {rule}"));
         }

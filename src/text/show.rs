@@ -84,7 +84,8 @@ mod tests {
         let mut snapshot = snapshot(&[("Ana", 0)]);
         assert_eq!(title(words, Some(&snapshot), None), "Seesaw");
         assert_eq!(title(words, Some(&snapshot), Some("Ben")), "Ben wants to join · Seesaw");
-        (snapshot.round, snapshot.phase) = (1, Phase::Countdown { left: Duration::from_secs(2) });
+        snapshot.round = 1;
+        snapshot.phase = Phase::Countdown { left: Duration::from_secs(2) };
         assert_eq!(title(words, Some(&snapshot), Some("Ben")), "The round starts in 2 · Seesaw");
         snapshot.phase = Phase::Playing { left: Duration::from_secs(2) };
         assert_eq!(title(words, Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
@@ -98,7 +99,8 @@ mod tests {
         let mut snapshot = snapshot(&[("Ana", 0)]);
         let classic = snapshot.settings;
         let mut announced = |settings, round| {
-            (snapshot.settings, snapshot.round) = (settings, round);
+            snapshot.settings = settings;
+            snapshot.round = round;
             special(words, &snapshot).map(|(name, _)| name)
         };
         let party = [1, 2, 3].map(|round| announced(classic.with_party(true), round));

@@ -56,7 +56,8 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
 
 fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
     let sums = teams.map(|team| team.match_per_head);
-    let (leader, [.., lead]) = (usize::from(sums[1] > sums[0]), team_numbers(words, sums));
+    let leader = usize::from(sums[1] > sums[0]);
+    let [.., lead] = team_numbers(words, sums);
     match reader(snapshot).and_then(|me| Some((me, me.team?))) {
         _ if sums[0] == sums[1] => fill(words.are_level(), &[&listing(words, words.teams())]),
         Some((_, own)) if own as usize == leader => fill(words.you_lead_by()[1], &[&lead]),
@@ -106,9 +107,12 @@ mod tests {
     fn result(reader: u64) -> Snapshot {
         let mut snapshot = snapshot(&[("Ben", 76), ("Ana", 73)]);
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
-        (snapshot.me, snapshot.round) = (PlayerId::from_random(reader), 2);
-        (snapshot.players[0].points, snapshot.players[1].points) = (149, 170);
-        (snapshot.players[1].rank, snapshot.pot) = (2, 149);
+        snapshot.me = PlayerId::from_random(reader);
+        snapshot.round = 2;
+        snapshot.players[0].points = 149;
+        snapshot.players[1].points = 170;
+        snapshot.players[1].rank = 2;
+        snapshot.pot = 149;
         snapshot
     }
 
@@ -133,9 +137,11 @@ mod tests {
     #[test]
     fn a_goal_that_is_out_of_reach_gives_way_to_a_nearer_one() {
         let mut snapshot = result(1);
-        (snapshot.players[0].points, snapshot.players[1].points) = (300, 0);
+        snapshot.players[0].points = 300;
+        snapshot.players[1].points = 0;
         assert_eq!(story(&snapshot), "Win the last round. One round to go");
-        (snapshot.players[1].balanced, snapshot.players[1].total_balanced) = (12, 20);
+        snapshot.players[1].balanced = 12;
+        snapshot.players[1].total_balanced = 20;
         assert_eq!(story(&snapshot), "Beat your score of 12. One round to go");
     }
 

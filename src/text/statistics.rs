@@ -56,7 +56,9 @@ fn counter(words: &Words, snapshot: &Snapshot) -> Vec<String> {
     if snapshot.round == 0 || is_blind(snapshot) {
         return Vec::new();
     }
-    let (mut lines, mut positive, mut negative) = (vec![String::new()], 0_u64, 0_u64);
+    let mut lines = vec![String::new()];
+    let mut positive = 0_u64;
+    let mut negative = 0_u64;
     for player in snapshot.players.iter().filter(|player| player.plays) {
         positive = positive.saturating_add(player.positive);
         negative = negative.saturating_add(player.negative);
@@ -119,7 +121,8 @@ mod tests {
     fn statistics_have_a_line_for_each_part() {
         let words = &Words::english();
         let snapshot = Snapshot { round: 0, ..snapshot(&[("Ana", 0), ("Ben", 0)]) };
-        let (before, mut now) = (statistics_at(0), statistics_at(1_000));
+        let before = statistics_at(0);
+        let mut now = statistics_at(1_000);
         now.traffic.sends(Channel::Live, 20);
         now.frames = 60;
         now.relayed = vec![game::LinkId(2)];
@@ -143,7 +146,8 @@ mod tests {
     fn in_a_round_statistics_begin_with_its_counter_unless_the_finish_is_blind() {
         let words = &Words::english();
         let mut snapshot = Snapshot { round: 2, ..snapshot(&[("Ana", 4), ("Ben", 4), ("Mei", 0)]) };
-        (snapshot.players[0].positive, snapshot.players[1].positive) = (2, 5);
+        snapshot.players[0].positive = 2;
+        snapshot.players[1].positive = 5;
         snapshot.players[2].plays = false;
         let text =
             |snapshot: &Snapshot| statistics(words, &statistics_at(0), &statistics_at(1), snapshot);

@@ -41,7 +41,8 @@ mod tests {
 
     /// What the host of a game of two is shown.
     fn hosted(company: Company, phase: Phase, is_ben_there: bool) -> Shown {
-        let (mut shown, mut game) = (Shown::new(company), snapshot(&[("Ana", 1), ("Ben", 1)]));
+        let mut shown = Shown::new(company);
+        let mut game = snapshot(&[("Ana", 1), ("Ben", 1)]);
         game.players[1].connected = is_ben_there;
         shown.show(Rc::new(Snapshot { phase, ..game }.into()));
         shown

@@ -152,7 +152,8 @@ impl Shown {
     /// The effects of a new view.
     #[must_use]
     pub(crate) fn effects(&self, view: &GameView) -> Vec<Effect<'static>> {
-        let (old, new) = (self.snapshot().map(Rc::as_ref), &*view.snapshot);
+        let old = self.snapshot().map(Rc::as_ref);
+        let new = &*view.snapshot;
         if old == Some(new) {
             let draw = (self.view() != Some(view)).then_some(Effect::Draw);
             return draw.into_iter().chain(self.new_verdict(view)).collect();
@@ -398,7 +399,8 @@ mod tests {
     #[test]
     fn a_duel_starts_when_both_players_have_pressed_both_sides() {
         let mut lobby = Snapshot { start: StartGate::Ready, ..guest(Phase::Lobby) };
-        (lobby.players[0].warm_up, lobby.players[1].warm_up) = ((1, 1), (7, 0));
+        lobby.players[0].warm_up = (1, 1);
+        lobby.players[1].warm_up = (7, 0);
         assert_eq!(all_effects(slice::from_ref(&lobby), Company::Partner), [Effect::Draw]);
         lobby.players[1].warm_up = (7, 1);
         assert_eq!(all_effects(&[lobby], Company::Partner), [Effect::StartMatch]);
@@ -475,7 +477,8 @@ mod tests {
 
     #[test]
     fn a_reaction_is_shown_and_has_no_toast() {
-        let (player, reaction) = (PlayerId::from_random(1), Reaction::try_from(3).unwrap());
+        let player = PlayerId::from_random(1);
+        let reaction = Reaction::try_from(3).unwrap();
         let mut shown = Shown::default();
         shown.show(Rc::new(guest(Phase::Lobby).into()));
         let effect = Some(Effect::React(player, reaction));

@@ -56,7 +56,9 @@ async fn a_statement_keeps_its_signature_in_a_browser_that_randomises_them() {
     let randomise = "crypto.subtle.sign = async () => crypto.getRandomValues(new Uint8Array(64))";
     js_sys::eval(randomise).unwrap();
     let signature = async |byte| Uint8Array::new(&call(&sign, &[byte; 32]).await).to_vec();
-    let [first, other, again] = [signature(7).await, signature(8).await, signature(7).await];
+    let first = signature(7).await;
+    let other = signature(8).await;
+    let again = signature(7).await;
     js_sys::eval("delete crypto.subtle.sign").unwrap();
     assert_eq!(first, again);
     assert_ne!(first, other);
@@ -75,7 +77,8 @@ async fn a_key_of_small_order_has_no_valid_signature() {
     });
     let below_2_to_255 = [0xec, 0xed, 0xee].map(|first| {
         let mut bytes = [0xff; 32];
-        (bytes[0], bytes[31]) = (first, 0x7f);
+        bytes[0] = first;
+        bytes[31] = 0x7f;
         bytes
     });
     for key in [[0; 32], ONE].into_iter().chain(order_8).chain(below_2_to_255) {

@@ -81,7 +81,8 @@ impl Pair {
     /// Two ends of which one makes an offer.
     fn offering() -> Self {
         let inbox = Inbox::default();
-        let (offerer, answerer) = (inbox.network(Offerer), inbox.network(Answerer));
+        let offerer = inbox.network(Offerer);
+        let answerer = inbox.network(Answerer);
         let gathered = [Some(Vec::new()), Some(Vec::new())];
         let mut pair = Self { inbox, offerer, answerer, gathered };
         pair.offerer.carry_out(Command::MakeOffer { link: LINK });

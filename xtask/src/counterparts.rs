@@ -121,7 +121,8 @@ pub(crate) fn obtain_pebble(step: &Step) -> Result<PathBuf> {
 }
 
 fn obtain(step: &Step, (programs, packages): Counterpart) -> Result<PathBuf> {
-    let (program, path) = (programs[0], path()?);
+    let program = programs[0];
+    let path = path()?;
     let find = || which_in(program, Some(&path), ".");
     if find().is_err()
         && which("apt-get").is_ok()

@@ -65,7 +65,8 @@ pub(crate) fn run() -> Result<()> {
 pub(crate) fn build(workspace: &Workspace) -> Result<Packages> {
     app::build(workspace)?;
     let binaries = Binaries::build(workspace)?;
-    let (root, out) = (workspace.root(), folder(workspace));
+    let root = workspace.root();
+    let out = folder(workspace);
     if IS_STATIC {
         let for_image = root.join("deploy").join(SERVER.1);
         fs::copy(&binaries.server, &for_image)?;
@@ -93,7 +94,8 @@ fn pack_archive(
     binaries: &Binaries,
     out: &Path,
 ) -> Result<PathBuf> {
-    let (tree, top) = (Tree::new()?, format!("seesaw-{VERSION}-{}", binaries.target));
+    let tree = Tree::new()?;
+    let top = format!("seesaw-{VERSION}-{}", binaries.target);
     for (name, program) in binaries.each() {
         tree.copy(&format!("{top}/{name}{}", consts::EXE_SUFFIX), program, EXECUTABLE)?;
         for (shell, file) in [

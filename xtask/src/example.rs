@@ -49,7 +49,8 @@ pub(crate) const SHOPPING_LIST: Example = Example {
 /// A tool can't be installed, or the example does not build, is too long, or depends on the game.
 pub(crate) fn build(step: &Step, workspace: &Workspace, example: Example) -> Result<PathBuf> {
     let folder = workspace.scratch().join("example");
-    let (repository, dist) = (folder.join("git"), folder.join(example.name));
+    let repository = folder.join("git");
+    let dist = folder.join(example.name);
     let stamp = dist.with_extension("built");
     let hashes = publish(workspace.root(), &repository)?;
     if fs::read_to_string(&stamp).unwrap_or_default() != hashes {

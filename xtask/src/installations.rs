@@ -111,7 +111,8 @@ fn try_ways(suite: &mut Suite<'_>, workspace: &Workspace, ways: &[Way]) {
             Way::Share => ("play --share", |trial| trial.share()),
         };
         suite.open(name, || {
-            let ((setup, round), folder) = (programs.get()?, tempfile::tempdir()?);
+            let (setup, round) = programs.get()?;
+            let folder = tempfile::tempdir()?;
             install(&Trial { workspace, setup, round, folder: folder.path() })
         });
     }

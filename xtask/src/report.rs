@@ -73,7 +73,8 @@ fn markdown(tables: &[Table]) -> String {
 
 /// The file with `text` between the two comments that name a section.
 fn replace(file: &str, section: &str, text: &str) -> Option<String> {
-    let (begin, end) = (format!("<!-- {section} -->\n"), format!("<!-- /{section} -->"));
+    let begin = format!("<!-- {section} -->\n");
+    let end = format!("<!-- /{section} -->");
     let (before, rest) = file.split_once(&begin)?;
     let (_, after) = rest.split_once(&end)?;
     Some(format!("{before}{begin}\n{text}\n\n{end}{after}"))

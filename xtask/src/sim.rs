@@ -75,7 +75,8 @@ fn sim_line() -> String {
 /// A command of cargo for `sim`, in the copy of the workspace that has the [`edits`].
 fn in_edited_copy(workspace: &Workspace, command: &str) -> Result<Command> {
     let folder = workspace.scratch().join("broken-rules");
-    let (copy, packages) = (folder.join("workspace"), workspace.packages());
+    let copy = folder.join("workspace");
+    let packages = workspace.packages();
     let members = packages.iter().filter_map(|it| it.manifest_path.as_std_path().parent());
     edits::copy(workspace.root(), &members.collect::<Vec<&Path>>(), &copy)?;
     let mut cargo = workspace.cargo(&format!("{command} {} --features sim/mutants", sim_line()));

@@ -96,7 +96,9 @@ pub(crate) fn run() -> Result<()> {
 /// # Errors
 /// There is no app, or it is over one of its budgets.
 pub(crate) fn check(dist: &Path) -> Result<String> {
-    let (mut rows, mut total, mut excesses) = (Vec::new(), Sizes::default(), Vec::new());
+    let mut rows = Vec::new();
+    let mut total = Sizes::default();
+    let mut excesses = Vec::new();
     for (stage, until, budget) in [
         (Stage::FirstPage, "until the first page", FIRST_PAGE_BUDGET),
         (Stage::Lobby, "until the lobby", LOBBY_BUDGET),

@@ -171,7 +171,8 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
     for word in words {
         ensure!(list.contains(word), "no story has “{word}” in its name");
     }
-    let (mut command, mut left_out) = (command(program, THREADS), Vec::new());
+    let mut command = command(program, THREADS);
+    let mut left_out = Vec::new();
     command
         .current_dir(workspace.root().join("testing/e2e"))
         .args(words)

@@ -73,7 +73,8 @@ pub(crate) struct Options {
 /// # Errors
 /// A step failed; the error names all that did.
 pub(crate) fn run(options: &Options) -> Result<()> {
-    let (workspace, all) = (&Workspace::load()?, options.all);
+    let workspace = &Workspace::load()?;
+    let all = options.all;
     let mut parts = match &*options.parts {
         [] if options.quick => TestPart::QUICK.to_vec(),
         [] => TestPart::defaults(all),

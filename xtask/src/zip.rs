@@ -66,7 +66,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 /// # Errors
 /// There is no app, or an option has no place in the page.
 pub(crate) fn pack(workspace: &Workspace, options: &Options) -> Result<PathBuf> {
-    let (dist, path) = (workspace.dist(), workspace.target().join("seesaw.zip"));
+    let dist = workspace.dist();
+    let path = workspace.target().join("seesaw.zip");
     ensure!(dist.join(PAGE).is_file(), "there is no app in {}", dist.display());
     let mut zip = ZipWriter::new(fs::File::create(&path)?);
     let mut add = |name: &str, bytes: &[u8]| -> Result<()> {

@@ -152,7 +152,8 @@ fn measure_writes<S: Subject>(criterion: &mut Criterion, writers: u32) {
     group.warm_up_time(Duration::from_millis(200)).measurement_time(Duration::from_secs(1));
     group.sample_size(10).bench_function(format!("concurrent increment/{}", S::NAME), |bencher| {
         bencher.iter_custom(|iterations| {
-            let (subject, count) = (S::new(writers as usize), iterations * u64::from(INCREMENTS));
+            let subject = S::new(writers as usize);
+            let count = iterations * u64::from(INCREMENTS);
             let share = count / u64::from(writers);
             thread::scope(|scope| {
                 let threads: Vec<_> = (0..writers as usize)

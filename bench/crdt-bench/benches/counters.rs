@@ -62,7 +62,8 @@ fn counters(criterion: &mut Criterion<CpuTime>) {
 }
 
 fn measure<S: Subject>(criterion: &mut Criterion<CpuTime>, size: u64) {
-    let (ours, theirs) = (entries(1, size), entries(2, size));
+    let ours = entries(1, size);
+    let theirs = entries(2, size);
     let mut group = criterion.benchmark_group(format!("{size}"));
     let time = Duration::from_millis(if size > 10_000 { 1_500 } else { 700 });
     let samples = if size > 10_000 { 10 } else { 20 };
@@ -88,7 +89,8 @@ fn build<S: Subject>(group: &mut Measure<'_>, entries: &[Entry]) {
 
 fn merge<S: Subject>(group: &mut Measure<'_>, what: &str, ours: &[Entry], theirs: &[Entry]) {
     let entries = ours.len();
-    let (ours, theirs) = (S::build(ours), S::build(theirs));
+    let ours = S::build(ours);
+    let theirs = S::build(theirs);
     // Large states one at a time: the clones of many would leave the caches before they are merged.
     let batch = if entries > 1_000 { BatchSize::PerIteration } else { BatchSize::SmallInput };
     group.bench_function(name::<S>(what), |bencher| {

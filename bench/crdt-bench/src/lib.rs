@@ -124,7 +124,8 @@ mod tests {
     /// Both sums of a counter must be those of its entries, or else it measures something else.
     #[test]
     fn the_subjects_count_the_same() {
-        let (ours, theirs) = (entries(1, 100), entries(2, 100));
+        let ours = entries(1, 100);
+        let theirs = entries(2, 100);
         let mut crdt = PnCounter::build(&ours);
         let mut crdts = PNCounter::build(&ours);
         let mut maps = HashMaps::build(&ours);

@@ -52,7 +52,8 @@ fn random(below: usize) -> usize {
 
 #[component]
 fn Items() -> Html {
-    let (room, added) = (use_room::<Shopping>(), use_mut_ref(Vec::new));
+    let room = use_room::<Shopping>();
+    let added = use_mut_ref(Vec::new);
     let length = use_selector(|list: &Shopping| list.items.len());
     let last = use_selector(|list: &Shopping| Vec::from_iter(list.items.ids().rev().take(10)));
     let add = |rows| {
@@ -61,7 +62,8 @@ fn Items() -> Html {
             added.borrow_mut().extend((0..rows).map(|_| list.items.push(Item::new())));
         })
     };
-    let (short, long) = (add(10), add(1_000));
+    let short = add(10);
+    let long = add(1_000);
     let tick = room.edit_callback(Shopping::tick);
     let burst = move |_| (0..40).for_each(|_| tick.emit(added.borrow()[random(length)]));
     let churn = room.edit_callback(|list, _| list.churn());
@@ -84,7 +86,9 @@ struct LastStore(Kept);
 
 #[component]
 fn Status() -> Html {
-    let (connection, members, kept) = (use_connection(), use_members(), use_kept());
+    let connection = use_connection();
+    let members = use_members();
+    let kept = use_kept();
     let is_connected = matches!(connection, Connection::Connected { .. }) && members.len() > 1;
     // The attribute changes at each tick, and a text would cost a layout that the other page lacks.
     let is_saving = Some(LastStore(kept)) != use_context();
@@ -110,7 +114,8 @@ fn Row(&RowProps { id }: &RowProps) -> Html {
 #[component]
 fn App() -> Html {
     let last_store = use_state_eq(|| Kept::OnServer);
-    let (context, set_last_store) = (*last_store, last_store.setter());
+    let context = *last_store;
+    let set_last_store = last_store.setter();
     let on_error = Callback::from(move |error| {
         assert_eq!(error, Error::NotKept(Refusal::Off));
         set_last_store.set(Kept::OnDevice);

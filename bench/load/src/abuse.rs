@@ -83,7 +83,8 @@ async fn run_one(
     let server = program.start()?;
     let watch = Watch::start(server.address).await?;
     let target = Target { address: server.address, time: plan.time, divisor: plan.divisor };
-    let (started, used) = (Instant::now(), server.processor_time()?);
+    let started = Instant::now();
+    let used = server.processor_time()?;
     let got = attack.run(target).await;
     let used = server.processor_time()? - used;
     let load = used.as_secs_f64() / started.elapsed().as_secs_f64();

@@ -179,7 +179,8 @@ async fn flood(target: Target, frame: Vec<u8>, first: &[u8]) -> Result<String> {
     let mut client = Client::register(ATTACKER, target.address, "flooding").await?;
     client.send(first).await?;
     let frames = frame.repeat(FRAMES_AT_ONCE);
-    let (started, mut count) = (Instant::now(), 0);
+    let started = Instant::now();
+    let mut count = 0;
     let writing = async {
         while client.send(&frames).await.is_ok() {
             count += FRAMES_AT_ONCE;
@@ -198,7 +199,8 @@ async fn ids(target: Target) -> Result<String> {
     };
     let clients = open_many(wanted, register).await;
     sleep(target.time.saturating_sub(started.elapsed())).await;
-    let (got, limit) = (clients.len(), ADDRESS_CLIENTS / target.divisor);
+    let got = clients.len();
+    let limit = ADDRESS_CLIENTS / target.divisor;
     ensure!(got <= limit, "{got} ids, more than {limit}");
     Ok(format!("{got} of {wanted} ids"))
 }
@@ -208,7 +210,8 @@ async fn open_many<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'st
     wanted: usize,
     open: impl Fn(usize) -> F,
 ) -> Vec<T> {
-    let (mut opening, mut opened) = (JoinSet::new(), Vec::new());
+    let mut opening = JoinSet::new();
+    let mut opened = Vec::new();
     for number in 0..wanted {
         opening.spawn(open(number));
         if opening.len() >= CONNECTING
@@ -285,7 +288,8 @@ async fn come_and_go(target: Target, garbage: &[u8]) -> Result<String> {
     let started = Instant::now();
     let mut tasks = JoinSet::new();
     for attacker in 0..8 {
-        let (id, garbage) = (format!("coming-and-going-{attacker}"), garbage.to_vec());
+        let id = format!("coming-and-going-{attacker}");
+        let garbage = garbage.to_vec();
         tasks.spawn(async move {
             until_over(target, async || {
                 let mut client = Client::register(ATTACKER, target.address, &id).await?;
@@ -343,7 +347,8 @@ async fn slow_reader(target: Target) -> Result<String> {
         }
         before += message.len();
     }
-    let (written, before) = (written / 1_000_000, before / 1_000);
+    let written = written / 1_000_000;
+    let before = before / 1_000;
     Ok(format!(
         "{written} MB written; the reader stays, and an honest offer comes after {before} kB"
     ))

@@ -195,7 +195,8 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
         streams.push(connect(address(number), server.address).await?);
     }
     let used_before = server.processor_time()?;
-    let (started, end) = (Instant::now(), Instant::now() + COUNTING);
+    let started = Instant::now();
+    let end = Instant::now() + COUNTING;
     let mut tasks = JoinSet::new();
     for stream in streams {
         tasks.spawn(count_on(stream, way, end));

@@ -48,16 +48,19 @@ impl Watch {
     pub(crate) async fn start(server: SocketAddr) -> Result<Self> {
         let left = Client::register(ADDRESS, server, "well-behaved").await?;
         let right = Client::register(ADDRESS, server, VICTIM).await?;
-        let (left, right) = (left.into_std()?, right.into_std()?);
+        let left = left.into_std()?;
+        let right = right.into_std()?;
         let stop = Arc::new(AtomicBool::new(false));
         let stopped = Arc::clone(&stop);
         let thread = std::thread::spawn(move || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             runtime.block_on(async {
-                let (left, right) = (Client::from_std(left)?, Client::from_std(right)?);
+                let left = Client::from_std(left)?;
+                let right = Client::from_std(right)?;
                 let (messages, newcomers) =
                     tokio::join!(exchange(left, right, &stopped), newcomers(server, &stopped));
-                let ((messages, lost), (newcomers, refused)) = (messages, newcomers);
+                let (messages, lost) = messages;
+                let (newcomers, refused) = newcomers;
                 Ok(Experience { messages, lost, newcomers, refused })
             })
         });
@@ -77,7 +80,8 @@ async fn exchange(
     mut right: Client,
     stopped: &AtomicBool,
 ) -> (Vec<Duration>, usize) {
-    let (mut delays, mut lost) = (Vec::new(), 0);
+    let mut delays = Vec::new();
+    let mut lost = 0;
     let mut ticks = interval(MESSAGE_INTERVAL);
     for number in 0_u32.. {
         ticks.tick().await;
@@ -104,7 +108,8 @@ async fn pass(left: &mut Client, right: &mut Client, number: u32) -> Result<()> 
 }
 
 async fn newcomers(server: SocketAddr, stopped: &AtomicBool) -> (Vec<Duration>, usize) {
-    let (mut delays, mut refused) = (Vec::new(), 0);
+    let mut delays = Vec::new();
+    let mut refused = 0;
     let mut ticks = interval(NEWCOMER_INTERVAL);
     for number in 0_u32.. {
         ticks.tick().await;

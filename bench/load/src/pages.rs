@@ -84,14 +84,17 @@ async fn compare(ours_path: &Path, redis_path: &Path, pages: usize) -> Result<()
         ("Seesaw", SEESAW, ours(ours_path, &folders[0], &OPTIONS).start()?),
         ("Redis, fsync always", INCR, redis(redis_path, &folders[1], "always").start()?),
     ];
-    let (mut measured, mut answered) = ([Vec::new(), Vec::new()], [0; 2]);
+    let mut measured = [Vec::new(), Vec::new()];
+    let mut answered = [0; 2];
     for round in 0..=ROUNDS {
         for (at, (_, kind, server)) in servers.iter().enumerate() {
-            let (used, started) = (server.processor_time()?, Instant::now());
+            let used = server.processor_time()?;
+            let started = Instant::now();
             // The first round makes the counters.
             let end = (round > 0).then_some(started + COUNTING);
             let delays = count(server.address, *kind, pages, end).await?;
-            let (seconds, answers) = (started.elapsed().as_secs_f64(), delays.len() as f64);
+            let seconds = started.elapsed().as_secs_f64();
+            let answers = delays.len() as f64;
             let used = (server.processor_time()? - used).as_secs_f64() * 1e6 / answers;
             measured[at].extend(end.map(|_| [answers / seconds, percentile_ms(&delays, 99), used]));
             answered[at] += delays.len();
@@ -139,9 +142,11 @@ async fn count_on(
     (turns, pages): (StepBy<Range<usize>>, usize),
     end: Option<Instant>,
 ) -> Result<Vec<Duration>> {
-    let (mut delays, mut response) = (Vec::new(), Vec::new());
+    let mut delays = Vec::new();
+    let mut response = Vec::new();
     for turn in turns.take_while(|_| end.is_none_or(|end| Instant::now() < end)) {
-        let (request, sent) = (request(turn * STRIDE % pages), Instant::now());
+        let request = request(turn * STRIDE % pages);
+        let sent = Instant::now();
         ask(&mut stream, Dialogue { request: request.as_bytes(), ..dialogue }, &mut response)
             .await?;
         delays.push(sent.elapsed());
@@ -151,7 +156,8 @@ async fn count_on(
 
 /// The sum of all counters of pages, read from the list.
 async fn sum(node: SocketAddr) -> Result<usize> {
-    let (mut sum, mut after) = (0, Some(String::new()));
+    let mut sum = 0;
+    let mut after = Some(String::new());
     while let Some(name) = after {
         let list =
             get_json(node, &format!("/counters?prefix=page-&limit=1000&after={name}")).await?;
@@ -178,7 +184,8 @@ async fn until<T: PartialEq>(expected: T, read: impl AsyncFn() -> Result<T>) -> 
 /// A row of the table for three nodes.
 async fn three_nodes(path: &Path, nats: &Path, pages: usize) -> Result<Value> {
     let bus = Nats::start(nats, &[])?;
-    let (traffic, mut listening) = (Arc::new(AtomicUsize::new(0)), JoinSet::new());
+    let traffic = Arc::new(AtomicUsize::new(0));
+    let mut listening = JoinSet::new();
     listening.spawn(listen(bus.address, Arc::clone(&traffic)));
     let url = format!("--nats=nats://{}", bus.address);
     let folders = [tempdir()?, tempdir()?, tempdir()?, tempdir()?];
@@ -195,7 +202,8 @@ async fn three_nodes(path: &Path, nats: &Path, pages: usize) -> Result<Value> {
     traffic.store(0, Ordering::Relaxed);
     sleep(IDLE).await;
     let idle = traffic.swap(0, Ordering::Relaxed) as f64 / IDLE.as_secs_f64();
-    let (memory, longest) = (nodes[0].memory()? as f64 / 1e6, slowest_change(&nodes).await?);
+    let memory = nodes[0].memory()? as f64 / 1e6;
+    let longest = slowest_change(&nodes).await?;
 
     let [first, _second, away] = nodes;
     // By now it has stored what it has learned.
@@ -222,7 +230,8 @@ async fn slowest_change([first, second, third]: &[Server; 3]) -> Result<f64> {
     let both =
         async || Ok([read(second.address, "page-0").await?, read(third.address, "page-0").await?]);
     for value in (4..).take(CHANGES) {
-        let (started, request) = (Instant::now(), SEESAW.1(0));
+        let started = Instant::now();
+        let request = SEESAW.1(0);
         let mut stream = connect(address(0), first.address).await?;
         ask(&mut stream, Dialogue { request: request.as_bytes(), ..HTTP }, &mut Vec::new()).await?;
         until([value; 2], both).await?;

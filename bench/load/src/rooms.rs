@@ -32,7 +32,8 @@ pub(crate) async fn measure(ours: &Path) -> Result<()> {
     let program = Program::Ours { path: ours.to_owned(), options };
 
     let server = program.start()?;
-    let (empty, started) = (server.memory()?, Instant::now());
+    let empty = server.memory()?;
+    let started = Instant::now();
     for piece in 0..PIECES.len() {
         visit_all(server.address, piece, true).await?;
     }

@@ -36,7 +36,8 @@ pub(crate) struct Server {
 impl Program {
     /// Starts the server on a free port of the loopback network.
     pub(crate) fn start(&self) -> Result<Server> {
-        let (address, mut backend) = (free_address(), None);
+        let address = free_address();
+        let mut backend = None;
         let port = address.port().to_string();
         let mut command = Command::new("taskset");
         command.args(["-c", PROCESSOR]);
@@ -95,7 +96,8 @@ impl Server {
         let (_, fields) = stat.rsplit_once(") ").context("an unknown format")?;
         let mut fields = fields.split(' ').skip(11);
         let mut ticks = || fields.next().and_then(|field| field.parse::<u64>().ok());
-        let (user, system) = (ticks().context("no user time")?, ticks().context("no system time")?);
+        let user = ticks().context("no user time")?;
+        let system = ticks().context("no system time")?;
         #[cfg(unix)]
         let per_second = rustix::param::clock_ticks_per_second();
         // Other systems have no such file, so they do not get here.

@@ -155,7 +155,8 @@ async fn connect_all(server: &Server, clients: usize) -> Result<Vec<Client>> {
     let mut refused = false;
     loop {
         while !refused && next < clients && connecting.len() < CONNECTING {
-            let (to, number) = (server.address, next);
+            let to = server.address;
+            let number = next;
             connecting.spawn(async move {
                 Client::register(address(number), to, &format!("idle-client-{number:020}")).await
             });
@@ -182,7 +183,8 @@ async fn relay(program: &Program) -> Result<Relay> {
         clients.push((left, right, names));
     }
     let used_before = server.processor_time()?;
-    let (started, end) = (Instant::now(), Instant::now() + RELAYING);
+    let started = Instant::now();
+    let end = Instant::now() + RELAYING;
     let local = LocalSet::new();
     let mut tasks = JoinSet::new();
     for (left, right, names) in clients {
@@ -219,7 +221,8 @@ async fn exchange(
         let sdp = "x".repeat(PAYLOAD_BYTES);
         text(&format!(r#"{{"type":"{kind}","dst":"{to}","payload":{{"sdp":"{sdp}"}}}}"#))
     };
-    let (offer, answer) = (message("OFFER", &names[1]), message("ANSWER", &names[0]));
+    let offer = message("OFFER", &names[1]);
+    let answer = message("ANSWER", &names[0]);
     let mut delays = Vec::new();
     loop {
         for _ in 0..2 {

@@ -51,8 +51,11 @@ struct Alone {
 
 impl Alone {
     fn new(clients: &Clients, client: usize) -> Self {
-        let (session, now) = (clients.session(client).clone(), clients.local(client));
-        Self { session, now, sent: Vec::with_capacity(100 * PRESSES) }
+        Self {
+            session: clients.session(client).clone(),
+            now: clients.local(client),
+            sent: Vec::with_capacity(100 * PRESSES),
+        }
     }
 
     /// Lets [`PAUSE`] pass.
@@ -128,7 +131,8 @@ fn relay_for_many(players: usize) -> u64 {
 /// The host of a game, which has just relayed a press of a guest, and the messages with that guest's next presses.
 fn host_and_presses(players: usize, presses: usize) -> (Alone, Vec<Input>) {
     let clients = playing(players);
-    let (mut guest, mut host) = (Alone::new(&clients, 1), Alone::new(&clients, 0));
+    let mut guest = Alone::new(&clients, 1);
+    let mut host = Alone::new(&clients, 0);
     (0..=presses).for_each(|_| guest.later().press());
     let link = clients.link(0, 1).expect("they are connected");
     let mut presses =

@@ -94,8 +94,8 @@ fn times() -> [f64; 3] {
     const LENGTH: u32 = 1_000;
     let id = ChainId([1; 16]);
     let chain = Chain::new(id, &[1; 32], LENGTH);
-    let (root, last) =
-        (Proof::of_zero(chain.root()), chain.proof(LENGTH).expect("within the chain"));
+    let root = Proof::of_zero(chain.root());
+    let last = chain.proof(LENGTH).expect("within the chain");
     let key = SigningKey::from_bytes(&[7; 32]);
     let signature = key.sign(b"a statement of 32 bytes, hashed.");
     [

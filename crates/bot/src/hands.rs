@@ -51,7 +51,8 @@ impl Hands {
             session.state().stage().zip(session.playing_time())
         else {
             // The same round may come back, after a moment in which another group's result was shown.
-            (self.round, self.press_at) = (None, None);
+            self.round = None;
+            self.press_at = None;
             return None;
         };
         if self.round.replace(*round) != Some(*round) {
@@ -102,7 +103,8 @@ mod tests {
 
     #[test]
     fn bots_press_for_their_whole_round_when_they_meet_a_group_that_began_later() {
-        let (second, pause) = (Duration::from_secs(1), Duration::from_millis(125));
+        let second = Duration::from_secs(1);
+        let pause = Duration::from_millis(125);
         for (earlier, later) in [([0, 1], [2, 3]), ([2, 3], [0, 1])] {
             let mut clients = Clients::connected(4);
             let settings = Settings::default().with_round_secs(60).with_pause_secs(None);
@@ -121,7 +123,8 @@ mod tests {
             let meeting =
                 trial.now().saturating_since(clients.now()).as_millis() / pause.as_millis();
 
-            let (mut hands, mut made) = ([0; 4].map(|_| Hands::new(pause, Rng::new(1))), [0; 4]);
+            let mut hands = [0; 4].map(|_| Hands::new(pause, Rng::new(1)));
+            let mut made = [0; 4];
             for step in 0..meeting + 8 * 70 {
                 for (group, _) in
                     [(earlier, 0), (later, meeting - 4)].iter().filter(|it| it.1 == step)
@@ -153,8 +156,9 @@ mod tests {
     fn a_bot_whose_clock_was_behind_does_not_start_late() {
         let mut clients = Clients::connected(2);
         clients.control(0, Control::Start);
-        let (session, now, pause) =
-            (clients.session(1), clients.local(1), Duration::from_millis(100));
+        let session = clients.session(1);
+        let now = clients.local(1);
+        let pause = Duration::from_millis(100);
         let mut hands = Hands::new(pause, Rng::new(1));
         hands.press(session, now);
         hands.press_at = hands.press_at.map(|at| at + Duration::from_secs(2));

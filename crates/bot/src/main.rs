@@ -119,7 +119,8 @@ async fn run(cli: &Cli) -> Result<()> {
 
 fn address(cli: &Cli) -> Result<GameAddress> {
     let address = if cli.host.host {
-        let (game, code) = (GameId::from_random(getrandom::u64()?), getrandom::u64()?);
+        let game = GameId::from_random(getrandom::u64()?);
+        let code = getrandom::u64()?;
         let invitation = Invitation { game, code: InviteCode::from_random(code) };
         GameAddress::of_new_game(&cli.link, invitation)?
     } else {

@@ -29,8 +29,14 @@ pub(crate) struct Network {
 
 impl Network {
     pub(crate) fn new(address: Rc<GameAddress>, ip: IpAddr, inputs: Inbox) -> Self {
-        let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
-        Self { address, ip, inputs, sockets, links, tasks: JoinSet::new() }
+        Self {
+            address,
+            ip,
+            inputs,
+            sockets: BTreeMap::new(),
+            links: BTreeMap::new(),
+            tasks: JoinSet::new(),
+        }
     }
 
     /// Carries out a command. A command for a link or a socket that went down meanwhile does nothing.

@@ -121,7 +121,8 @@ impl Recorder {
         }
         let state = session.state();
         for (id, outcome) in &snapshot.outcomes {
-            let (tallies, sum) = (state.tallies(*id), |it: &Tally| it.positive + it.negative);
+            let tallies = state.tallies(*id);
+            let sum = |it: &Tally| it.positive + it.negative;
             let presses = tallies.values().map(sum).sum();
             let winners = || -> Vec<String> {
                 let winners = state.members().into_iter().filter(|it| outcome.winners.contains(it));
@@ -134,7 +135,8 @@ impl Recorder {
                 }
                 round.settled[player] = is_settled(session);
                 if presses >= round.presses {
-                    (round.winners, round.presses) = (winners(), presses);
+                    round.winners = winners();
+                    round.presses = presses;
                 }
             } else if let Some((report, known)) = self.reported.get_mut(id)
                 && presses > *known
@@ -251,7 +253,9 @@ impl Round {
             PlayerReport { name: name.clone(), made: made.len() as u64, counted: least(player) }
         });
         let players: Vec<PlayerReport> = players.collect();
-        let (mut host, mut guests, mut guest_number) = (Traffic::default(), Traffic::default(), 0);
+        let mut host = Traffic::default();
+        let mut guests = Traffic::default();
+        let mut guest_number = 0;
         for traffic in self.traffic.iter().flatten() {
             host += traffic.received;
             guests += traffic.sent;
@@ -312,8 +316,8 @@ mod tests {
     #[test]
     fn a_report_waits_for_a_missing_player_or_is_corrected() {
         for can_wait in [true, false] {
-            let (mut clients, mut recorder) =
-                (Clients::connected(3), Recorder::new([(player(0), "P0".into())]));
+            let mut clients = Clients::connected(3);
+            let mut recorder = Recorder::new([(player(0), "P0".into())]);
             clients.control(0, Control::Start);
             watch(&mut recorder, &mut clients, 18_300);
             for key in [Direction::Left, Direction::Right] {

@@ -99,7 +99,9 @@ fn a_game_that_nobody_hosts_is_an_error() {
 #[test]
 fn bots_that_are_told_to_leave_say_goodbye() {
     with_server(async |address| {
-        let (all_are_in, joined, left) = (Notify::new(), Cell::new(0), Cell::new(0));
+        let all_are_in = Notify::new();
+        let joined = Cell::new(0);
+        let left = Cell::new(0);
         let on_news = |news| match news {
             News::Joined { .. } => {
                 joined.set(joined.get() + 1);

@@ -121,7 +121,9 @@ async fn accept_websocket(
     };
     let websocket = accept_hdr_async(stream, read_query).await?;
     let mut parameter = |name| query.remove(name).unwrap_or_default();
-    let (key, id, token) = (parameter("key"), parameter("id"), parameter("token"));
+    let key = parameter("key");
+    let id = parameter("id");
+    let token = parameter("token");
     let params = ConnectParams { key, ..ConnectParams::new(&id, &token) };
     Ok((websocket, params))
 }

@@ -169,7 +169,8 @@ impl<K: Clone + Ord> Ledger<K> {
         while let Some((look_at, key)) = self.order.first()
             && (*look_at <= now || self.buckets.len() > limits::SIGNAL_IDLE_BUCKETS)
         {
-            let (look_at, key) = (*look_at, key.clone());
+            let look_at = *look_at;
+            let key = key.clone();
             if let Some(limiter) = self.take(&key).filter(|limiter| limiter.full_at() > look_at) {
                 self.insert(key, limiter);
             }
@@ -196,7 +197,8 @@ mod tests {
 
     #[test]
     fn a_source_keeps_its_debt_while_it_has_no_client() {
-        let (mut accounts, config) = (Accounts::default(), Config::default());
+        let mut accounts = Accounts::default();
+        let config = Config::default();
         let now = Instant::from_micros(1_000_000_000);
         let burst = config.source_rate.burst_bytes;
         assert!(accounts.charge(now, source(1), burst, &config) <= now);
@@ -211,7 +213,8 @@ mod tests {
 
     #[test]
     fn a_source_that_waits_as_long_as_it_is_told_can_pay() {
-        let (mut accounts, config) = (Accounts::default(), Config::default());
+        let mut accounts = Accounts::default();
+        let config = Config::default();
         let mut now = Instant::from_micros(1_000_000_000);
         let burst = config.source_rate.burst_bytes;
         for bytes in [burst / 4, burst / 2, burst, burst * 3, 1] {

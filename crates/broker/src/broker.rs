@@ -173,7 +173,8 @@ impl<P> Broker<P> {
         source: Source,
         params: &ConnectParams,
     ) -> Result<(PeerId, Token), ConnectRefusal> {
-        let (bytes, credit) = (limits::SIGNAL_CONNECT_BYTES, CONNECT_CREDIT_BYTES);
+        let bytes = limits::SIGNAL_CONNECT_BYTES;
+        let credit = CONNECT_CREDIT_BYTES;
         let admitted = self.accounts.admit(now, source, bytes, credit, &self.config);
         admitted.map_err(|_| ConnectRefusal::RateLimited)?;
         if params.id.is_empty() || params.token.is_empty() || params.key.is_empty() {
@@ -267,7 +268,8 @@ impl<P> Broker<P> {
         let Some(client) = self.registry.client(socket) else {
             return;
         };
-        let (src, source) = (client.id.clone(), client.source);
+        let src = client.id.clone();
+        let source = client.source;
         self.charge(now, socket, bytes);
         let dst = message.dst.as_deref().is_some_and(|dst| !dst.is_empty());
         match (message.kind, dst) {
@@ -385,8 +387,8 @@ impl<P> Broker<P> {
     /// Sends a message of the given kind to `to` on behalf of `about`, the peer that it is about.
     /// Does nothing if `to` is not registered, here or at another node.
     fn notify(&mut self, kind: Kind, about: &str, to: &str) {
-        let (src, dst) = (Some(about.to_owned()), Some(to.to_owned()));
-        let message = Envelope { kind, src, dst, payload: None };
+        let message =
+            Envelope { kind, src: Some(about.to_owned()), dst: Some(to.to_owned()), payload: None };
         if let Some(message) = self.send_to(to, message, None)
             && self.remote.contains(to)
         {

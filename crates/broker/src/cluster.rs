@@ -536,8 +536,11 @@ impl<P> Cluster<P> {
         for number in 0..parts {
             let part = all.iter().skip(number * HOLDINGS_IN_MESSAGE).take(HOLDINGS_IN_MESSAGE);
             let part = part.cloned().collect();
-            let (first, last) = (number == 0, number + 1 == parts);
-            self.broadcast(NodeMessage::Holdings { first, last, part });
+            self.broadcast(NodeMessage::Holdings {
+                first: number == 0,
+                last: number + 1 == parts,
+                part,
+            });
         }
     }
 

@@ -103,7 +103,8 @@ mod tests {
         for _ in 0..owners {
             let mut held = 0;
             while admits_share(held, 100, total, capacity, divisor) {
-                (held, total) = (held + 100, total + 100);
+                held += 100;
+                total += 100;
             }
         }
         total

@@ -113,7 +113,8 @@ impl<F: StorageBackend> Log<F> {
         let record = [&body_length.to_le_bytes(), &hash[..], &body].concat();
         self.file.write(self.length as u64, &record)?;
         self.file.sync_data()?;
-        (self.length, self.last) = (length, hash);
+        self.length = length;
+        self.last = hash;
         Ok(true)
     }
 }
@@ -129,13 +130,15 @@ pub(crate) struct Logged {
 /// Reads all intact records that follow `start`. `log` is the content of the file, which may look damaged if it was
 /// read during a write.
 pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
-    let (mut rows, mut last) = (Vec::new(), start);
+    let mut rows = Vec::new();
+    let mut last = start;
     while let Some((body, hash, rest)) = split_record(log)
         && hash == following(&last, body)
         && let Ok(written) = postcard::from_bytes::<Vec<Row>>(body)
     {
         rows.extend(written);
-        (log, last) = (rest, hash);
+        log = rest;
+        last = hash;
     }
     let marks = log.windows(MARK_BYTES).filter(|bytes| *bytes == mark(&start));
     Logged { rows, is_damaged: marks.count() > 1 }
@@ -276,7 +279,8 @@ mod tests {
     #[test]
     fn records_of_an_earlier_log_are_not_read() {
         let mut starts = Starts::new(1);
-        let (old, new) = (starts.next(), starts.next());
+        let old = starts.next();
+        let new = starts.next();
         let file = write(InMemoryBackend::new(), old, &[1, 2, 3, 4]);
         assert_eq!(read(&content(&file), new), whole([]));
         let log = content(&write(file, new, &[5]));
@@ -286,7 +290,8 @@ mod tests {
     /// Earlier versions wrote records without a mark.
     #[test]
     fn records_without_a_mark_are_read() {
-        let (mut log, start) = (Vec::new(), Starts::new(1).next());
+        let mut log = Vec::new();
+        let start = Starts::new(1).next();
         let mut last = start;
         for key in [1, 2] {
             let body = postcard::to_allocvec(&[row(key)][..]).unwrap();

@@ -61,7 +61,8 @@ impl<F: Files> Store<F> {
             }
             None => Default::default(),
         };
-        let (starts, is_new) = (Starts::new(run), database.is_none());
+        let starts = Starts::new(run);
+        let is_new = database.is_none();
         let own_starts = [start, None];
         let mut store = Self {
             files,

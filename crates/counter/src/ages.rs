@@ -53,7 +53,8 @@ mod tests {
     #[test]
     fn a_thing_reaches_its_age_within_an_interval() {
         let at = |seconds: u64| Instant::from_micros(seconds * 1_000_000);
-        let (interval, age) = (Duration::from_secs(10), Duration::from_secs(60));
+        let interval = Duration::from_secs(10);
+        let age = Duration::from_secs(60);
         let mut ages = Ages::new(interval, at(0), 5);
         for second in 0..100 {
             ages.note(at(second), 5 + second);

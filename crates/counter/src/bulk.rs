@@ -90,7 +90,9 @@ pub(crate) fn size((name, entries): &Counts) -> usize {
 
 /// Packs the counts into as many messages as they need.
 pub(crate) fn packed(all: Vec<Counts>) -> Vec<Bulk> {
-    let (mut messages, mut last, mut bytes) = (Vec::new(), Vec::new(), HEAD_BYTES);
+    let mut messages = Vec::new();
+    let mut last = Vec::new();
+    let mut bytes = HEAD_BYTES;
     for counts in all {
         if bytes + size(&counts) > MESSAGE_BYTES {
             messages.push(Bulk::Counts(mem::take(&mut last)));

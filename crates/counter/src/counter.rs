@@ -126,7 +126,8 @@ impl Counter {
     pub(crate) fn correcting(&self, correction: Correction) -> Option<Entry> {
         let handed = self.hand_offs.as_deref().map(HandOffs::amount).unwrap_or_default();
         let own = self.direct.working().checked_add(handed)?;
-        let (sum, durable) = (self.value(), self.own());
+        let sum = self.value();
+        let durable = self.own();
         let p = sum.p.saturating_add(own.p.saturating_sub(durable.p));
         let n = sum.n.saturating_add(own.n.saturating_sub(durable.n));
         correction.entry(&self.entries, Value { p, n })
@@ -154,13 +155,15 @@ impl Counter {
 
     /// Returns the changes since the last announcement, and marks them as announced.
     pub(crate) fn announce(&mut self) -> News {
-        let (own, value) = (self.own(), self.value());
+        let own = self.own();
+        let value = self.value();
         let news = News {
             name: self.name.clone(),
             own: (own != self.told_own).then_some((self.node, own)),
             value: (value != self.told_value).then_some(value),
         };
-        (self.told_own, self.told_value) = (own, value);
+        self.told_own = own;
+        self.told_value = value;
         news
     }
 

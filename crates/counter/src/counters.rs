@@ -188,7 +188,8 @@ impl Counters {
     ) -> Result<Id, Refusal> {
         let known = self.id(&name);
         self.takes_room(known)?;
-        let (keys, key) = (self.keys_of(known), key.map(|key| (name.clone(), key)));
+        let keys = self.keys_of(known);
+        let key = key.map(|key| (name.clone(), key));
         if let Some(key) = &key {
             if let (true, Some(id)) = (self.keys[keys].is_repeated(key, amount)?, known) {
                 return Ok(id);
@@ -287,7 +288,8 @@ impl Counters {
             }
             None => self.insert(self.empty(now, name)),
         };
-        let (counter, mut learned) = (&mut self.all[id], Learned::default());
+        let counter = &mut self.all[id];
+        let mut learned = Learned::default();
         let before = counter.entries().len();
         for entry in entries {
             learned.is_outdated |= counter.is_outdated_by(*entry);
@@ -325,7 +327,8 @@ impl Counters {
         self.keys.iter_mut().for_each(|keys| keys.expire(now));
         let is_crowded = mem::take(&mut self.shared_slots) >= SHARED_SLOTS;
         self.reserving.retain(|id| {
-            let (counter, is_shared) = (&mut self.all[*id], *id >= self.named);
+            let counter = &mut self.all[*id];
+            let is_shared = *id >= self.named;
             counter.expire(now, if is_shared && is_crowded { LEAST_AGE } else { SLOT_AGE });
             if is_shared {
                 self.shared_slots += counter.slots();

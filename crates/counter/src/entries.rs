@@ -47,7 +47,8 @@ impl Entries {
         let is_raised = self.counts.raise(node, value.p, value.n);
         if is_raised {
             let at_most = |sum: u128| u64::try_from(sum).unwrap_or(u64::MAX);
-            let (p, n) = (at_most(self.counts.positive()), at_most(self.counts.negative()));
+            let p = at_most(self.counts.positive());
+            let n = at_most(self.counts.negative());
             self.sum = Value { p, n };
         }
         is_raised

@@ -110,7 +110,8 @@ impl Gossip {
             if self.has_bus
                 && let Some(own) = news.own
             {
-                let (counter, entries) = (news.name.clone(), vec![own]);
+                let counter = news.name.clone();
+                let entries = vec![own];
                 if is_named || self.peers.is_named(&counter) {
                     announcement.deltas.push(Message::Delta { counter, entries });
                 } else {
@@ -145,8 +146,10 @@ impl Gossip {
         digests: Vec<(CounterName, u64)>,
         counters: &Counters,
     ) -> Vec<Message> {
-        let (mut named, mut different) = (BTreeSet::new(), BTreeSet::new());
-        let (mut pulls, none) = (Vec::new(), Entries::default());
+        let mut named = BTreeSet::new();
+        let mut different = BTreeSet::new();
+        let mut pulls = Vec::new();
+        let none = Entries::default();
         for (name, digest) in digests.into_iter().take(COUNTERS) {
             if !counters.keeps(&name) || !named.insert(name.clone()) {
                 continue;

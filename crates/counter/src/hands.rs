@@ -85,7 +85,8 @@ mod tests {
 
     #[test]
     fn a_client_brings_what_hands_can_press_and_is_forgotten() {
-        let (now, client) = (Instant::from_micros(0), ClientId(1));
+        let now = Instant::from_micros(0);
+        let client = ClientId(1);
         let mut hands = Hands::default();
         let half = Value { p: HAND_OFF / 4, n: HAND_OFF / 4 };
         for _ in 0..2 {

@@ -155,7 +155,8 @@ mod tests {
 
     #[test]
     fn a_full_memory_forgets_only_keys_that_are_no_longer_repeated() {
-        let (start, one) = (Instant::from_micros(0), Value { p: 1, n: 0 });
+        let start = Instant::from_micros(0);
+        let one = Value { p: 1, n: 0 };
         let mut keys = Keys::new(start, BTreeMap::new());
         for number in 0..KEYS {
             keys.make_room(start).unwrap();
@@ -172,7 +173,8 @@ mod tests {
 
     #[test]
     fn a_key_is_remembered_for_a_day() {
-        let (start, one) = (Instant::from_micros(0), Value { p: 1, n: 0 });
+        let start = Instant::from_micros(0);
+        let one = Value { p: 1, n: 0 };
         let mut keys = Keys::new(start, BTreeMap::new());
         keys.remember(start, key(1), one);
         keys.expire(start + LEAST_AGE);

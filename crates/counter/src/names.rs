@@ -112,8 +112,8 @@ impl NamePattern {
     #[must_use]
     pub fn matches(&self, name: &CounterName) -> bool {
         let mut parts = self.0.split('*');
-        let (first, last) =
-            (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
+        let first = parts.next().unwrap_or_default();
+        let last = parts.next_back().unwrap_or_default();
         let middle = name.0.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
         let after = |rest: &str, part: &str| rest.find(part).map(|at| at + part.len());
         middle.is_some_and(|middle| {

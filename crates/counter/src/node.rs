@@ -440,7 +440,8 @@ impl Node {
     }
 
     fn receive_bulk(&mut self, from: Incarnation, kind: Kind, message: Bulk) {
-        let (here, now) = (self.incarnation(), self.clock.now());
+        let here = self.incarnation();
+        let now = self.clock.now();
         if let Bulk::Counts(all) = message {
             return all.into_iter().for_each(|(counter, entries)| self.learn(counter, &entries));
         }

@@ -53,9 +53,15 @@ impl Peers {
             self.forget_most_silent();
         }
         let version = SoftwareVersion::default();
-        let (pulled, named, tree_equal) = (BTreeSet::new(), BTreeSet::new(), [None; 2]);
-        let peer =
-            Peer { version, heard: now, equal: now, pulled_at: now, pulled, named, tree_equal };
+        let peer = Peer {
+            version,
+            heard: now,
+            equal: now,
+            pulled_at: now,
+            pulled: BTreeSet::new(),
+            named: BTreeSet::new(),
+            tree_equal: [None; 2],
+        };
         self.0.insert(node, peer);
         true
     }

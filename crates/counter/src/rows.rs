@@ -120,7 +120,8 @@ impl Saved {
     fn read_row(&mut self, key: &[u8], value: &[u8]) -> Option<()> {
         let (kind, key) = key.split_first()?;
         let end = key.iter().position(|byte| *byte == 0)?;
-        let (name, rest) = (str::from_utf8(key.get(..end)?).ok()?, key.get(end + 1..)?);
+        let name = str::from_utf8(key.get(..end)?).ok()?;
+        let rest = key.get(end + 1..)?;
         let name = CounterName::from_text(name).ok()?;
         let counter = self.counters.entry(name.clone()).or_default();
         match *kind {

@@ -38,7 +38,8 @@ pub struct Range {
 impl Range {
     /// The parts, unless the range is one place.
     pub(crate) fn parts(self) -> Option<[Self; PARTS]> {
-        let (digits, first) = (self.digits.checked_add(1)?, *self.places().start());
+        let digits = self.digits.checked_add(1)?;
+        let first = *self.places().start();
         let shift = u64::BITS.checked_sub(PART_BITS * u32::from(digits))?;
         Some(core::array::from_fn(|part| Self { digits, first: first | (part as u64) << shift }))
     }

@@ -55,8 +55,14 @@ impl Walks {
     pub(crate) fn ask(&mut self, now: Instant, tree: &Tree) -> Option<Bulk> {
         self.walk.take_if(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);
         if self.walk.is_none() {
-            let (node, pending) = (self.wanted.pop_front()?, vec![Range::default()]);
-            self.walk = Some(Walk { node, began: now, asked_at: now, asked: Vec::new(), pending });
+            let node = self.wanted.pop_front()?;
+            self.walk = Some(Walk {
+                node,
+                began: now,
+                asked_at: now,
+                asked: Vec::new(),
+                pending: vec![Range::default()],
+            });
         }
         let walk = self.walk.as_mut().filter(|walk| walk.asked.is_empty())?;
         walk.asked = walk.pending.split_off(walk.pending.len().saturating_sub(ASKED_RANGES));
@@ -95,7 +101,9 @@ pub(crate) fn answer(
     counters: &Counters,
     tree: &Tree,
 ) -> Vec<Bulk> {
-    let (mut counts, mut parts, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut counts = Vec::new();
+    let mut parts = Vec::new();
+    let mut bytes = 0;
     for &(range, theirs) in ranges.iter().take(ASKED_RANGES) {
         if bytes >= ANSWER_BYTES {
             break;

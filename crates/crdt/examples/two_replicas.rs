@@ -5,7 +5,8 @@
 use delta_crdt::{Error, GCounter, Lattice};
 
 fn main() -> Result<(), Error> {
-    let (mut ana, mut ben) = (GCounter::new(), GCounter::new());
+    let mut ana = GCounter::new();
+    let mut ben = GCounter::new();
 
     let delta = ana.increment_delta("ana", 3)?;
     ben.increment("ben", 2)?;

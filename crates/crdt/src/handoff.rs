@@ -400,7 +400,10 @@ impl<I: Ord + Clone, M: Monoid> HandoffCounter<I, M> {
         let Sums { own, nodes, below, value } = sums;
         let changed =
             self.own != own || self.nodes != nodes || self.below != below || self.value != value;
-        (self.own, self.nodes, self.below, self.value) = (own, nodes, below, value);
+        self.own = own;
+        self.nodes = nodes;
+        self.below = below;
+        self.value = value;
         changed
     }
 

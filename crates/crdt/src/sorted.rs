@@ -100,7 +100,8 @@ pub(crate) fn sort<X: Rule<E>, E>(entries: &mut Vec<E>) {
 /// Joins entries as long as both have the same keys in the same places, which is all there is to do
 /// if two states have the same replicas. Returns how many, and whether anything changed.
 fn join_known<X: Rule<E>, E>(entries: &mut [E], others: &[E]) -> (usize, bool) {
-    let (mut known, mut inflated) = (0, false);
+    let mut known = 0;
+    let mut inflated = false;
     for (ours, theirs) in entries.iter_mut().zip(others) {
         if X::compare(ours, theirs).is_ne() {
             break;
@@ -218,10 +219,14 @@ fn seek<X: Rule<E>, E>(entries: &[E], entry: &E) -> Result<usize, usize> {
 
 /// The rest of [`seek`] if the first entry has a smaller key.
 fn gallop<X: Rule<E>, E>(entries: &[E], entry: &E) -> Result<usize, usize> {
-    let (mut low, mut step) = (1, 2);
+    let mut low = 1;
+    let mut step = 2;
     loop {
         match entries.get(step - 1).map(|held| X::compare(held, entry)) {
-            Some(Ordering::Less) => (low, step) = (step, 2 * step),
+            Some(Ordering::Less) => {
+                low = step;
+                step *= 2;
+            }
             Some(Ordering::Equal) => return Ok(step - 1),
             Some(Ordering::Greater) | None => break,
         }

@@ -82,17 +82,20 @@ fn clones_in(merge: impl FnOnce() -> bool, changes: bool) -> usize {
 #[test]
 fn a_merge_clones_no_key_that_is_there() {
     let counter = |count| GCounter::from_iter([(Counted(1), count), (Counted(2), 1_u64)]);
-    let (mut ours, theirs) = (counter(1), counter(5));
+    let mut ours = counter(1);
+    let theirs = counter(5);
     assert_eq!(clones_in(|| ours.merge(&theirs), true), 0);
 
     let counter =
         |count| PnCounter::from_iter([(Counted(1), count, count), (Counted(2), 0, 1_u64)]);
-    let (mut ours, theirs) = (counter(1), counter(5));
+    let mut ours = counter(1);
+    let theirs = counter(5);
     assert_eq!(clones_in(|| ours.merge(&theirs), true), 0);
     assert_eq!(clones_in(|| ours.raise(Counted(1), 6, 6), true), 0);
 
     let set = || GSet::from_iter([Counted(1), Counted(2)]);
-    let (mut ours, theirs) = (set(), set());
+    let mut ours = set();
+    let theirs = set();
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
 
     let set = || {
@@ -100,28 +103,34 @@ fn a_merge_clones_no_key_that_is_there() {
         set.remove(Counted(2));
         set
     };
-    let (mut ours, theirs) = (set(), set());
+    let mut ours = set();
+    let theirs = set();
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
 
     let map = |value| BTreeMap::from([(Counted(1), Max::new(value))]);
-    let (mut ours, theirs) = (map(1), map(5));
+    let mut ours = map(1);
+    let theirs = map(5);
     assert_eq!(clones_in(|| Lattice::merge(&mut ours, &theirs), true), 0);
 }
 
 #[test]
 fn a_merge_clones_a_key_that_is_new() {
-    let (mut ours, theirs) = (GCounter::new(), GCounter::from_iter([(Counted(1), 1_u64)]));
+    let mut ours = GCounter::new();
+    let theirs = GCounter::from_iter([(Counted(1), 1_u64)]);
     assert_eq!(clones_in(|| ours.merge(&theirs), true), 1);
 }
 
 #[test]
 fn a_register_clones_only_a_value_that_wins() {
-    let (mut ours, theirs) = (Max::new(Counted(2)), Max::new(Counted(1)));
+    let mut ours = Max::new(Counted(2));
+    let theirs = Max::new(Counted(1));
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
-    let (mut ours, theirs) = (Min::new(Counted(1)), Min::new(Counted(2)));
+    let mut ours = Min::new(Counted(1));
+    let theirs = Min::new(Counted(2));
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
     let register = |stamp| LwwRegister::new(stamp, Counted(1));
-    let (mut ours, theirs) = (register(2), register(1));
+    let mut ours = register(2);
+    let theirs = register(1);
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
     assert_eq!(clones_in(|| ours.merge(&register(3)), true), 1);
 }

@@ -65,7 +65,8 @@ fn a_shard_has_one_writer_and_keeps_its_counts_for_the_next() {
 #[test]
 fn an_overflow_is_reported_and_changes_nothing() {
     let counter = ConcurrentCounter::new(2);
-    let (mut one, mut other) = (counter.writer().unwrap(), counter.writer().unwrap());
+    let mut one = counter.writer().unwrap();
+    let mut other = counter.writer().unwrap();
     assert_eq!(one.add(u64::MAX, 7), Ok((u64::MAX, 7)));
     assert_eq!(one.add(1, 1), Err(Error::Overflow));
     assert_eq!(one.increment(1), Err(Error::Overflow));

@@ -144,7 +144,8 @@ impl World {
 
     fn send(&mut self, from: usize, to: usize) -> Message {
         self.places[from].saved = self.places[from].working.clone();
-        let (id, tier) = (*self.counter(to).id(), self.counter(to).tier());
+        let id = *self.counter(to).id();
+        let tier = self.counter(to).tier();
         Message { to, view: self.counter(from).view(&id, tier) }
     }
 
@@ -277,7 +278,8 @@ type Single = HandoffCounter<&'static str, u64>;
 
 /// A node, and a client that has counted five.
 fn node_and_client() -> (Single, Single) {
-    let (node, mut client) = (Single::new("node", 0), Single::new("client", 1));
+    let node = Single::new("node", 0);
+    let mut client = Single::new("client", 1);
     client.add(&5).expect("five is not too much");
     (node, client)
 }
@@ -380,7 +382,8 @@ fn a_client_that_can_not_prove_its_last_state_begins_a_new_id() {
 /// The second trap. The authors' implementation merges here, and the last value is six for three.
 #[test]
 fn a_stale_state_of_another_client_is_refused() {
-    let (mut node, mut other) = (Single::new("node", 0), Single::new("other", 1));
+    let mut node = Single::new("node", 0);
+    let mut other = Single::new("other", 1);
     let mut client = Single::new("client", 1);
     client.add(&3).unwrap();
     let stale = client.view(&"other", 1);
@@ -400,7 +403,8 @@ fn a_view_of_the_own_id_is_refused() {
 
 #[test]
 fn a_node_restored_from_an_old_state_is_discovered() {
-    let (mut node, mut peer) = (Single::new("node", 0), Single::new("peer", 0));
+    let mut node = Single::new("node", 0);
+    let mut peer = Single::new("peer", 0);
     let old = node.clone();
     node.add(&5).unwrap();
     send(&node, &mut peer);
@@ -412,7 +416,8 @@ fn a_node_restored_from_an_old_state_is_discovered() {
 
 #[test]
 fn a_node_carries_a_token_to_a_node_that_the_client_can_not_reach() {
-    let (mut near, mut far) = (Single::new("near", 0), Single::new("far", 0));
+    let mut near = Single::new("near", 0);
+    let mut far = Single::new("far", 0);
     let mut client = Single::new("client", 1);
     client.add(&5).unwrap();
     send(&client, &mut far);
@@ -428,7 +433,8 @@ fn a_node_carries_a_token_to_a_node_that_the_client_can_not_reach() {
 /// The relay speaks first, and the node must not take that for a sign that the token has arrived.
 #[test]
 fn a_node_carries_a_token_to_a_relay() {
-    let (mut node, mut relay) = (Single::new("node", 0), Single::new("relay", 1));
+    let mut node = Single::new("node", 0);
+    let mut relay = Single::new("relay", 1);
     let mut client = Single::new("client", 2);
     client.add(&5).unwrap();
     send(&client, &mut relay);
@@ -443,7 +449,8 @@ fn a_node_carries_a_token_to_a_relay() {
 #[test]
 fn a_node_without_room_for_a_token_does_not_carry_it() {
     let near = Single::new("near", 0);
-    let (mut near, mut far) = (near.with_limits(8, 0), Single::new("far", 0));
+    let mut near = near.with_limits(8, 0);
+    let mut far = Single::new("far", 0);
     let mut client = Single::new("client", 1);
     client.add(&5).unwrap();
     send(&client, &mut far);
@@ -588,7 +595,8 @@ fn a_view_is_the_same_after_it_was_taken_apart() {
     let (mut node, mut client) = node_and_client();
     send(&client, &mut node);
     send(&node, &mut client);
-    let (to_client, to_node) = (node.view(&"client", 1), client.view(&"node", 0));
+    let to_client = node.view(&"client", 1);
+    let to_node = client.view(&"node", 0);
     assert_eq!((to_client.tier(), to_node.tier(), client.tier()), (0, 1, 1));
     for view in [to_client, to_node] {
         assert_eq!(HandoffView::from(HandoffParts::from(view.clone())), view);
@@ -604,9 +612,11 @@ fn make_token(far: &mut Single, client: &mut Single) {
 
 #[test]
 fn only_a_node_carries_tokens_and_it_shows_them_only_to_their_destination() {
-    let (mut far, mut client) = (Single::new("far", 0), Single::new("client", 2));
+    let mut far = Single::new("far", 0);
+    let mut client = Single::new("client", 2);
     make_token(&mut far, &mut client);
-    let (mut near, mut relay) = (Single::new("near", 0), Single::new("relay", 1));
+    let mut near = Single::new("near", 0);
+    let mut relay = Single::new("relay", 1);
     send(&client, &mut near);
     send(&client, &mut relay);
     assert_eq!((near.tokens().count(), relay.tokens().count()), (1, 0));
@@ -615,7 +625,8 @@ fn only_a_node_carries_tokens_and_it_shows_them_only_to_their_destination() {
 
 #[test]
 fn a_node_carries_the_newest_token_of_a_client() {
-    let (mut near, mut far) = (Single::new("near", 0), Single::new("far", 0));
+    let mut near = Single::new("near", 0);
+    let mut far = Single::new("far", 0);
     let mut client = Single::new("client", 1);
     make_token(&mut far, &mut client);
     let first = client.view(&"near", 0);

@@ -217,7 +217,8 @@ impl Subject for PnCounter<u8> {
             Press::Left(by) => Some((*replica, *by)),
             Press::Right(_) => None,
         }));
-        let (p, n) = (total(&positive), total(&negative));
+        let p = total(&positive);
+        let n = total(&negative);
         (positive, negative, [p, n, p - n])
     }
 }

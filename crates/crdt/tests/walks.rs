@@ -137,7 +137,8 @@ fn counter(keys: impl Iterator<Item = u32>, count: u64) -> PnCounter<Key> {
 
 #[test]
 fn a_merge_without_news_compares_each_key_once_and_clones_none() {
-    let (mut ours, theirs) = (counter(0..SIZE, 1), counter(0..SIZE, 2));
+    let mut ours = counter(0..SIZE, 1);
+    let theirs = counter(0..SIZE, 2);
     assert_eq!(cost(|| ours.merge(&theirs)), (10_000, 0));
     assert_eq!(cost(|| ours.merge(&theirs)), (10_000, 0));
     assert_eq!(cost(|| ours.delta_since(&theirs)), (10_000, 0));
@@ -145,8 +146,10 @@ fn a_merge_without_news_compares_each_key_once_and_clones_none() {
 
 #[test]
 fn a_merge_of_disjoint_states_is_linear_and_clones_each_new_key_once() {
-    let (evens, odds) = ((0..SIZE).map(|key| 2 * key), (0..SIZE).map(|key| 2 * key + 1));
-    let (mut ours, theirs) = (counter(evens, 1), counter(odds, 1));
+    let evens = (0..SIZE).map(|key| 2 * key);
+    let odds = (0..SIZE).map(|key| 2 * key + 1);
+    let mut ours = counter(evens, 1);
+    let theirs = counter(odds, 1);
     assert_eq!(cost(|| ours.merge(&theirs)), (20_000, 10_000));
     assert_eq!(ours.len(), 20_000);
     assert_eq!(cost(|| counter(0..SIZE, 1).merge(&counter(SIZE..2 * SIZE, 1))).1, 10_000);

@@ -45,7 +45,9 @@ fn the_worked_example_of_the_game() {
         }
         counter
     };
-    let (mut a, mut b, mut c) = (press('A', 2, 4), press('B', 5, 4), PnCounter::new());
+    let mut a = press('A', 2, 4);
+    let mut b = press('B', 5, 4);
+    let mut c = PnCounter::new();
     assert!(c.merge(&b));
     assert!(a.merge(&c));
     assert!(b.merge(&a));
@@ -136,7 +138,8 @@ fn a_removal_that_arrives_before_its_addition_wins() {
 fn writes_with_equal_stamps_converge() {
     let mut here = LwwRegister::new((4, 'a'), "red");
     let mut there = LwwRegister::new((4, 'a'), "blue");
-    let (sent_here, sent_there) = (here.clone(), there.clone());
+    let sent_here = here.clone();
+    let sent_there = there.clone();
     assert!(!here.merge(&sent_there));
     assert!(there.merge(&sent_here));
     assert_eq!(here, there);

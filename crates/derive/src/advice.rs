@@ -13,7 +13,8 @@ const INTEGERS: [&str; 12] =
 /// What the author of a field of this type should do.
 pub(crate) fn for_type(ty: &Type) -> String {
     let (name, arguments) = split(ty);
-    let (written, better) = (spell(ty), replacement(ty));
+    let written = spell(ty);
+    let better = replacement(ty);
     if INTEGERS.contains(&name.as_str()) {
         format!("use `{better}`, or `Counter` for a number to which everybody adds")
     } else if better != written {

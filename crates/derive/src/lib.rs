@@ -28,7 +28,9 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
     let mut generics = input.generics.clone();
     let parameters: Vec<_> = input.generics.type_params().map(|it| it.ident.clone()).collect();
     let itself = [name.clone(), Ident::new("Self", Span::call_site())];
-    let (mut checks, mut empties, mut visits) = (Vec::new(), Vec::new(), Vec::new());
+    let mut checks = Vec::new();
+    let mut empties = Vec::new();
+    let mut visits = Vec::new();
     for (index, (field, member)) in data.fields.iter().zip(data.fields.members()).enumerate() {
         let ty = &field.ty;
         // A bound on a recursive field would make the compiler go round in circles.
@@ -39,7 +41,8 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
             Member::Named(name) => name.unraw().to_string(),
             Member::Unnamed(index) => index.index.to_string(),
         };
-        let (check, hash) = (format_ident!("SharedField{index}"), hash(&field_name));
+        let check = format_ident!("SharedField{index}");
+        let hash = hash(&field_name);
         checks.push(field_trait(&crdt, &check, &field_name, ty));
         let path = quote_spanned!(ty.span()=> <#ty as #check>);
         empties.push(quote!(#member: #path::empty_field()));

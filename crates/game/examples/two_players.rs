@@ -40,7 +40,8 @@ fn main() {
 
     let result = relay.snapshot(ADA);
     for player in &result.players {
-        let (name, rank) = (&player.name, player.rank);
+        let name = &player.name;
+        let rank = player.rank;
         println!(
             "{rank}. {name}: min({}, {}) = {}, {} points",
             player.positive, player.negative, player.balanced, player.points

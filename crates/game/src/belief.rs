@@ -140,8 +140,8 @@ mod tests {
             .map(|bits| Member { player: replica(bits).player, seat: 0, request: None })
             .to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
-        let (claim, stage) = (claim(5), Some(stage));
-        let _ = held.merge(&Delta { claim, stage, members, ..Delta::default() });
+        let _ =
+            held.merge(&Delta { claim: claim(5), stage: Some(stage), members, ..Delta::default() });
         let now = Instant::from_micros(0);
         let belief = Belief { held: &held, game_time: None, now };
         let refused = belief.admit(&mut delta, &mut MatchNumbers::new(now));
@@ -157,8 +157,11 @@ mod tests {
             signed_by: None,
         };
         let seal = |replica| Seal { replica, unused: 1, element: Element::default() };
-        let (commitments, seals) = (replicas.map(commitment).to_vec(), replicas.map(seal).to_vec());
-        let round = RoundDelta { commitments, seals, ..RoundDelta::new(round) };
+        let round = RoundDelta {
+            commitments: replicas.map(commitment).to_vec(),
+            seals: replicas.map(seal).to_vec(),
+            ..RoundDelta::new(round)
+        };
         Delta { rounds: vec![round], ..Delta::default() }
     }
 

@@ -67,8 +67,8 @@ mod tests {
 
     #[test]
     fn a_released_call_does_what_its_action_does() {
-        let (direction, react) =
-            (Direction::Left, || Control::React(Reaction::try_from(0).unwrap()));
+        let direction = Direction::Left;
+        let react = || Control::React(Reaction::try_from(0).unwrap());
         assert_same(
             |it| it.input(Input::Press { direction, at: it.now }),
             |it| it.session.act(it.now, Action::Press { direction, at: it.now }),

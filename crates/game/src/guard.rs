@@ -137,7 +137,8 @@ impl Guard<'_> {
         delivery: Delivery,
         is_member: &dyn Fn(PlayerId) -> bool,
     ) -> Result<(), RefusalReason> {
-        let (round, is_asked) = (delta.round, delivery.is_asked());
+        let round = delta.round;
+        let is_asked = delivery.is_asked();
         if round > stage.round {
             *delta = RoundDelta::new(round);
             return if is_asked { Ok(()) } else { Err(RefusalReason::ClosedRound) };

@@ -139,8 +139,10 @@ fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
     let from = |place: usize| 1_u64 << 40_usize.saturating_sub(place);
     let whole = from(0) - from(pressed.len());
     let mut places = ranks.iter().map(|&rank| {
-        let (first, tied) = (rank as usize - 1, ranks.iter().filter(|&&it| it == rank).count());
-        let (weight, parts) = (from(first) - from(first + tied), whole * tied as u64);
+        let first = rank as usize - 1;
+        let tied = ranks.iter().filter(|&&it| it == rank).count();
+        let weight = from(first) - from(first + tied);
+        let parts = whole * tied as u64;
         (pot.saturating_mul(weight).saturating_add(parts / 2) / parts).max(1)
     });
     let share = |&tally| if tally == Tally::default() { 0 } else { places.next().unwrap_or(0) };

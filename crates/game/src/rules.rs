@@ -158,7 +158,8 @@ pub struct TeamScore {
 pub fn per_head(rounds: impl IntoIterator<Item = TeamScore>) -> u64 {
     // The sum is kept as an exact fraction. A match has at most 9 rounds with 128 players each, so the denominator is
     // at most 2⁶³. No real team reaches the cap on `balanced`.
-    let (mut numerator, mut denominator) = (0_u128, 1_u128);
+    let mut numerator = 0_u128;
+    let mut denominator = 1_u128;
     for TeamScore { heads, balanced } in rounds {
         if heads > 0 {
             let balanced = u128::from(balanced.min(1 << 24));
@@ -199,7 +200,8 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
     let mut undecided = Vec::new();
     let mut join = |player, team: Team, strength, sides: &mut [(u32, u64); 2]| {
         let (heads, sum) = &mut sides[team as usize];
-        (*heads, *sum) = (*heads + 1, sum.saturating_add(strength));
+        *heads += 1;
+        *sum = sum.saturating_add(strength);
         dealt.push((player, team));
     };
     for &(player, team, strength) in players {
@@ -321,7 +323,8 @@ mod tests {
 
     #[test]
     fn uneven_teams_are_compared_per_head() {
-        let (left, right) = (Team::Left, Team::Right);
+        let left = Team::Left;
+        let right = Team::Right;
         let scores = team_scores([(left, tally(5, 5)), (left, tally(2, 9)), (right, tally(4, 4))]);
         assert_eq!(scores.map(|score| (score.heads, score.balanced)), [(2, 7), (1, 4)]);
         assert_eq!(teams_won(scores.map(|score| per_head([score]))), [false, true]);
@@ -334,7 +337,8 @@ mod tests {
         let sum = |rounds: [(u64, u64); 3]| {
             per_head(rounds.map(|(heads, balanced)| TeamScore { heads, balanced }))
         };
-        let (left, right) = ([(3, 100), (3, 101), (3, 102)], [(3, 101), (3, 101), (3, 101)]);
+        let left = [(3, 100), (3, 101), (3, 102)];
+        let right = [(3, 101), (3, 101), (3, 101)];
         assert_eq!([sum(left), sum(right)], [101_000_000; 2]);
         assert_eq!(sum([(3, 1), (6, 1), (0, 0)]), 500_000, "players came and went");
         let most = [TeamScore { heads: 128, balanced: u64::MAX }; 11];
@@ -343,7 +347,8 @@ mod tests {
 
     #[test]
     fn undecided_players_fill_the_smaller_team() {
-        let (left, right) = (Team::Left, Team::Right);
+        let left = Team::Left;
+        let right = Team::Right;
         assert_eq!(teams(&[(None, 0); 3]), [left, right, left]);
         let chosen = (Some(left), 0);
         assert_eq!(teams(&[(None, 0), (None, 0), chosen, chosen]), [right, right, left, left]);
@@ -351,7 +356,8 @@ mod tests {
 
     #[test]
     fn teams_are_dealt_to_be_about_equally_strong() {
-        let (left, right) = (Team::Left, Team::Right);
+        let left = Team::Left;
+        let right = Team::Right;
         let strengths = [5, 9, 7, 6, 0].map(|strength| (None, strength));
         assert_eq!(teams(&strengths), [left, left, right, right, right]);
     }

@@ -139,7 +139,8 @@ impl Component for Lab {
         let words = Words::of(&browser::language());
         let tools = &Rc::new(Tools { words, send: ctx.link().callback(|msg| msg) });
         let history = &Rc::new(self.situation.history());
-        let (before, world) = (&Rc::new(self.before.replay()), &Rc::new(history.replay()));
+        let before = &Rc::new(self.before.replay());
+        let world = &Rc::new(history.replay());
         let (shown, ending) = match self.travel {
             Some(_) => (before, world.ended()[before.ended().len()..].to_vec()),
             None => (world, Vec::new()),
@@ -172,7 +173,8 @@ impl Lab {
         if read != Err(LinkError::Elsewhere) {
             let error = read.as_ref().err().copied();
             self.enter(read.unwrap_or(Situation::Free(History::default())));
-            (self.error, self.running) = (error, None);
+            self.error = error;
+            self.running = None;
         }
     }
 
@@ -189,7 +191,9 @@ impl Lab {
             Some(previous) => previous.under(history.setup()),
             None => History::new(history.setup()),
         };
-        (self.situation, self.error, self.travel) = (situation, None, None);
+        self.situation = situation;
+        self.error = None;
+        self.travel = None;
     }
 
     /// Adds the actions that are possible to the history. Returns whether there were any.
@@ -207,8 +211,10 @@ impl Lab {
     /// Switches to free play with `history`. If that leaves a scene, the browser's back button returns to the scene.
     fn play(&mut self, before: History, history: History) {
         let leaves_scene = matches!(self.situation, Situation::Scene(_));
-        (self.situation, self.before) = (Situation::Free(history), before);
-        (self.error, self.travel) = (None, None);
+        self.situation = Situation::Free(history);
+        self.before = before;
+        self.error = None;
+        self.travel = None;
         browser::write_address(&self.situation.encode(), leaves_scene);
     }
 

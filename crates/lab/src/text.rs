@@ -100,7 +100,8 @@ mod tests {
     fn every_step_has_a_sentence_whose_numbers_are_all_computed() {
         for words in ["en", "es", "de"].map(Words::of) {
             for place in Place::all() {
-                let (sentences, world) = (words.steps(place.scene), place.history().replay());
+                let sentences = words.steps(place.scene);
+                let world = place.history().replay();
                 assert_eq!(sentences.len(), SCENES[place.scene].steps.len());
                 let bare = catalogue::fill_with(sentences[place.step], &mut |name, _| {
                     assert!(number(name, &world).is_some(), "{name}");
@@ -112,7 +113,8 @@ mod tests {
 
     #[test]
     fn every_scene_and_every_rule_is_named() {
-        let (words, rules) = (Words::english(), crate::model::Rule::ALL.len());
+        let words = Words::english();
+        let rules = crate::model::Rule::ALL.len();
         assert_eq!(words.scene_titles().len(), SCENES.len());
         assert_eq!([words.rule_names().len(), words.rule_descriptions().len()], [rules; 2]);
     }

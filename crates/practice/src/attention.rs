@@ -60,8 +60,8 @@ mod tests {
 
     #[test]
     fn most_players_rest_by_the_time_that_the_light_is_red_and_go_on_soon_after_it() {
-        let (settings, round) =
-            (Settings::default().with_party(true), RoundId { match_no: 1, round_no: 3 });
+        let settings = Settings::default().with_party(true);
+        let round = RoundId { match_no: 1, round_no: 3 };
         let lights = Lights::of(GameId::from_random(1), settings, round).unwrap();
         let stop = lights.stops().next().unwrap();
         let resting =

@@ -47,7 +47,8 @@ impl Bot {
         now: Instant,
     ) -> Self {
         let mut rng = Rng::new(seed);
-        let (key, session_seed) = (ideal::key(rng.bits()), rng.bits());
+        let key = ideal::key(rng.bits());
+        let session_seed = rng.bits();
         let (profile, hands) = parts(rng.bits());
         let config = Config {
             invitation: Invitation::public(game),

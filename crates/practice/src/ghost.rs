@@ -126,7 +126,8 @@ impl Ghost {
     /// Checks that a person could have played this round.
     fn checked(self) -> Result<Self, GhostError> {
         let end = u64::from(self.round_secs) * 1_000;
-        let (mut before, mut presses) = (0, 0);
+        let mut before = 0;
+        let mut presses = 0;
         for &Press { tick, .. } in &self.presses {
             let at = u64::from(tick) * TICK_MS;
             presses += 1;
@@ -151,7 +152,8 @@ impl Ghost {
         let name_len = u8::try_from(name.len()).unwrap_or(u8::MAX);
         let mut bytes = vec![VERSION, self.round_secs, self.profile.colour.into(), name_len];
         bytes.extend_from_slice(name);
-        let (mut now, mut last) = (0, Direction::Right);
+        let mut now = 0;
+        let mut last = Direction::Right;
         for &Press { tick, direction } in &self.presses {
             let mut wait = tick - now;
             while wait >= WAIT {
@@ -160,7 +162,8 @@ impl Ghost {
             }
             let same = if direction == last { SAME } else { 0 };
             bytes.push(low_byte(wait) | same);
-            (now, last) = (tick, direction);
+            now = tick;
+            last = direction;
         }
         bytes.extend_from_slice(&checksum(&bytes));
         to_letters(&bytes)
@@ -195,7 +198,8 @@ impl Ghost {
 
 /// The presses of these bytes. A ghost has at most [`GHOST_LETTERS`], so the ticks can't overflow.
 fn unpack(bytes: &[u8]) -> Vec<Press> {
-    let (mut tick, mut direction) = (0_u16, Direction::Right);
+    let mut tick = 0_u16;
+    let mut direction = Direction::Right;
     let mut presses = Vec::with_capacity(bytes.len());
     for byte in bytes {
         let wait = u16::from(byte & !SAME);
@@ -224,7 +228,9 @@ fn checksum(bytes: &[u8]) -> [u8; SUM] {
 
 /// The bytes as digits to the base of 32, most significant bits first.
 fn to_letters(bytes: &[u8]) -> String {
-    let (mut text, mut bits, mut held) = (String::new(), 0_u32, 0);
+    let mut text = String::new();
+    let mut bits = 0_u32;
+    let mut held = 0;
     // The last letter is filled up with zeros.
     for byte in bytes.iter().copied().chain([0]) {
         bits = bits << 8 | u32::from(byte);
@@ -240,7 +246,9 @@ fn to_letters(bytes: &[u8]) -> String {
 
 /// The reverse of [`to_letters`]; `None` if a letter is no such digit.
 fn from_letters(text: &str) -> Option<Vec<u8>> {
-    let (mut bytes, mut bits, mut held) = (Vec::new(), 0_u32, 0);
+    let mut bytes = Vec::new();
+    let mut bits = 0_u32;
+    let mut held = 0;
     for letter in text.chars() {
         bits = bits << LETTER_BITS | letter.to_digit(32)?;
         held += LETTER_BITS;

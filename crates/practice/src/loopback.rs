@@ -264,7 +264,8 @@ mod tests {
     #[test]
     fn a_closed_connection_carries_nothing_more() {
         let mut loopback = Loopback::default();
-        let (link, theirs) = (LinkId(4), LinkId(9));
+        let link = LinkId(4);
+        let theirs = LinkId(9);
         loopback.carry_out(0, Command::MakeOffer { link });
         let Some((0, Input::Described { description: offer, .. })) = loopback.poll_input() else {
             panic!("an offer is described to the client that makes it");

@@ -79,7 +79,10 @@ impl Rng {
 /// of `u128`, which WebAssembly does not have.
 const fn high_half(a: u64, b: u64) -> u64 {
     const LOW: u64 = u32::MAX as u64;
-    let (a_high, a_low, b_high, b_low) = (a >> 32, a & LOW, b >> 32, b & LOW);
+    let a_high = a >> 32;
+    let a_low = a & LOW;
+    let b_high = b >> 32;
+    let b_low = b & LOW;
     let middle = a_high * b_low + ((a_low * b_low) >> 32);
     let carry = a_low * b_high + (middle & LOW);
     a_high * b_high + (middle >> 32) + (carry >> 32)
@@ -128,7 +131,8 @@ mod tests {
 
     #[test]
     fn a_fork_does_not_shift_the_sequence_that_it_came_from() {
-        let (mut used, mut unused) = (Rng::new(3), Rng::new(3));
+        let mut used = Rng::new(3);
+        let mut unused = Rng::new(3);
         let (mut fork, _) = (used.fork(), unused.fork());
         fork.bits();
         assert_eq!(used.bits(), unused.bits());

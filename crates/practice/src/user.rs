@@ -88,7 +88,8 @@ mod tests {
     /// The balanced count and the number of presses of a round of fifteen seconds.
     fn round(user: &mut User) -> (u64, u64) {
         let mut at = user.start_round();
-        let (mut left, mut right) = (0, 0);
+        let mut left = 0;
+        let mut right = 0;
         while at < Duration::from_secs(15) {
             let (direction, pause) = user.press();
             *(if direction == Direction::Left { &mut left } else { &mut right }) += 1;

@@ -127,7 +127,8 @@ impl Clock {
             if stepped > limits::CLOCK_STEP && self.taken >= limits::CLOCK_BURST {
                 return Err(ClockJump);
             }
-            (self.stepped, self.stepped_at) = (stepped, received);
+            self.stepped = stepped;
+            self.stepped_at = received;
             self.samples.clear();
         }
         if self.samples.len() == WINDOW {
@@ -151,9 +152,11 @@ impl Clock {
 
     /// The middle of the times that all samples allow the room's clock to read at `now`.
     fn middle(&self, now: Instant) -> RoomTime {
-        let (mut earliest, mut latest) = (u64::MIN, u64::MAX);
+        let mut earliest = u64::MIN;
+        let mut latest = u64::MAX;
         for sample in &self.samples {
-            let (shared, error) = (sample.offset.to_game(now), sample.round_trip / 2);
+            let shared = sample.offset.to_game(now);
+            let error = sample.round_trip / 2;
             earliest = earliest.max((shared - error).as_micros());
             latest = latest.min((shared + error).as_micros());
         }

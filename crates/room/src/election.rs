@@ -138,9 +138,12 @@ pub(crate) struct Election {
 
 impl Election {
     pub(crate) fn new(terms: limits::Rate, now: Instant) -> Self {
-        let (state, own_terms) =
-            (State::Searching(Discovery::new(now)), TokenBucket::new(terms, now));
-        Self { state, relieved_by: None, own_terms, events: Vec::new() }
+        Self {
+            state: State::Searching(Discovery::new(now)),
+            relieved_by: None,
+            own_terms: TokenBucket::new(terms, now),
+            events: Vec::new(),
+        }
     }
 
     /// Handles one input. `facts` describes the session before the input, and does not reflect the returned events.
@@ -253,7 +256,8 @@ impl Election {
             since.is_some_and(|at| at + limits::SILENCE_AT_CLAIM <= facts.now)
                 && !peer.liveness().is_relayed()
         };
-        let (silent, host_link) = (facts.peers.find_all(&is_silent), self.role().host_link());
+        let silent = facts.peers.find_all(&is_silent);
+        let host_link = self.role().host_link();
         self.events
             .extend(silent.into_iter().filter(|&it| Some(it) != host_link).map(Event::Close));
         let former = match cause {
@@ -395,7 +399,8 @@ impl Election {
 
     /// The link to the host is gone.
     fn lose_host(&mut self, link: LinkId, peer: Option<(Replica, bool)>, facts: &Facts) {
-        let (host, has_left) = (peer.map(|it| it.0), peer.is_some_and(|it| it.1));
+        let host = peer.map(|it| it.0);
+        let has_left = peer.is_some_and(|it| it.1);
         let links = host.map(|host| facts.peers.with_replica(host)).unwrap_or_default();
         let mut line = facts.presence().players().to_vec();
         let is_left_alone = has_left && line.len() <= 2;
@@ -449,7 +454,8 @@ impl Election {
     }
 
     fn advance(&mut self, facts: &Facts, out: &mut Outbox) {
-        let (known, role) = (facts.state.host_term(), self.role());
+        let known = facts.state.host_term();
+        let role = self.role();
         let holder = known.map(|term| term.host);
         match &mut self.state {
             State::Searching(_) | State::Host(_) if facts.is_cut_off(role) => {

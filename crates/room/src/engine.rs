@@ -243,7 +243,9 @@ mod tests {
 
     /// Runs a page whose sockets all fail. Returns how many it has opened, and what it has saved last.
     fn run_without_server(page: &mut Page, until: Instant) -> (usize, Option<Vec<u8>>) {
-        let (mut now, mut sockets, mut saved) = (Instant::default(), 0, None);
+        let mut now = Instant::default();
+        let mut sockets = 0;
+        let mut saved = None;
         loop {
             while let Some(task) = page.poll_task(now) {
                 match task {
@@ -266,7 +268,8 @@ mod tests {
     #[test]
     fn a_newcomer_without_a_server_goes_on_trying_and_keeps_its_changes_over_a_reload() {
         for has_transport in [true, false] {
-            let (config, now) = (config(1, Opening::Join), Instant::default());
+            let config = config(1, Opening::Join);
+            let now = Instant::default();
             let transport = has_transport.then(|| Transport::new(&config, WebRtc::Available));
             let mut page = Page::new(Session::shared(config.clone(), "test", now), transport);
             page.act(now, |session| session.merge(now, &Max::new(5))).unwrap();

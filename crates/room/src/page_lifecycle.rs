@@ -43,8 +43,8 @@ impl PageLifecycle {
         wake: Option<Instant>,
         input: Option<&Input>,
     ) -> Waking {
-        let (is_resumed, listens) =
-            (matches!(input, Some(Input::Resumed)), input.is_some_and(Input::shows_listening));
+        let is_resumed = matches!(input, Some(Input::Resumed));
+        let listens = input.is_some_and(Input::shows_listening);
         let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
         let called_at = core::mem::replace(&mut self.called_at, now);
         let was_stopped = is_resumed || is_long_ago(called_at);
@@ -102,7 +102,8 @@ mod tests {
     #[test]
     fn a_page_that_only_takes_actions_of_its_user_is_waking_too() {
         for (input, is_waking) in [(None, true), (Some(&Input::Tick), false)] {
-            let (mut page, end) = (PageLifecycle::new(START), START + 2 * limits::SLEEP_THRESHOLD);
+            let mut page = PageLifecycle::new(START);
+            let end = START + 2 * limits::SLEEP_THRESHOLD;
             page.record_call(START + limits::SLEEP_THRESHOLD, None, input);
             assert!(!page.record_call(end, None, Some(&Input::Tick)).was_stopped);
             assert_eq!(page.is_waking(end), is_waking);

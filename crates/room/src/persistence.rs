@@ -58,7 +58,8 @@ pub(crate) struct Start {
 
 impl Start {
     pub(crate) fn new(config: &Config) -> Self {
-        let (room, player) = (config.invitation.game, config.player());
+        let room = config.invitation.game;
+        let player = config.player();
         let bytes = config.saved.as_deref().unwrap_or_default();
         let saved = Saved::decode(bytes, room, player);
         let time = saved.as_ref().map_or(limits::FIRST_TIME, |it| it.now + config.saved_age);
@@ -136,7 +137,8 @@ mod tests {
 
     #[test]
     fn a_session_is_saved_for_one_player_of_one_game_in_a_known_format() {
-        let (room, player) = (RoomId::from_random(1), PlayerId::from_random(2));
+        let room = RoomId::from_random(1);
+        let player = PlayerId::from_random(2);
         let now = RoomTime::from_micros(0);
         let saved = |format| Saved {
             format,

@@ -86,7 +86,8 @@ impl Room {
         start: Start,
         now: Instant,
     ) -> Self {
-        let (id, player) = (config.invitation.game, config.player());
+        let id = config.invitation.game;
+        let player = config.player();
         let me = Replica { player, incarnation: config.incarnation };
         let Start { saved, time, has_old_state } = start;
         let term_rate = terms::rate(&app.conditions());
@@ -191,7 +192,8 @@ impl Room {
     }
 
     fn route_input(&mut self, app: &mut dyn Application, input: Input) {
-        let (now, out) = (self.now, &mut self.outbox);
+        let now = self.now;
+        let out = &mut self.outbox;
         match input {
             Input::Tick => {}
             Input::Signalled { socket, envelope } => {
@@ -368,9 +370,13 @@ impl Room {
         app: &dyn Application,
         act: impl FnOnce(&mut Membership, &membership::Facts, &mut Outbox) -> T,
     ) -> T {
-        let (now, role, conditions) = (self.now, self.election.role(), &app.conditions());
-        let facts =
-            membership::Facts { now, role, conditions, state: app.state(), peers: &self.peers };
+        let facts = membership::Facts {
+            now: self.now,
+            role: self.election.role(),
+            conditions: &app.conditions(),
+            state: app.state(),
+            peers: &self.peers,
+        };
         act(&mut self.membership, &facts, &mut self.outbox)
     }
 

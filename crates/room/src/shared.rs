@@ -134,7 +134,8 @@ enum Source {
 impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
     /// A delta has raised the state. Queues it for every link and store but its source.
     fn spread(&mut self, now: Instant, delta: &T, from: Source) {
-        (self.version, self.is_unsaved) = (self.version + 1, true);
+        self.version += 1;
+        self.is_unsaved = true;
         self.queue_for_links(delta, from);
         let is_own = matches!(from, Source::Tab | Source::Store(Store::Device));
         let store = if let Source::Store(store) = from { Some(store) } else { None };
@@ -351,9 +352,9 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T,
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
         match change {
             Change::Linked(id) => {
-                let (roster, stream) = (Roster::new(&self.room), Stream::default());
+                let roster = Roster::new(&self.room);
                 let (passing, people) = Default::default();
-                self.links.insert(id, Link { roster, stream, passing, people });
+                self.links.insert(id, Link { roster, stream: Stream::default(), passing, people });
             }
             Change::Unlinked(id) => drop(self.links.remove(&id)),
             Change::Congestion { link, is_congested } => {

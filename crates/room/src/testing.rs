@@ -105,7 +105,8 @@ pub fn member(index: u64) -> Member {
 
 /// A delta in which the first host removes a player.
 pub fn removal(index: u64) -> Delta {
-    let (player, term) = (player(index), term(1, 0));
+    let player = player(index);
+    let term = term(1, 0);
     let signed_by = sign(term.host.player, Removal::statement(player, term));
     Delta { removals: Vec::from([Removal { player, term, signed_by }]), ..Delta::default() }
 }

@@ -204,16 +204,15 @@ impl Owners {
 
     pub(crate) fn election_facts(&self) -> election::Facts<'_> {
         let Self { now, identity, clock, connections, peers, membership, state, .. } = self;
-        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, &TERMS);
         election::Facts {
             now: *now,
-            room,
-            me,
+            room: identity.room,
+            me: identity.me,
             is_waking: false,
             clock,
             state,
-            conditions,
-            terms,
+            conditions: NO_CONDITIONS,
+            terms: &TERMS,
             connections,
             peers,
             membership,

@@ -43,7 +43,8 @@ impl TokenBucket {
     /// Keeps the tokens of the `span` before `now` even beyond the burst, up to those of [`BACKLOG`].
     pub(crate) fn overfill(&mut self, now: Instant, span: Duration) {
         let tokens = self.level(now - span).saturating_add(self.inflow(span));
-        (self.tokens, self.filled_at) = (tokens.min(self.burst() + self.inflow(BACKLOG)), now);
+        self.tokens = tokens.min(self.burst() + self.inflow(BACKLOG));
+        self.filled_at = now;
     }
 
     fn level(&self, now: Instant) -> u64 {
@@ -91,7 +92,8 @@ mod tests {
     #[test]
     fn a_bucket_is_overfilled_by_a_bounded_backlog() {
         for (secs, tokens) in [(8, 19), (600, 123)] {
-            let (start, span) = (Instant::default(), Duration::from_secs(secs));
+            let start = Instant::default();
+            let span = Duration::from_secs(secs);
             let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, start);
             bucket.overfill(start + span, span);
             assert!(bucket.take(start + 2 * span, tokens) && !bucket.holds(start + 2 * span, 1));

@@ -59,7 +59,8 @@ impl SealHash {
     /// The hash of a replica's increments and decrements in a round, and of their seal.
     #[must_use]
     pub fn new(round: RoundId, (positive, negative): (u32, u32), seal: Seal) -> Self {
-        let (context, element) = (context(round, seal.replica), <[u8; 8]>::from(seal.element));
+        let context = context(round, seal.replica);
+        let element = <[u8; 8]>::from(seal.element);
         let parts: [&[u8]; 4] =
             [&context, &positive.to_be_bytes(), &negative.to_be_bytes(), &element];
         Self(ByteArray::new(truncated(hash(Purpose::Seal, &parts))))

@@ -43,7 +43,8 @@ impl Name {
         let mut name = String::new();
         for word in text.split(|c: char| c.is_whitespace() || is_invisible(c)) {
             // A mark without a letter before it would be drawn over whatever is before the name.
-            let (mut marks, mut is_first) = (MARKS, true);
+            let mut marks = MARKS;
+            let mut is_first = true;
             for c in word.chars() {
                 if is_mark(c) {
                     marks += 1;
@@ -130,7 +131,9 @@ const fn is_within_word(c: char) -> bool {
 /// a simplified form of Unicode Standard Annex 29.
 fn truncate(name: &mut String) {
     let Some((limit, _)) = name.char_indices().nth(NAME_CHARS) else { return };
-    let (mut end, mut before, mut flag_letters) = (0, ' ', 0);
+    let mut end = 0;
+    let mut before = ' ';
+    let mut flag_letters = 0;
     for (at, c) in name.char_indices().take(NAME_CHARS + 1) {
         let is_flag_letter = matches!(c, '\u{1f1e6}'..='\u{1f1ff}');
         flag_letters = if is_flag_letter { flag_letters + 1 } else { 0 };

@@ -155,9 +155,8 @@ mod tests {
 
     #[test]
     fn the_players_of_a_stage_and_removals_count_as_entries() {
-        let (host, round) =
-            (Replica { player: player(0), incarnation: 0 }, RoundId { match_no: 1, round_no: 1 });
-        let term = Term { number: 1, host };
+        let round = RoundId { match_no: 1, round_no: 1 };
+        let term = Term { number: 1, host: Replica { player: player(0), incarnation: 0 } };
         let running =
             Stage::Round { starts_at: GameTime::from_micros(0), roster: vec![player(0); 2] };
         let stage = Some(StageRecord {

@@ -25,7 +25,8 @@ const IN_CONTAINER: &str = "In a container, this server can't see the address th
 ///
 /// If `out` can't be written to.
 pub fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Result<()> {
-    let (scheme, path) = (addresses::scheme(server.uses_tls()), server.path().as_str());
+    let scheme = addresses::scheme(server.uses_tls());
+    let path = server.path().as_str();
     let listening = server.local_addr();
     writeln!(out, "listening on {}{path}", addresses::local_origin(scheme, listening))?;
     out.flush()?;

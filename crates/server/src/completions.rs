@@ -17,7 +17,8 @@ pub(crate) fn with_option(command: Command) -> Command {
 pub(crate) fn print_if_asked(command: &mut Command, matches: &ArgMatches) -> bool {
     let Some(&shell) = matches.get_one::<Shell>(OPTION) else { return false };
     // `generate` would panic at a closed pipe.
-    let (name, mut script) = (command.get_name().to_owned(), Vec::new());
+    let name = command.get_name().to_owned();
+    let mut script = Vec::new();
     clap_complete::generate(shell, command, name, &mut script);
     print!("{}", String::from_utf8_lossy(&script));
     true

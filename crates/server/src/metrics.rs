@@ -91,7 +91,8 @@ async fn serve(
 /// Converts OpenMetrics text to the classic format. That format has no units, no `# EOF` and no type `info`, and its
 /// `HELP` and `TYPE` lines use a sample's full name, including the suffix.
 fn classic(open_metrics: &str) -> String {
-    let (mut text, mut help) = (String::new(), "");
+    let mut text = String::new();
+    let mut help = "";
     for line in open_metrics.lines() {
         let comment = |kind| line.strip_prefix(kind).and_then(|rest: &str| rest.split_once(' '));
         if let Some((_, said)) = comment("# HELP ") {
@@ -230,7 +231,8 @@ fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCou
 fn describe_process(registry: &mut Registry) {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     if let Some(bytes) = resident_bytes(&status) {
-        let (name, help) = ("process_resident_memory", "Resident memory of the process");
+        let name = "process_resident_memory";
+        let help = "Resident memory of the process";
         registry.register_with_unit(name, help, Unit::Bytes, ConstGauge::new(bytes));
     }
     if let Ok(open) = fs::read_dir("/proc/self/fd") {

@@ -151,7 +151,6 @@ impl Server {
         let counter =
             config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
         let stun = Stun::bind(config.stun, address);
-        let (access, kept) = (CounterAccess::default(), None);
         Ok(Self {
             private_files: config.private_files(),
             config,
@@ -163,8 +162,8 @@ impl Server {
             acme,
             tally,
             counter,
-            access,
-            kept,
+            access: CounterAccess::default(),
+            kept: None,
             allowances: Vec::new(),
         })
     }
@@ -181,7 +180,8 @@ impl Server {
     ///
     /// If the store's file can't be used.
     pub fn with_kept_rooms(mut self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
-        let (nats, login) = (self.config.nats.clone(), self.config.nats_login.clone());
+        let nats = self.config.nats.clone();
+        let login = self.config.nats_login.clone();
         // With NATS the name may be any word, and so that of a folder of the site.
         self.private_files.extend(rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir()));
         let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
@@ -263,7 +263,8 @@ impl Server {
         let Config { outbox_bytes, ref realm, .. } = self.config;
         let realm = Realm::new(realm.clone(), outbox_bytes, self.tally());
         let realm = Arc::new(realm.with_relay(self.config.relay));
-        let (running, stop_realm) = (Arc::clone(&realm), stopping.clone());
+        let running = Arc::clone(&realm);
+        let stop_realm = stopping.clone();
         let mut realm_task = tasks.spawn(async move { running.run(stop_realm).await });
         let bus = self.config.nats.clone().map(|nats| (nats, self.config.nats_login.clone()));
         let start = |it: Opened| it.start(bus.clone(), readiness.clone(), stopping.clone(), &tasks);
@@ -274,7 +275,9 @@ impl Server {
             tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
-            let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());
+            let realm = Arc::clone(&realm);
+            let tally = self.tally();
+            let counter = counter.clone();
             let kept = rooms.as_ref().map(StoreHandle::statistics);
             let router = metrics::routes(Sources { realm, tally, counter, kept });
             let router = router.merge(health::routes(readiness.clone()));
@@ -368,7 +371,8 @@ impl Server {
         let mut guarded =
             signalling::routes::routes(Arc::clone(&realm), tasks.clone(), config.allow_discovery);
         if let Some(counting) = counting {
-            let (timeout, lifetime) = (config.head_timeout, config.connection_lifetime);
+            let timeout = config.head_timeout;
+            let lifetime = config.connection_lifetime;
             guarded = guarded.merge(counter::routes(counting, tasks, timeout, lifetime));
         }
         let ice = Servers::new(
@@ -406,7 +410,8 @@ impl Server {
             is_relay_only: config.ice.relay_only,
             has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
         };
-        let (ancestors, allowances) = (config.frame_ancestors.clone(), self.allowances.clone());
+        let ancestors = config.frame_ancestors.clone();
+        let allowances = self.allowances.clone();
         let private = PrivateFiles(self.private_files.clone());
         Site::new(
             config.dist.as_deref(),

@@ -25,9 +25,11 @@ fn Counter() -> Html {
 
 #[component]
 fn Members() -> Html {
-    let (members, connection) = (use_members(), use_connection());
+    let members = use_members();
+    let connection = use_connection();
     let row = |member: &Member| {
-        let (you, host) = (member.is_me.then_some(" (you)"), member.is_host.then_some(" (host)"));
+        let you = member.is_me.then_some(" (you)");
+        let host = member.is_host.then_some(" (host)");
         html! { <li>{ &member.name }{ you }{ host }</li> }
     };
     html! {

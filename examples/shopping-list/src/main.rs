@@ -22,7 +22,8 @@ struct Item {
 
 #[component]
 fn NewItem() -> Html {
-    let (room, field) = (use_room::<Shopping>(), use_node_ref());
+    let room = use_room::<Shopping>();
+    let field = use_node_ref();
     let input = field.clone();
     let add = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
@@ -95,7 +96,8 @@ fn Items() -> Html {
 
 #[component]
 fn UndoAndRedo() -> Html {
-    let (room, watched) = (use_room::<Shopping>(), use_room::<Shopping>());
+    let room = use_room::<Shopping>();
+    let watched = use_room::<Shopping>();
     let can = use_selector(move |_: &Shopping| (watched.can_undo(), watched.can_redo()));
     let step = Callback::from(move |is_undo| {
         if let Err(error) = if is_undo { room.undo() } else { room.redo() } {
@@ -112,7 +114,8 @@ fn UndoAndRedo() -> Html {
 
 /// Offers the page's address to other apps, or else copies it. Returns a note for the user.
 async fn share() -> Option<String> {
-    let (navigator, link) = (window()?.navigator(), window()?.location().href().ok()?);
+    let navigator = window()?.navigator();
+    let link = window()?.location().href().ok()?;
     let has = |name: &str| Reflect::get(&navigator, &name.into()).is_ok_and(|it| it.is_truthy());
     let data = ShareData::new();
     data.set_url(&link);
@@ -149,13 +152,18 @@ fn Actions() -> Html {
 /// The kept lists, and a field for a link, because an installed page has no address bar.
 #[component]
 fn Lists() -> Html {
-    let (room, keys, is_wrong) = (use_room::<Shopping>(), use_state(Vec::new), use_state(|| false));
+    let room = use_room::<Shopping>();
+    let keys = use_state(Vec::new);
+    let is_wrong = use_state(|| false);
     use_effect_with((room.clone(), keys.setter()), |(room, keys)| {
-        let (room, keys, kept) = (room.clone(), keys.clone(), kept_rooms("shopping-list"));
+        let room = room.clone();
+        let keys = keys.clone();
+        let kept = kept_rooms("shopping-list");
         spawn_local(async move { kept.await.map_or_else(|it| room.report(it), |it| keys.set(it)) });
     });
     let field = use_node_ref();
-    let (input, set_wrong) = (field.clone(), is_wrong.setter());
+    let input = field.clone();
+    let set_wrong = is_wrong.setter();
     let enter = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let Some(input) = input.cast::<HtmlInputElement>() else { return };
@@ -184,7 +192,9 @@ fn Lists() -> Html {
 
 #[component]
 fn Status() -> Html {
-    let (connection, kept, here) = (use_connection(), use_kept(), use_people().len());
+    let connection = use_connection();
+    let kept = use_kept();
+    let here = use_people().len();
     let status = match connection {
         Connection::Ended(reason) => return html! { <p role="alert">{ reason.to_string() }</p> },
         Connection::Connected { server: true } if here > 1 => format!("{kept} · {here} here"),
@@ -197,14 +207,16 @@ fn Status() -> Html {
 
 #[component]
 fn App() -> Html {
-    let (problems, app) = (use_mut_ref(Vec::<Error>::new), use_force_update());
+    let problems = use_mut_ref(Vec::<Error>::new);
+    let app = use_force_update();
     let latest = problems.borrow().last().copied();
     let show = Callback::from(move |(error, is_shown): (Error, bool)| {
         problems.borrow_mut().retain(|it| *it != error);
         problems.borrow_mut().extend(is_shown.then_some(error));
         app.force_update();
     });
-    let (on_error, hide) = (show.reform(|it| (it, true)), show.reform(|it| (it, false)));
+    let on_error = show.reform(|it| (it, true));
+    let hide = show.reform(|it| (it, false));
     html! {
         <Room<Shopping> application="shopping-list" keep=true strong_key=true reopen=true
             {on_error} on_recovery={&hide}>

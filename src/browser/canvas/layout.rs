@@ -21,8 +21,10 @@ pub(super) struct Layout {
 impl Layout {
     /// The slots in the parent of a canvas; `None` if the canvas is not displayed.
     pub(super) fn around(canvas: &HtmlCanvasElement) -> Option<Self> {
-        let (window, page) = (browser::window(), canvas.offset_parent()?);
-        let (corner, pixel_ratio) = (page.get_bounding_client_rect(), window.device_pixel_ratio());
+        let window = browser::window();
+        let page = canvas.offset_parent()?;
+        let corner = page.get_bounding_client_rect();
+        let pixel_ratio = window.device_pixel_ratio();
         let (x, y) = (corner.left(), corner.top());
         let area_of = |element: &Element| {
             let it = element.get_bounding_client_rect();
@@ -62,8 +64,9 @@ impl Layout {
     /// Lays a canvas over the slots, with one of its pixels on each of the screen's. This clears it.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "whole pixels")]
     pub(super) fn place(&self, canvas: &HtmlCanvasElement) {
-        let (Area { left, top, .. }, width, height) =
-            (self.cover, self.cover.width(), self.cover.height());
+        let Area { left, top, .. } = self.cover;
+        let width = self.cover.width();
+        let height = self.cover.height();
         canvas.set_width(width as u32);
         canvas.set_height(height as u32);
         for (name, pixels) in [("left", left), ("top", top), ("width", width), ("height", height)] {

@@ -65,7 +65,9 @@ impl Painter {
             }
             Shape::Bar { width: 0.0, .. } => {}
             Shape::Bar { paint, width, height, radius } => {
-                let (context, x, y) = (&self.context, width / 2.0, height / 2.0);
+                let context = &self.context;
+                let x = width / 2.0;
+                let y = height / 2.0;
                 // `roundRect` is too new for the oldest browsers.
                 context.begin_path();
                 context.move_to(0.0, -y);
@@ -78,7 +80,8 @@ impl Painter {
                 self.fill_path(at, paint);
             }
             Shape::Outline { paint, path, level } => {
-                let (path, size) = (self.path(path)?, self.area.width());
+                let path = self.path(path)?;
+                let size = self.area.width();
                 let context = self.filling(paint);
                 context.save();
                 if let Some(level) = level {

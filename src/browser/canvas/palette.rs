@@ -33,8 +33,13 @@ impl Palette {
         let is_dark = |colour: &str| Rgb::parse(colour).is_some_and(Rgb::is_dark);
         let used = if is_dark(&text) && is_dark(&background) { paper.clone() } else { text };
         let halo = Rgb::parse(&used).map(|used| used.halo(Rgb::parse(&paper)).to_string());
-        let (foreign_ink, halo) = ((used != ink).then_some(used), halo.unwrap_or(paper));
-        Self { context, style, colours: BTreeMap::new(), foreign_ink, halo }
+        Self {
+            context,
+            style,
+            colours: BTreeMap::new(),
+            foreign_ink: (used != ink).then_some(used),
+            halo: halo.unwrap_or(paper),
+        }
     }
 
     /// The colour of a paint. This may change the context's stroke style.

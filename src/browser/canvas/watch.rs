@@ -35,7 +35,8 @@ impl Watch {
             let on_loss = on_loss.clone();
             EventListener::new(target, kind, move |_| on_loss())
         };
-        let (window, document) = (browser::window(), browser::document());
+        let window = browser::window();
+        let document = browser::document();
         let mut listeners = vec![
             listen(&window, "resize"),
             listen(&document.fonts(), "loadingdone"),

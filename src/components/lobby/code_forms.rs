@@ -30,20 +30,28 @@ pub(crate) struct StartFormProps {
 #[component]
 pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     let words = use_words();
-    let (name, code, has_code) = (use_node_ref(), use_node_ref(), use_state_eq(|| false));
+    let name = use_node_ref();
+    let code = use_node_ref();
+    let has_code = use_state_eq(|| false);
     let onchange = {
-        let (name, profile, on_change) =
-            (name.clone(), props.suggestion.clone(), props.on_change.clone());
+        let name = name.clone();
+        let profile = props.suggestion.clone();
+        let on_change = props.on_change.clone();
         move |_| entered(&name, &profile).into_iter().for_each(|it| on_change.emit(it))
     };
     let oninput = {
-        let (code, has_code) = (code.clone(), has_code.clone());
+        let code = code.clone();
+        let has_code = has_code.clone();
         move |_| has_code.set(!text_of(&code).trim().is_empty())
     };
     let onsubmit = {
-        let (name, code, profile) = (name.clone(), code.clone(), props.suggestion.clone());
-        let (on_change, on_start) = (props.on_change.clone(), props.on_start.clone());
-        let (on_join, on_link) = (props.on_join.clone(), props.on_link.clone());
+        let name = name.clone();
+        let code = code.clone();
+        let profile = props.suggestion.clone();
+        let on_change = props.on_change.clone();
+        let on_start = props.on_start.clone();
+        let on_join = props.on_join.clone();
+        let on_link = props.on_link.clone();
         move |event: SubmitEvent| {
             event.prevent_default();
             match entered(&name, &profile) {

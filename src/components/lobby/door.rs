@@ -16,14 +16,16 @@ enum Admission {
 /// One choice between an open game, a host who is asked and a closed game, and the button that replaces the link.
 #[component]
 pub(crate) fn WhoMayJoin(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
-    let (words, room) = (use_words(), use_room());
+    let words = use_words();
+    let room = use_room();
     let chosen = match room.reception {
         _ if snapshot.door_closed => Admission::Nobody,
         Some((true, _)) => Admission::Everybody,
         _ => Admission::AskAboutCode,
     };
     let radio = |admission: Admission| {
-        let (on_control, reception) = (on_control.clone(), room.reception.clone());
+        let on_control = on_control.clone();
+        let reception = room.reception.clone();
         // The browser also fires `click` when an arrow key selects a radio button.
         let onclick = move |_| {
             if let Some((_, on_open)) =

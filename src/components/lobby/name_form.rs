@@ -37,12 +37,15 @@ pub(crate) struct NameFormProps {
 #[component]
 pub(crate) fn NameForm(props: &NameFormProps) -> Html {
     let words = use_words();
-    let (field, chosen) = (use_node_ref(), use_state(|| None));
+    let field = use_node_ref();
+    let chosen = use_state(|| None);
     let profile =
         Profile { colour: chosen.unwrap_or(props.suggestion.colour), ..props.suggestion.clone() };
     let step = |by| {
         let colour = next_free(profile.colour, by, props.taken);
-        let (field, chosen, on_change) = (field.clone(), chosen.clone(), props.on_change.clone());
+        let field = field.clone();
+        let chosen = chosen.clone();
+        let on_change = props.on_change.clone();
         let profile = Profile { colour, ..profile.clone() };
         Callback::from(move |_| {
             chosen.set(Some(colour));
@@ -50,12 +53,16 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
         })
     };
     let onchange = {
-        let (field, profile, on_change) = (field.clone(), profile.clone(), props.on_change.clone());
+        let field = field.clone();
+        let profile = profile.clone();
+        let on_change = props.on_change.clone();
         move |_| entered(&field, &profile).into_iter().for_each(|it| on_change.emit(it))
     };
     let onsubmit = {
-        let (field, profile) = (field.clone(), profile.clone());
-        let (on_submit, on_link) = (props.on_submit.clone(), props.on_link.clone());
+        let field = field.clone();
+        let profile = profile.clone();
+        let on_submit = props.on_submit.clone();
+        let on_link = props.on_link.clone();
         move |event: SubmitEvent| {
             let entry = entered(&field, &profile);
             let form: Element = event.target_unchecked_into();

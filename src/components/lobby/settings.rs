@@ -84,12 +84,14 @@ pub(crate) struct SettingsProps {
 #[component]
 pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
     let words = use_words();
-    let (&SettingsProps { settings, ref on_change, ref children }, room) = (props, use_room());
+    let &SettingsProps { settings, ref on_change, ref children } = props;
+    let room = use_room();
     let on_rounds = on_change.reform(move |rounds| settings.with_rounds(rounds));
     let on_secs = on_change.reform(move |secs| settings.with_round_secs(secs));
     let radio = |name: &'static str, label: String, chosen: Settings| {
         // The browser also fires `click` when an arrow key selects a radio button.
-        let (checked, onclick) = (chosen == settings, on_change.reform(move |_| chosen));
+        let checked = chosen == settings;
+        let onclick = on_change.reform(move |_| chosen);
         html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
     };
     let twist = |twist| radio("twist", twist_name(words, twist).into(), settings.with_twist(twist));

@@ -72,7 +72,8 @@ fn teams(words: &Words, snapshot: &Snapshot) -> Vec<Html> {
     let numbers = text::team_numbers(words, per_head);
     let own = snapshot.player(snapshot.me).and_then(|me| me.team);
     let entry = |team: Team| {
-        let (at, has_won) = (team as usize, both[team as usize].won);
+        let at = team as usize;
+        let has_won = both[team as usize].won;
         html! {
             <li key={at} data-team={at.to_string()} data-won={has_won.then_some("")}
                 data-me={(own == Some(team)).then_some("")} data-near="">

@@ -10,7 +10,8 @@ use crate::view_model::Progress;
 
 /// The presses in each second of a round, in front of those of the best round.
 pub(crate) fn pace_beside_best(words: &Words, progress: &Progress) -> Html {
-    let (top, secs) = (progress.top_pace(), progress.paces.len() as u64);
+    let top = progress.top_pace();
+    let secs = progress.paces.len() as u64;
     let own = points(&progress.paces, &(0..=top));
     let best = progress.best_paces.as_ref().map(|paces| points(paces, &(0..=top)));
     let time = |secs| text::fill_in(words.after_seconds(), &[], &[secs]);

@@ -17,7 +17,8 @@ pub(crate) fn use_canvas(canvas: &Canvas) -> Html {
         let canvas = canvas.clone();
         move || canvas.draw_on(None, caption)
     });
-    let (canvas, element) = (canvas.clone(), node.clone());
+    let canvas = canvas.clone();
+    let element = node.clone();
     use_effect(move || canvas.draw_on(element.cast(), caption));
     html! { <canvas ref={node} aria-hidden="true" /> }
 }

@@ -10,8 +10,10 @@ use crate::input::focus_warning;
 /// player from the paddles in a browser that never reports the focus.
 #[component]
 pub(crate) fn LostFocus() -> Html {
-    let (words, room) = (use_words(), use_room());
-    let (warning, is_shown) = (use_node_ref(), use_state_eq(|| false));
+    let words = use_words();
+    let room = use_room();
+    let warning = use_node_ref();
+    let is_shown = use_state_eq(|| false);
     let setter = is_shown.setter();
     use_effect_with(room.presses_are_lost, move |&are_lost| {
         let follow = move || setter.set(are_lost);

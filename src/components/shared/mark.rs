@@ -30,7 +30,8 @@ pub(crate) fn shape(colour: Colour) -> Html {
 }
 
 fn mark(character: Character, face: Html) -> Html {
-    let (colour, square) = (u8::from(character.colour), format!("0 0 {0} {0}", Character::SIZE));
+    let colour = u8::from(character.colour);
+    let square = format!("0 0 {0} {0}", Character::SIZE);
     html! {
         <svg class="mark" data-colour={colour.to_string()} viewBox={square}
             preserveAspectRatio="xMidYMax" aria-hidden="true">

@@ -99,7 +99,8 @@ struct ForgetScoresProps {
 #[component]
 fn ForgetScores(ForgetScoresProps { name, on_forget }: &ForgetScoresProps) -> Html {
     let words = use_words();
-    let (name, onclick) = (text::isolated(name), on_forget.reform(|_| ()));
+    let name = text::isolated(name);
+    let onclick = on_forget.reform(|_| ());
     html! {
         <Sheet name={text::fill(words.forget_scores(), &[&name])}>
             // The sheet goes away with the scores.

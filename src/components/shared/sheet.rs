@@ -35,7 +35,8 @@ pub(crate) struct SheetProps {
 #[component]
 pub(crate) fn Sheet(props: &SheetProps) -> Html {
     let words = use_words();
-    let (name, own) = (&props.name, use_node_ref());
+    let name = &props.name;
+    let own = use_node_ref();
     let dialog = props.dialog.clone().unwrap_or(own);
     let onclick = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
     let (class, label, face) = match props.icon {

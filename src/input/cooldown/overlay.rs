@@ -49,7 +49,8 @@ impl Overlay {
     /// Call this before a page is drawn, while the document still holds the previous one. Returns whether it is another
     /// page.
     pub(super) fn show(&self, page: Page) -> bool {
-        let (mut state, now_ms) = (self.state.borrow_mut(), clock::time_stamp());
+        let mut state = self.state.borrow_mut();
+        let now_ms = clock::time_stamp();
         if state.rules.page() == Some(page) {
             return false;
         }

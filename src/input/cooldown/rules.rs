@@ -106,7 +106,8 @@ mod tests {
 
     /// Plays a round and half a minute more in a rhythm. Returns whether `key` ever says that the player goes on.
     fn goes_on(gaps_ms: &[u32], mut key: impl FnMut(&mut Rules, Press) -> bool) -> bool {
-        let (mut rules, mut at_ms) = (Rules::default(), 0.0);
+        let mut rules = Rules::default();
+        let mut at_ms = 0.0;
         rules.page_appears(Page::Playing, 0.0);
         for (&gap_ms, side) in gaps_ms.iter().cycle().zip([Left, Right].into_iter().cycle()) {
             if key(&mut rules, (side, at_ms)) {

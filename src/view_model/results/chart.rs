@@ -100,7 +100,8 @@ pub(crate) fn of_match(snapshot: &Snapshot) -> Option<Chart<'_>> {
     }
     let mut curves = Vec::new();
     for player in snapshot.players.iter().filter(|player| player.points > 0) {
-        let (mut points, mut total) = (vec![(0, 0)], 0_u64);
+        let mut points = vec![(0, 0)];
+        let mut total = 0_u64;
         for (id, outcome) in &snapshot.outcomes {
             if outcome.winners.contains(&player.id) {
                 total = total.saturating_add(outcome.pot);
@@ -149,7 +150,8 @@ fn chart<'snapshot>(
     }
     label(&mut lines, height);
 
-    let (mut across, mut leaders) = (Vec::new(), Vec::new());
+    let mut across = Vec::new();
+    let mut leaders = Vec::new();
     for mark in marks(number, MARKS_ACROSS) {
         let at = mark * width / number;
         across.push((at, mark));
@@ -167,7 +169,8 @@ fn from_top(value: u64, height: u64) -> u64 {
 /// The marks of an axis up to `most`: multiples of the smallest round step that gives at most `count` marks.
 fn marks(most: u64, count: u64) -> impl Iterator<Item = u64> {
     // 1, 2, 5, 10, 20, 50, …
-    let (mut step, mut decade) = (1, 1);
+    let mut step = 1;
+    let mut decade = 1;
     while most / step > count {
         step = if step == 2 * decade { 5 * decade } else { 2 * step };
         decade = if step == 10 * decade { step } else { decade };
@@ -199,7 +202,8 @@ fn label(lines: &mut [Line<'_>], height: u64) {
     let mine = lines.iter().position(|line| line.mine);
     let best = if mine.is_some_and(|at| at >= LABELS) { LABELS - 1 } else { LABELS };
     // From the top: each label moves down until it is clear of the one above.
-    let (mut free, mut above) = (0, None);
+    let mut free = 0;
+    let mut above = None;
     for (at, line) in lines.iter_mut().enumerate() {
         if at < best || Some(at) == mine {
             let place = match above {

@@ -78,7 +78,8 @@ mod tests {
         let names = [("Ana", 0), ("Ben", 0), ("Cid", 0)];
         let mut snapshot = snapshot(&names[..counts.len()]);
         for (player, &(positive, negative)) in snapshot.players.iter_mut().zip(counts) {
-            (player.positive, player.negative) = (positive, negative);
+            player.positive = positive;
+            player.negative = negative;
             player.balanced = positive.min(negative);
         }
         snapshot

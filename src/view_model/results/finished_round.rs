@@ -47,7 +47,8 @@ impl FinishedRound {
                 player.is_mechanical,
             ];
             let [is_me, has_won, is_mechanical] = flags.map(u64::from);
-            let (colour, rank) = (u8::from(player.colour).into(), player.rank.into());
+            let colour = u8::from(player.colour).into();
+            let rank = player.rank.into();
             let numbers =
                 [is_me, has_won, is_mechanical, colour, rank, player.negative, player.positive];
             format!("{}:{}", join(&numbers), player.name)
@@ -59,10 +60,13 @@ impl FinishedRound {
     pub(crate) fn decode(text: &str) -> Option<Self> {
         let mut lines = text.split('\n');
         let [secs, score, best_before] = numbers(lines.next()?)?.try_into().ok()?;
-        let (recent, paces) = (numbers(lines.next()?)?, numbers(lines.next()?)?);
+        let recent = numbers(lines.next()?)?;
+        let paces = numbers(lines.next()?)?;
         let best_paces = Some(numbers(lines.next()?)?).filter(|paces| !paces.is_empty());
         let challenge = Some(lines.next()?.to_owned()).filter(|packed| !packed.is_empty());
-        let (mut me, mut winners, mut players) = (None, Vec::new(), Vec::new());
+        let mut me = None;
+        let mut winners = Vec::new();
+        let mut players = Vec::new();
         for (id, line) in (0..).map(PlayerId::from_random).zip(lines) {
             let (player, is_me, has_won) = decode_player(id, line)?;
             me = me.or(is_me.then_some(id));

@@ -19,7 +19,8 @@ pub(crate) enum Goal {
 pub(crate) fn goal(snapshot: &Snapshot, me: &PlayerSnapshot) -> Goal {
     let (can_win_round, gap, gain_per_round) = match snapshot.teams.zip(me.team) {
         Some((teams, team)) => {
-            let [own, other] = [teams[team as usize], teams[1 - team as usize]];
+            let own = teams[team as usize];
+            let other = teams[1 - team as usize];
             let can_win = can_beat(own.per_head, other.per_head)
                 || can_beat(own.match_per_head, other.match_per_head);
             // A team gains what it scores more than the other team, which is rarely above a third.
@@ -94,7 +95,8 @@ mod tests {
     fn a_much_slower_player_competes_with_the_own_score_but_one_bad_round_is_forgiven() {
         let mut snapshot = result(2, 18, 124);
         assert_eq!(of_ana(&snapshot), Goal::Score);
-        (snapshot.players[0].total_balanced, snapshot.players[1].total_balanced) = (53, 68);
+        snapshot.players[0].total_balanced = 53;
+        snapshot.players[1].total_balanced = 68;
         assert_eq!(of_ana(&snapshot), Goal::Round);
     }
 
@@ -116,8 +118,8 @@ mod tests {
         };
         let goals = [55, 40].map(|own| {
             let mut snapshot = result(2, 28, 0);
-            (snapshot.players[0].team, snapshot.teams) =
-                (Some(Team::Left), Some([team(25, own), team(30, 60)]));
+            snapshot.players[0].team = Some(Team::Left);
+            snapshot.teams = Some([team(25, own), team(30, 60)]);
             of_ana(&snapshot)
         });
         assert_eq!(goals, [Goal::Lead, Goal::Round]);

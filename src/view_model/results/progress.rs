@@ -54,7 +54,9 @@ impl Progress {
 
     /// Leaves only this round.
     pub(crate) fn forget_earlier(&mut self) {
-        (self.best_before, self.recent, self.best_paces) = (0, Vec::new(), None);
+        self.best_before = 0;
+        self.recent = Vec::new();
+        self.best_paces = None;
     }
 }
 

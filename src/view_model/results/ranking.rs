@@ -144,9 +144,11 @@ mod tests {
     fn the_standing_is_ordered_by_points_and_then_by_scores_as_the_podium_is() {
         let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 5), ("Cid", 5), ("Dan", 0)]);
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
-        (snapshot.pot, snapshot.players[0].points) = (19, 19);
+        snapshot.pot = 19;
+        snapshot.players[0].points = 19;
         // Dan has won the first round, and watches this one.
-        (snapshot.players[3].rank, snapshot.players[3].points) = (0, 30);
+        snapshot.players[3].rank = 0;
+        snapshot.players[3].points = 30;
         let rows = standing(&snapshot).unwrap();
         let rows = rows.iter().map(|row| (row.place, row.player.name.as_str(), row.gain));
         let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
@@ -160,11 +162,14 @@ mod tests {
         let mut snapshot = snapshot(&[("Ana", 30), ("Ben", 20)]);
         let bens = |snapshot: &Snapshot| feat(snapshot, &snapshot.players[1], None, 0);
         assert_eq!(bens(&snapshot), Some(Feat::Even));
-        (snapshot.round, snapshot.players[1].total_balanced) = (2, 31);
+        snapshot.round = 2;
+        snapshot.players[1].total_balanced = 31;
         assert_eq!(bens(&snapshot), Some(Feat::Improved(9)));
-        (snapshot.players[1].negative, snapshot.players[1].value) = (27, -7);
+        snapshot.players[1].negative = 27;
+        snapshot.players[1].value = -7;
         assert_eq!(bens(&snapshot), Some(Feat::Wasted(Direction::Left, 7)));
-        (snapshot.players[1].negative, snapshot.players[1].positive) = (0, 0);
+        snapshot.players[1].negative = 0;
+        snapshot.players[1].positive = 0;
         assert_eq!(bens(&snapshot), None);
     }
 }

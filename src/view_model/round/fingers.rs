@@ -92,7 +92,8 @@ impl Fingers {
         let finger = &mut self.fingers[at];
         finger.traces[stream] = Trace::Down(id);
         if moment == Moment::End {
-            (finger.traces[stream], finger.lifted_ms) = (Trace::Lifted, Some(at_ms));
+            finger.traces[stream] = Trace::Lifted;
+            finger.lifted_ms = Some(at_ms);
         }
         known.is_none()
     }

@@ -96,7 +96,8 @@ impl FrameSchedule {
         let Activity::Finishing(began) = self.activity else { return Duration::ZERO };
         let cost = now.saturating_since(began);
         let cost_before = core::mem::replace(&mut self.last_cost, cost);
-        (self.activity, self.is_overdrawn) = (Activity::Resting, cost > LONG_FRAME);
+        self.activity = Activity::Resting;
+        self.is_overdrawn = cost > LONG_FRAME;
         cost.min(cost_before).saturating_mul(REST).min(LONGEST_REST)
     }
 

@@ -29,7 +29,8 @@ impl Highlights {
         let (Phase::Playing { .. }, Some(me)) = (&after.phase, after.player(after.me)) else {
             return Self { race, ..Self::default() };
         };
-        let (pairs, earlier) = (new_pairs(before, after), before.and_then(|it| it.player(me.id)));
+        let pairs = new_pairs(before, after);
+        let earlier = before.and_then(|it| it.player(me.id));
         let leans = me.value.unsigned_abs() > STREAK_LEAN;
         Self {
             streak: if leans { 0 } else { self.streak.saturating_add(pairs) },

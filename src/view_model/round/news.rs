@@ -126,7 +126,8 @@ mod tests {
 
     #[test]
     fn each_turn_of_a_match_is_news_once() {
-        let (ana, ben) = (PlayerId::from_random(0), PlayerId::from_random(1));
+        let ana = PlayerId::from_random(0);
+        let ben = PlayerId::from_random(1);
         let result = Phase::Result { winners: vec![ben], last: true };
         let podium = Phase::Podium { winners: vec![ana, ben] };
         let tally = Phase::Tally { waiting_for: Vec::new() };

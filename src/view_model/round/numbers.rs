@@ -94,7 +94,8 @@ pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
 /// several times a second, but show only as good or slow; if that rating is unchanged, the old time is copied to `new`.
 #[must_use]
 pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
-    let (old_time, new_time) = (time_left(old), time_left(new));
+    let old_time = time_left(old);
+    let new_time = time_left(new);
     if !show_the_same_time(old, new) {
         return false;
     }
@@ -246,7 +247,9 @@ impl Balance {
 
     /// The ← and → presses of these players, and their value.
     fn sum(players: &[PlayerSnapshot]) -> ([u64; 2], i64) {
-        let (mut left, mut right, mut lean) = (0_u64, 0_u64, 0_i64);
+        let mut left = 0_u64;
+        let mut right = 0_u64;
+        let mut lean = 0_i64;
         for player in players {
             left = left.saturating_add(player.negative);
             right = right.saturating_add(player.positive);
@@ -374,7 +377,8 @@ mod tests {
     /// pressed → seven times more than ←.
     fn twisted(twist: Twist, left: u64) -> Snapshot {
         let mut snapshot = snapshot(&[("Ana", 3), ("Ben", 9)]);
-        (snapshot.players[0].positive, snapshot.players[0].value) = (10, 7);
+        snapshot.players[0].positive = 10;
+        snapshot.players[0].value = 7;
         snapshot.settings = snapshot.settings.with_twist(Some(twist));
         Snapshot { phase: Phase::Playing { left: Duration::from_millis(left) }, ..snapshot }
     }

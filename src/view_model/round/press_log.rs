@@ -92,7 +92,9 @@ mod tests {
         snapshot.phase = Phase::Playing { left: Duration::from_millis(15_000 - millis) };
         snapshot.round = round;
         let me = &mut snapshot.players[0];
-        (me.negative, me.positive, me.balanced) = (left, right, left.min(right));
+        me.negative = left;
+        me.positive = right;
+        me.balanced = left.min(right);
         snapshot
     }
 

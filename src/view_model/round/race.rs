@@ -133,7 +133,8 @@ impl Race {
     /// lane. The estimate changes only once a second, so most presses move only one racer.
     fn place_finish(&mut self, snapshot: &Snapshot) {
         let best = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
-        let (time, length) = (Time::of(snapshot), snapshot.round_length().as_secs());
+        let time = Time::of(snapshot);
+        let length = snapshot.round_length().as_secs();
         let left = match time {
             Time::UntilStart(_) => length,
             Time::Left(seconds) => seconds.min(length),
@@ -229,7 +230,8 @@ fn best<'a>(
 /// Whether a player has passed somebody who had scored.
 fn has_overtaken(id: PlayerId, before: &Snapshot, after: &Snapshot) -> bool {
     let score = |snapshot: &Snapshot, id| snapshot.player(id).map_or(0, |player| player.balanced);
-    let (was, is) = (score(before, id), score(after, id));
+    let was = score(before, id);
+    let is = score(after, id);
     let ahead = before.players.iter().take_while(|other| other.id != id);
     is > was && ahead.filter(|other| other.balanced > 0).any(|other| score(after, other.id) < is)
 }
@@ -265,7 +267,9 @@ mod tests {
     fn of_a_hundred_a_clearly_better_player_takes_the_lane_of_the_worst_but_never_the_own() {
         let mut scores = [10; 100];
         let start = round(&scores, 15);
-        (scores[0], scores[5], scores[70]) = (0, 9, 11);
+        scores[0] = 0;
+        scores[5] = 9;
+        scores[70] = 11;
         let level = round(&scores, 9);
         assert_eq!(lanes(&[start.clone(), level]), (0..14).collect::<Vec<_>>());
         scores[70] = 12;
@@ -283,7 +287,8 @@ mod tests {
     fn the_field_shows_the_same_twenty_players_when_ranks_change() {
         let mut scores = [10; 100];
         let start = round(&scores, 15);
-        (scores[20], scores[90]) = (0, 11);
+        scores[20] = 0;
+        scores[90] = 11;
         let rounds = [start, round(&scores, 9)];
         let sample = race_of(&rounds).field_sample(&rounds[1], None);
         assert!(sample.iter().map(|player| player.id.to_bits()).eq(14..34));

@@ -102,7 +102,9 @@ pub(crate) mod tests {
 
     /// The feedback after the last of these snapshots.
     fn play(snapshots: &[Snapshot]) -> Option<Feedback> {
-        let (mut rhythm, mut feedback, mut before) = (Rhythm::default(), None, None);
+        let mut rhythm = Rhythm::default();
+        let mut feedback = None;
+        let mut before = None;
         for snapshot in snapshots {
             rhythm = rhythm.after(before, snapshot);
             feedback = rhythm.feedback(before, snapshot);

@@ -104,7 +104,8 @@ mod tests {
         let counts: Vec<_> = players.iter().map(|&(name, balanced, _)| (name, balanced)).collect();
         let mut snapshot = snapshot(&counts);
         for (player, &(_, balanced, rank)) in snapshot.players.iter_mut().zip(players) {
-            (player.rank, player.points) = (rank, 10 * balanced);
+            player.rank = rank;
+            player.points = 10 * balanced;
         }
         snapshot
     }

@@ -36,7 +36,8 @@ pub(crate) fn keep_rows(snapshot: &mut Snapshot, shown: &Snapshot) {
     let mut rows: Vec<usize> = players.iter().map(row).collect();
     for end in 1..players.len() {
         for at in (1..=end).rev() {
-            let [above, below] = [&players[at - 1], &players[at]];
+            let above = &players[at - 1];
+            let below = &players[at];
             let is_level = above.balanced == below.balanced && above.plays == below.plays;
             if !is_level || rows[at - 1] <= rows[at] {
                 break;
@@ -281,7 +282,8 @@ pub(crate) mod tests {
     #[test]
     fn in_a_match_of_teams_a_player_wins_with_its_team() {
         let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 1)]);
-        let (ana, ben) = (snapshot.players[0].id, snapshot.players[1].id);
+        let ana = snapshot.players[0].id;
+        let ben = snapshot.players[1].id;
         let have_won = |snapshot: &Snapshot| [ana, ben].map(|it| has_won(snapshot, &[ana], it));
         assert_eq!(have_won(&snapshot), [true, false]);
         snapshot.players[0].team = Some(Team::Left);

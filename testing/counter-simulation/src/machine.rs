@@ -40,8 +40,15 @@ struct Running {
 
 impl Machine {
     pub(crate) fn new(log_bytes: usize) -> Self {
-        let (disk, ahead) = (Disk::default(), Duration::ZERO);
-        Self { disk, log_bytes, running: None, owner: None, run: 0, ahead, wake: None }
+        Self {
+            disk: Disk::default(),
+            log_bytes,
+            running: None,
+            owner: None,
+            run: 0,
+            ahead: Duration::ZERO,
+            wake: None,
+        }
     }
 
     /// Starts the node from what the disk has. Its clock begins anywhere, as after a boot. `fresh` is a

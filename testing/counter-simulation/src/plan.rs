@@ -114,7 +114,8 @@ fn size(rng: &mut Rng, ranges: &[(u64, u64, u64)]) -> usize {
 }
 
 fn fault(rng: &mut Rng, machines: usize, pages: usize) -> Fault {
-    let (machine, page) = (rng.index(machines), rng.index(pages));
+    let machine = rng.index(machines);
+    let page = rng.index(pages);
     let span = rng.millis(50, 3_000);
     match rng.below(24) {
         0..6 => Fault::Crash { machine, back_after: span },

@@ -74,7 +74,8 @@ impl Simulation {
         // The stores are not closed properly, which would take a while.
         self.world.machines.iter().for_each(Machine::cut_power);
         let World { machines, tally, trace, failure, .. } = self.world;
-        let (machines, hash) = (machines.len(), trace.hash());
+        let machines = machines.len();
+        let hash = trace.hash();
         let report = Report { seed: self.seed, machines, trace: hash, tally, failure };
         (report, trace.into_lines())
     }

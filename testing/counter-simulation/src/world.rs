@@ -105,7 +105,8 @@ impl World {
         if self.machines[machine].node().is_some() {
             return;
         }
-        let (now, fresh) = (self.now(), self.new_id());
+        let now = self.now();
+        let fresh = self.new_id();
         match self.machines[machine].start(now, fresh, &mut self.rng) {
             Ok(()) => {
                 self.check_own(machine);
@@ -224,7 +225,8 @@ impl World {
     fn check_own(&mut self, machine: usize) {
         let Some(node) = self.machines[machine].node() else { return };
         let of = node.incarnation();
-        let (held, bounds) = (count_of(node, of), self.ledger.bounds(of));
+        let held = count_of(node, of);
+        let bounds = self.ledger.bounds(of);
         self.check(of, of, held, bounds);
     }
 
@@ -244,7 +246,8 @@ impl World {
         let Some(node) = self.machines[machine].incarnation() else { return };
         self.asked = self.now();
         self.last_request += 1;
-        let (request, counter) = (RequestId(self.last_request), world());
+        let request = RequestId(self.last_request);
+        let counter = world();
         self.requests.insert(request, who);
         let input = match (who, ask) {
             (_, Ask::HandOff(view)) => Input::HandOff { request, counter, view },
@@ -253,8 +256,13 @@ impl World {
                 self.ledger.offer(adder.claim(node), adder.value());
                 let key = format!("{}", adder.id).parse().expect("a valid key");
                 let direction = if adder.is_up { Direction::Up } else { Direction::Down };
-                let (amount, key) = (adder.amount, adder.has_key.then_some(key));
-                Input::Add { request, counter, amount, direction, key }
+                Input::Add {
+                    request,
+                    counter,
+                    amount: adder.amount,
+                    direction,
+                    key: adder.has_key.then_some(key),
+                }
             }
             (Who::Page { .. }, Ask::Add) => return,
         };
@@ -331,7 +339,9 @@ impl World {
         }
         // Without a key it must not ask twice.
         adder.is_done = !adder.has_key;
-        let (machine, has_key, who) = (adder.machine, adder.has_key, Who::Adder(index));
+        let machine = adder.machine;
+        let has_key = adder.has_key;
+        let who = Who::Adder(index);
         for span in self.network.deliver(&mut self.rng, &mut self.tally) {
             self.queue.after(span, Event::Request { machine, who, ask: Ask::Add });
             if !has_key {

@@ -92,8 +92,15 @@ impl Browser {
             Engine::Chromium | Engine::WebKit => None,
             Engine::Firefox => Some(Mutex::new(Bidi::connect(&driver).await?)),
         };
-        let (console, gone) = (ConsoleLog::default(), Cell::new(false));
-        Ok(Self { driver, engine, device, bidi, console, gone, process })
+        Ok(Self {
+            driver,
+            engine,
+            device,
+            bidi,
+            console: ConsoleLog::default(),
+            gone: Cell::new(false),
+            process,
+        })
     }
 
     pub(crate) fn driver(&self) -> &WebDriver {

@@ -69,7 +69,8 @@ impl Crowd {
             .with_context(|| format!("{PATH_VARIABLE} must name the program seesaw-bot"))?;
         let folder = tempfile::tempdir_in(testbed.path(""))?.keep();
         let report = folder.join("report");
-        let (bots, path) = (bots.to_string(), report.display().to_string());
+        let bots = bots.to_string();
+        let path = report.display().to_string();
         let more = ["--rounds", "1", "--players", &bots, "--report", &path, link];
         let arguments = options.iter().chain(&more);
         Ok(Self { process: Process::start_group(program, arguments, &folder)?, report })

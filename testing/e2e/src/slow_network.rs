@@ -63,21 +63,29 @@ impl SlowNetwork {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         let address = listener.local_addr()?;
         let direction = |bandwidth| {
-            let (delay, free_at) = (network.round_trip / 2, Mutex::new(Instant::now()));
-            Arc::new(Direction { delay, bandwidth, free_at, bytes: AtomicUsize::new(0) })
+            Arc::new(Direction {
+                delay: network.round_trip / 2,
+                bandwidth,
+                free_at: Mutex::new(Instant::now()),
+                bytes: AtomicUsize::new(0),
+            })
         };
         let server =
             server.address().trim_start_matches("http://").trim_end_matches('/').to_owned();
-        let (up, down) = (direction(network.up), direction(network.down));
+        let up = direction(network.up);
+        let down = direction(network.down);
         let to_browser = Arc::clone(&down);
         let running = tokio::spawn(async move {
             while let Ok((browser, _)) = listener.accept().await {
-                let (up, down, server) = (Arc::clone(&up), Arc::clone(&to_browser), server.clone());
+                let up = Arc::clone(&up);
+                let down = Arc::clone(&to_browser);
+                let server = server.clone();
                 tokio::spawn(async move {
                     // The system has accepted the connection without the delay of its handshake.
                     sleep(network.round_trip).await;
                     let Ok(server) = TcpStream::connect(server).await else { return };
-                    let (browser, server) = (browser.into_split(), server.into_split());
+                    let browser = browser.into_split();
+                    let server = server.into_split();
                     tokio::join!(up.carry(browser.0, server.1), down.carry(server.0, browser.1));
                 });
             }

@@ -170,10 +170,9 @@ impl Testbed {
         let server = Server::start(host, &[], &folder.path().join("server")).await?;
         let home = RefCell::new(server.address().to_owned());
         let permits = RefCell::new(Some(permits));
-        let (players, programs) = (RefCell::default(), RefCell::default());
         Ok(Self {
-            players,
-            programs,
+            players: RefCell::default(),
+            programs: RefCell::default(),
             server,
             home,
             motion: Cell::new(Motion::Reduced),

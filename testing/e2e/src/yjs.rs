@@ -22,7 +22,8 @@ const LAUNCHER: &str = "const server = require('http').Server.prototype, { liste
 /// Starts the signalling server, and a server of the page.
 pub async fn serve(testbed: &Testbed) -> Result<Rc<Server>> {
     let path = |name| env::var(name).context("run this by `cargo xtask`, which bundles Yjs");
-    let (arguments, folder) = (["--eval", LAUNCHER, &path("YJS_SIGNALLING")?], testbed.path("yjs"));
+    let arguments = ["--eval", LAUNCHER, &path("YJS_SIGNALLING")?];
+    let folder = testbed.path("yjs");
     let signalling =
         testbed.keep(Process::start_group("node", arguments, &folder.join("signalling"))?);
     let port = until_port(&signalling, "port ");

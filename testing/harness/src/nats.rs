@@ -19,7 +19,8 @@ pub struct Nats {
 impl Nats {
     /// Starts `program`, and waits until it listens.
     pub fn start(program: impl AsRef<OsStr>, options: &[String]) -> Result<Self> {
-        let (mut command, address) = (Command::new(program), free_address());
+        let mut command = Command::new(program);
+        let address = free_address();
         command.args(["--addr=127.0.0.1", &format!("--port={}", address.port())]).args(options);
         let process = Process::start(&mut command)?;
         process.wait_for_port(address.port())?;

@@ -53,7 +53,8 @@ impl Process {
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir_all(folder).with_context(|| format!("can't create {}", folder.display()))?;
-        let (mut command, log) = (Command::new("sh"), NamedTempFile::new_in(folder)?);
+        let mut command = Command::new("sh");
+        let log = NamedTempFile::new_in(folder)?;
         command.args(["-c", SUPERVISOR, "supervisor"]).arg(&program).args(arguments);
         // Firefox refuses to run as root in the home directory of another user.
         command.env("TMPDIR", folder).env("HOME", folder);
@@ -61,7 +62,8 @@ impl Process {
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let mut process = Self::spawn(&mut command, log)?;
-        (process.name, process.leads_group) = (program.as_ref().display().to_string(), true);
+        process.name = program.as_ref().display().to_string();
+        process.leads_group = true;
         Ok(process)
     }
 
@@ -102,13 +104,15 @@ impl Process {
     }
 
     fn wait<T>(&self, poll: impl FnMut() -> Result<Option<T>>) -> Result<T> {
-        let (found, log) = (wait_until(self.timeout, poll)?, self.log()?);
+        let found = wait_until(self.timeout, poll)?;
+        let log = self.log()?;
         found.with_context(|| format!("waited {:?} for {}:\n{log}", self.timeout, self.name))
     }
 
     /// Looks once for a value in the output. Finding none is an error if the program has ended.
     fn find<T>(&self, parse: impl Fn(&str) -> Option<T>) -> Result<Option<T>> {
-        let (runs, log) = (self.child().try_wait()?.is_none(), self.log()?);
+        let runs = self.child().try_wait()?.is_none();
+        let log = self.log()?;
         let found = parse(&log);
         ensure!(runs || found.is_some(), "{} ended by itself, with the output:\n{log}", self.name);
         Ok(found)
@@ -176,7 +180,8 @@ mod tests {
 
     #[test]
     fn output_is_parsed_and_children_end_with_their_group() {
-        let (folder, script) = (tempfile::tempdir().unwrap(), "sleep 1000 & echo child $!; wait");
+        let folder = tempfile::tempdir().unwrap();
+        let script = "sleep 1000 & echo child $!; wait";
         let process = Process::start_group("sh", ["-c", script], folder.path()).unwrap();
         let child = process.wait_for_line("child").unwrap();
         // Until its new parent waits for it, the child is a zombie.

@@ -42,7 +42,8 @@ fn print_times(what: &str, times: impl Iterator<Item = Option<Duration>>) {
     let [Some(median), Some(most)] = [50, 100].map(|it| harness::percentile_ms(&times, it)) else {
         return;
     };
-    let (deaths, soon) = (times.len(), times.iter().filter(|it| it.as_millis() <= 2_000).count());
+    let deaths = times.len();
+    let soon = times.iter().filter(|it| it.as_millis() <= 2_000).count();
     println!(
         "{what}: median {median:.0} ms, at most {most:.0} ms, within 2 s after {soon} of {deaths} deaths"
     );

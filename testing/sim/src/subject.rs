@@ -82,7 +82,8 @@ impl FalseAlarms {
         let (report, lines) = simulation::run_with_only_bad_links(seed, verbose);
         let mut played = Played::from(report);
         if played.is_sound && played.tally.replaced > 0 {
-            (played.line, played.is_sound) = (format!("seed {seed} had a false alarm"), false);
+            played.line = format!("seed {seed} had a false alarm");
+            played.is_sound = false;
         }
         (lines, played)
     }

@@ -38,7 +38,8 @@ pub(crate) fn print_comparison() {
 
 /// The two cells of a row for one shape: its delays, and the most that one page sends.
 fn cells(relays: usize, conditions: Conditions) -> String {
-    let (mut delays, mut most_bytes) = (Vec::new(), 0);
+    let mut delays = Vec::new();
+    let mut most_bytes = 0;
     for seed in 0..SEEDS {
         let delivery = run(relays, conditions, seed);
         delays.extend(delivery.delays);

@@ -217,7 +217,8 @@ impl ByzantinePlayers {
 
     /// Draws a delta of which nothing can be true, whoever says it.
     fn impossible(&mut self, scene: &Scene, tab: TabId, stage: Option<&StageRecord>) -> Delta {
-        let (page, me) = (&scene.tabs[tab], scene.tabs[tab].replica());
+        let page = &scene.tabs[tab];
+        let me = scene.tabs[tab].replica();
         let victim = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victim].replica();
         let nobody = PlayerId::from_random(self.rng.bits());
@@ -341,7 +342,8 @@ impl ByzantinePlayers {
         tab: TabId,
         stage: Option<&StageRecord>,
     ) -> (&'static str, Vec<u8>) {
-        let (page, me) = (&scene.tabs[tab], scene.tabs[tab].replica());
+        let page = &scene.tabs[tab];
+        let me = scene.tabs[tab].replica();
         let victims_tab = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victims_tab].replica();
         let round = stage.map_or(FIRST_ROUND, |record| record.round);

@@ -152,7 +152,8 @@ impl Connections {
     /// Lets two ends try to connect once they know each other and one of them has a candidate.
     fn begin_to_connect(&mut self, env: &mut Environment, end: EndId) {
         let Some(remote) = self.ends[end].remote else { return };
-        let (one, other) = (&self.ends[end], &self.ends[remote]);
+        let one = &self.ends[end];
+        let other = &self.ends[remote];
         let ready = other.remote == Some(end)
             && one.offered != other.offered
             && one.candidates + other.candidates > 0
@@ -173,7 +174,8 @@ impl Connections {
         if ends.iter().any(|&end| self.ends[end].state == State::Closed) {
             return;
         }
-        let (one, other) = (self.ends[offerer].tab, self.ends[answerer].tab);
+        let one = self.ends[offerer].tab;
+        let other = self.ends[answerer].tab;
         let network = &mut env.network;
         if tries >= CONNECT_TRIES {
             for end in ends {
@@ -325,7 +327,8 @@ impl Connections {
         if other.remote != Some(end) || other.state == State::Closed {
             return;
         }
-        let (to, last) = (other.tab, other.inbound.last());
+        let to = other.tab;
+        let last = other.inbound.last();
         let lost = env.network.loses() && env.network.loses();
         if was_open && !other.is_severed && env.network.connects(tab, to) && !lost {
             let at = (env.queue.now() + env.network.delay(tab, to)).max(last);

@@ -84,9 +84,11 @@ pub fn run_with_lossy_crowd(
     players: usize,
     verbose: bool,
 ) -> (Report, Succession, Vec<String>) {
-    let (mut died_at, mut succession) = (None, Succession::default());
+    let mut died_at = None;
+    let mut succession = Succession::default();
     let mut observer = |observation: &Observation<'_>| {
-        let (scene, now) = (observation.scene(), observation.now());
+        let scene = observation.scene();
+        let now = observation.now();
         // No other page is closed in such a run.
         if observation.changed().1 == Change::Closed {
             died_at.get_or_insert(now);
@@ -118,7 +120,8 @@ struct Watch {
 
 impl Watch {
     fn look(&mut self, scene: &Scene) {
-        let (now, host) = (scene.env.now(), scene.tabs.host());
+        let now = scene.env.now();
+        let host = scene.tabs.host();
         if let (Some(died_at), Some(host)) = (self.died_at, host) {
             if have_a_host(scene) {
                 let hosts = self.former.into_iter().chain([host]);

@@ -88,7 +88,8 @@ impl Network {
 
     /// The shortest delay of a packet.
     pub(crate) fn least(&self, from: impl Into<MachineId>, to: impl Into<MachineId>) -> Duration {
-        let (from, to) = (from.into().index(), to.into().index());
+        let from = from.into().index();
+        let to = to.into().index();
         Duration::from_micros(self.lines[from].up_us + self.lines[to].down_us)
     }
 
@@ -98,7 +99,8 @@ impl Network {
         from: impl Into<MachineId>,
         to: impl Into<MachineId>,
     ) -> Duration {
-        let (from, to) = (from.into(), to.into());
+        let from = from.into();
+        let to = to.into();
         let jitter = self.rng.below(self.quality.jitter_us + 1);
         // The product of two uniform numbers: most packets have little jitter, some have much.
         let jitter =
@@ -123,7 +125,8 @@ impl Network {
         from: impl Into<MachineId>,
         to: impl Into<MachineId>,
     ) -> (Moment, Moment) {
-        let (from, to) = (from.into(), to.into());
+        let from = from.into();
+        let to = to.into();
         let mut sent = now;
         let mut wait = RETRANSMIT;
         while self.loses() && wait < RETRANSMIT * 32 {
@@ -140,13 +143,15 @@ impl Network {
 
     /// Whether packets arrive in both directions, which every handshake and stream needs.
     pub(crate) fn connects(&self, one: impl Into<MachineId>, other: impl Into<MachineId>) -> bool {
-        let (one, other) = (one.into(), other.into());
+        let one = one.into();
+        let other = other.into();
         self.reaches(one, other) && self.reaches(other, one)
     }
 
     /// A number that changes whenever either direction is mended.
     pub(crate) fn epoch(&self, one: impl Into<MachineId>, other: impl Into<MachineId>) -> u32 {
-        let (one, other) = (one.into(), other.into());
+        let one = one.into();
+        let other = other.into();
         let epoch = |path| self.epochs[self.position(path)];
         epoch((one, other)).wrapping_add(epoch((other, one)))
     }
@@ -176,7 +181,8 @@ impl Network {
         one: impl Into<MachineId>,
         other: impl Into<MachineId>,
     ) -> Duration {
-        let (one, other) = (one.into(), other.into());
+        let one = one.into();
+        let other = other.into();
         self.least(one, other).abs_diff(self.least(other, one)) + self.jitter()
     }
 
@@ -228,7 +234,8 @@ mod tests {
     #[test]
     fn a_path_that_two_faults_cut_works_after_both_are_mended() {
         let mut network = network(2);
-        let (one, other) = (MachineId::new(0), MachineId::new(1));
+        let one = MachineId::new(0);
+        let other = MachineId::new(1);
         let epoch = network.epoch(one, other);
         network.cut((one, other));
         network.cut((one, other));

@@ -76,7 +76,8 @@ mod tests {
     #[test]
     fn a_fast_message_does_not_overtake_a_slow_one() {
         let mut pipe = Pipe::default();
-        let (early, late) = (Moment::default(), Moment::default() + Duration::from_secs(1));
+        let early = Moment::default();
+        let late = Moment::default() + Duration::from_secs(1);
         assert_eq!(pipe.send("slow", late), late);
         assert_eq!(pipe.send("fast", early), late);
         assert_eq!(

@@ -77,7 +77,8 @@ impl Plan {
     pub(crate) fn with_one_deaf_page(rng: &mut Rng, seed: u64) -> Self {
         let mut plan = Self::with_only_bad_links(rng).with_paths(seed).without_faults();
         for player in &mut plan.players {
-            (player.pace, player.spectates) = (Duration::from_millis(83), false);
+            player.pace = Duration::from_millis(83);
+            player.spectates = false;
         }
         let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
         let kind = FaultKind::Deafness { span: rng.millis(1_000, 8_000) };
@@ -171,7 +172,8 @@ impl Plan {
             player.reach = rng.pick(reaches);
         }
         for _ in 0..rng.pick(&[0, 0, 1, 1, 2, 3]) {
-            let (when, victim) = (when(rng), victim(rng, self.players.len()));
+            let when = when(rng);
+            let victim = victim(rng, self.players.len());
             self.faults.push(Fault { when, victim, kind: path_fault(rng) });
         }
         self
@@ -184,7 +186,8 @@ impl Plan {
         for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
             let when =
                 When::During { phase: Phase::Playing, round: 1, after: rng.millis(4_000, 5_000) };
-            let (victim, span) = (victim(rng, self.players.len()), rng.millis(1_000, 8_000));
+            let victim = victim(rng, self.players.len());
+            let span = rng.millis(1_000, 8_000);
             let kind = rng.pick(&[FaultKind::Freeze { span }, FaultKind::Offline { span }]);
             self.faults.push(Fault { when, victim, kind });
         }
@@ -198,8 +201,12 @@ impl Plan {
         for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
             let when =
                 When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 5_000) };
-            let (victim, span) = (victim(rng, self.players.len()), rng.millis(300, 8_000));
-            self.faults.push(Fault { when, victim, kind: FaultKind::Deafness { span } });
+            let victim = victim(rng, self.players.len());
+            self.faults.push(Fault {
+                when,
+                victim,
+                kind: FaultKind::Deafness { span: rng.millis(300, 8_000) },
+            });
         }
         self
     }

@@ -117,12 +117,14 @@ fn play_with<T: Modelled>(
         let Scene { tabs, plan, .. } = world.scene();
         let visits =
             tabs.ids().zip(&plan.players).map(|(tab, it)| (tab, it.opens_at, Kept::Session));
-        let (busy_until, faults) = (Moment::default() + BUSY, plan.faults.clone());
-        let day = Day { visits: visits.collect(), busy_until, faults };
+        let faults = plan.faults.clone();
+        let day = Day { visits: visits.collect(), busy_until: Moment::default() + BUSY, faults };
         pass_day(&mut world, day);
     }
     let Scene { env, tabs, failure, .. } = world.into_scene();
-    let (players, ended_at, trace) = (tabs.len(), env.now(), env.trace.hash());
+    let players = tabs.len();
+    let ended_at = env.now();
+    let trace = env.trace.hash();
     (Report { seed, players, ended_at, trace, tally: env.tally, failure }, env.trace.into_lines())
 }
 

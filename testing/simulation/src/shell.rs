@@ -157,7 +157,8 @@ pub(crate) trait Shell {
             command @ (Command::Sign { .. } | Command::Verify { .. }) => {
                 let Some(answer) = IDEAL.answer(tabs[tab].key(), &command) else { return };
                 let answer = answer.try_into().expect("a signature is an input of the room");
-                let (life, input) = (tabs[tab].lives(), Box::new(answer));
+                let life = tabs[tab].lives();
+                let input = Box::new(answer);
                 let after = Duration::from_micros(env.rng.below(SIGNATURE_US));
                 env.queue.after(after, Event::Signature { tab, life, input });
             }

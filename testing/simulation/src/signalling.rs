@@ -104,9 +104,14 @@ impl IndexMut<SocketNo> for Sockets {
 
 impl Server {
     fn new(config: broker::Config, has_relay: bool) -> Self {
-        let (broker, relay) =
-            (Broker::new(config), has_relay.then(|| Relay::new(RelayConfig::default())));
-        Self { broker, relay, is_up: true, alarm: None, tickets: 0, sockets: BTreeMap::new() }
+        Self {
+            broker: Broker::new(config),
+            relay: has_relay.then(|| Relay::new(RelayConfig::default())),
+            is_up: true,
+            alarm: None,
+            tickets: 0,
+            sockets: BTreeMap::new(),
+        }
     }
 }
 
@@ -158,9 +163,9 @@ impl Signalling {
         address: Address,
         token: String,
     ) {
-        let (tab, wants_relay) = (page.id(), page.reach() != Reach::WithoutRelay);
+        let tab = page.id();
+        let wants_relay = page.reach() != Reach::WithoutRelay;
         let socket = SocketNo::new(self.sockets.0.len());
-        let (to_server, to_page) = (Pipe::default(), Pipe::default());
         let new = Socket {
             tab,
             id,
@@ -169,8 +174,8 @@ impl Signalling {
             is_held: true,
             wants_relay,
             is_severed: false,
-            to_server,
-            to_page,
+            to_server: Pipe::default(),
+            to_page: Pipe::default(),
         };
         self.sockets.0.push(new);
         self.held[tab.index()].insert(id, socket);
@@ -339,7 +344,8 @@ impl Signalling {
             return;
         }
         let Some(message) = self.sockets[socket].to_server.arrive() else { return };
-        let (is_severed, socket) = (self.sockets[socket].is_severed, broker_id(socket));
+        let is_severed = self.sockets[socket].is_severed;
+        let socket = broker_id(socket);
         match message {
             _ if is_severed || !self.server.sockets.contains_key(&socket) => {}
             FromPage::Message(message) => {

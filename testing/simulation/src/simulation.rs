@@ -33,7 +33,8 @@ pub(crate) fn play(
     let mut simulation = Simulation::new(plan(&mut rng), rng, verbose, observer);
     simulation.run();
     let scene = simulation.world.scene();
-    let (players, ended_at) = (scene.tabs.len(), scene.env.now());
+    let players = scene.tabs.len();
+    let ended_at = scene.env.now();
     let (tally, trace, failure, lines) = simulation.world.into_results();
     (Report { seed, players, ended_at, trace, tally, failure }, lines)
 }
@@ -123,7 +124,8 @@ mod slow {
         for (index, player) in (0..).zip(&mut plan.players) {
             // The host and its successor part, so that each group soon has a host.
             let opens_at = Moment::default() + Duration::from_millis(500 * index);
-            (player.opens_at, player.spectates) = (opens_at, false);
+            player.opens_at = opens_at;
+            player.spectates = false;
         }
         let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
         let span = rng.millis(12_000, 25_000);
@@ -141,7 +143,8 @@ mod slow {
             let page = &observation.scene().tabs[TabId::new(observation.changed().0)];
             let Some(session) = page.session() else { return };
             let Some(record) = session.state().stage() else { return };
-            let (key, now) = ((page.id(), record.round), page.local(observation.now()));
+            let key = (page.id(), record.round);
+            let now = page.local(observation.now());
             match Phase::of(session, now) {
                 Some(Phase::Countdown | Phase::Playing) => _ = running.insert(key),
                 Some(Phase::Result) => _ = ended.insert(key),

@@ -201,7 +201,8 @@ impl<W: Shell> Strike<'_, W> {
         let Scene { tabs, .. } = self.world.scene();
         let Some(host) = tabs.host().filter(|&host| host != tab) else { return false };
         let Some(session) = tabs[host].running() else { return false };
-        let (player, host_term) = (tabs[tab].player(), session.room_state().host_term());
+        let player = tabs[tab].player();
+        let host_term = session.room_state().host_term();
         let knows_host = |tab: &Tab<W::Program>| {
             tab.session().is_some_and(|session| session.room_state().host_term() == host_term)
         };
@@ -280,7 +281,8 @@ impl<W: Shell> Strike<'_, W> {
 
     fn cut_one_way(&mut self, tab: TabId, to: usize, span: Duration) -> bool {
         let machines = self.world.scene().env.network.server().index() + 1;
-        let (from, to) = (MachineId::from(tab), MachineId::new(to % machines));
+        let from = MachineId::from(tab);
+        let to = MachineId::new(to % machines);
         from != to && self.cut(vec![(from, to)], None, span)
     }
 

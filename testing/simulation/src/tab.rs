@@ -190,7 +190,8 @@ impl<P: Program> Tab<P> {
         seed: u64,
         spectates: bool,
     ) -> Config {
-        let (tab, incarnation) = (self.id, self.lives);
+        let tab = self.id;
+        let incarnation = self.lives;
         self.lives += 1;
         let mut profile = profile(tab);
         if spectates {
@@ -421,7 +422,9 @@ impl<P: Program> Tab<P> {
 
     /// The next page has this key, and no saved session. Another key makes it another player.
     pub(crate) fn start_afresh(&mut self, game: GameId, key: PublicKey) {
-        (self.key, self.player, self.saved) = (key, PlayerId::of(game, key), None);
+        self.key = key;
+        self.player = PlayerId::of(game, key);
+        self.saved = None;
     }
 
     pub(crate) const fn has_left(&self) -> bool {

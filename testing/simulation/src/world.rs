@@ -57,7 +57,8 @@ impl<'o> World<'o> {
     pub(crate) fn plan_openings(&mut self) {
         let Scene { plan, env, .. } = &mut self.scene;
         for (index, player) in plan.players.iter().enumerate() {
-            let (tab, at) = (TabId::new(index), player.opens_at);
+            let tab = TabId::new(index);
+            let at = player.opens_at;
             env.queue.at(at, Event::OpenPage { tab });
             let look = at + self.users.first_look();
             env.queue.at(look, Event::Look { tab });
@@ -125,7 +126,8 @@ impl Shell for World<'_> {
         }
         let seed = env.rng.bits();
         let config = page.next_config(invitation, seed, self.users.spectates(tab));
-        let (life, restored) = (config.incarnation, config.saved.is_some());
+        let life = config.incarnation;
+        let restored = config.saved.is_some();
         env.note(|| format!("{tab} opens, life {life}, saved {restored}"));
         env.tally.pages += 1;
         page.open(config, env.now());
@@ -161,8 +163,8 @@ impl Shell for World<'_> {
 
     fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<GameEvent>) -> Change {
         let session = self.scene.tabs[tab].session().expect("only an open page has transfers");
-        let (before, former) =
-            (BeforeInput::of_transfer(session, &transfer), followed_term(session));
+        let before = BeforeInput::of_transfer(session, &transfer);
+        let former = followed_term(session);
         let is_release = matches!(transfer, Transfer::Input(Input::Verified { .. }));
         let is_hand_over = matches!(&transfer, Transfer::Input(input) if is_hand_over(input));
         if is_hand_over {
@@ -212,7 +214,8 @@ impl Shell for World<'_> {
     fn check_session(&mut self, tab: TabId, change: Change) {
         let wake = self.scene.tabs[tab].session().and_then(Session::next_wake);
         self.scene.env.trace.mix(wake.unwrap_or_default().as_micros());
-        let (tally, outputs) = (&mut self.scene.env.tally, take(&mut self.outputs));
+        let tally = &mut self.scene.env.tally;
+        let outputs = take(&mut self.outputs);
         tally.outputs = tally.outputs.max(outputs);
         if outputs > OUTPUTS {
             self.fail(Violation::QueueOver { tab });
@@ -283,8 +286,8 @@ impl World<'_> {
     /// The user of a tab presses a key.
     pub(crate) fn press(&mut self, tab: TabId, run: u32) {
         let page = &self.scene.tabs[tab];
-        let (is_at_once, gets_keys) =
-            (page.is_deaf() || page.running().is_some(), page.gets_keys());
+        let is_at_once = page.is_deaf() || page.running().is_some();
+        let gets_keys = page.gets_keys();
         let Some((press, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
         self.plan_press(tab, &next);
         if is_at_once {
@@ -321,7 +324,8 @@ impl World<'_> {
                 let env = &mut self.scene.env;
                 env.tally.fault(forgery.kind);
                 env.note(|| format!("BYZANTINE {tab}: {forgery:?}"));
-                let (link, channel) = (forgery.link, forgery.channel);
+                let link = forgery.link;
+                let channel = forgery.channel;
                 for _ in 0..forgery.times {
                     let bytes = forgery.bytes.clone().into();
                     self.transmit(tab, Command::Send { link, channel, bytes });

@@ -104,7 +104,8 @@ mod tests {
     fn a_new_a_changed_and_a_renamed_file_change_the_fingerprint() {
         let folder = tempfile::tempdir().unwrap();
         let print = || fingerprint("", &[folder.path().to_owned()]).unwrap();
-        let (one, two) = (folder.path().join("one"), folder.path().join("below/two"));
+        let one = folder.path().join("one");
+        let two = folder.path().join("below/two");
         fs::create_dir(folder.path().join("below")).unwrap();
         let mut seen = BTreeSet::from([print()]);
         fs::write(&one, "a").unwrap();

@@ -50,7 +50,8 @@ fn follow(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<St
     let mut child = command.spawn().with_context(|| format!("can't start `{name}`"))?;
     // The reader sees the end of the output only after the command's writers are closed.
     drop(command);
-    let (mut output, mut line) = (String::new(), Vec::new());
+    let mut output = String::new();
+    let mut line = Vec::new();
     for byte in BufReader::new(reader).bytes().chain([Ok(b'\n')]) {
         match byte.context("can't read a program's output")? {
             b'\r' | b'\n' if line.is_empty() => {}

@@ -119,14 +119,13 @@ impl Tunnel {
         thread::spawn(move || {
             lines.try_for_each(|line| send.send(String::from_utf8_lossy(&line).into_owned()))
         });
-        let (last_lines, deadline) = (VecDeque::new(), Some(Instant::now() + CONNECT_TIMEOUT));
         Ok(Self {
             child,
             log,
-            last_lines,
+            last_lines: VecDeque::new(),
             url: None,
             is_connected: false,
-            deadline,
+            deadline: Some(Instant::now() + CONNECT_TIMEOUT),
             _config: config,
         })
     }

@@ -75,7 +75,8 @@ fn stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Install
     let cargo = workspace.cargo("build --package xtask-play --bin bindgen-stand-in");
     let built = program::executables(step, cargo, |_| true)?.pop();
     let built = built.context("cargo has not said where the stand-in for wasm-bindgen is")?;
-    let (name, folder) = ("wasm-bindgen", workspace.scratch().join("stand-in"));
+    let name = "wasm-bindgen";
+    let folder = workspace.scratch().join("stand-in");
     let copy = folder.join(name).with_extension(consts::EXE_EXTENSION);
     files::update(&copy, &fs::read(built)?)?;
     files::permit(&copy, 0o755)?;

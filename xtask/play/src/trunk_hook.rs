@@ -103,7 +103,8 @@ fn guard(mut server: Command, trunk: Pid) -> Result<()> {
 }
 
 fn is_running(system: &mut System, id: Pid) -> bool {
-    let (only, nothing) = (ProcessesToUpdate::Some(&[id]), ProcessRefreshKind::nothing());
+    let only = ProcessesToUpdate::Some(&[id]);
+    let nothing = ProcessRefreshKind::nothing();
     system.refresh_processes_specifics(only, true, nothing);
     system.process(id).is_some_and(|process| process.status() != ProcessStatus::Zombie)
 }

@@ -19,7 +19,8 @@ use crate::example::Project;
 /// A tool can't be installed, or a page does not build.
 pub(super) fn build_for(step: &Step, workspace: &Workspace, program: &mut Command) -> Result<()> {
     let toolbox = Toolbox::obtain(step, workspace, &[&ESBUILD, &YJS])?;
-    let (packages, bundle) = (toolbox.packages(&YJS)?, workspace.scratch().join("yjs.js"));
+    let packages = toolbox.packages(&YJS)?;
+    let bundle = workspace.scratch().join("yjs.js");
     let mut esbuild =
         toolbox.command("esbuild", "bench/library/yjs.js --bundle --minify --format=esm")?;
     esbuild.current_dir(workspace.root()).env("NODE_PATH", packages);

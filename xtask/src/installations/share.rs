@@ -15,8 +15,8 @@ const RESTART_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// `play` is the command, which may take `timeout` to build the game in the repository at `root`.
 pub(super) fn check(mut play: Command, root: &Path, timeout: Duration) -> Result<()> {
-    let (path, id_file) =
-        (env::var_os("PATH").unwrap_or_default(), tempfile::NamedTempFile::new()?);
+    let path = env::var_os("PATH").unwrap_or_default();
+    let id_file = tempfile::NamedTempFile::new()?;
     let path = iter::once(root.join("xtask/play/stand-in")).chain(env::split_paths(&path));
     play.env("PATH", env::join_paths(path)?).env("TUNNEL_PIDFILE", id_file.path());
     play.args(["--no-open", "--port", "0"]);

@@ -28,7 +28,8 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
                 .cargo(&format!("tree {options} --prefix none --color never --format {{p}}:{{f}}")),
         )
     };
-    let (tested, mut violations) = (tree(USUAL_PACKAGES)?, Vec::new());
+    let tested = tree(USUAL_PACKAGES)?;
+    let mut violations = Vec::new();
     for (build, packages, shared) in BUILDS {
         let built = tree(&format!("{packages} --edges no-dev"))?;
         violations.extend(shared.iter().filter_map(|name| compare(build, name, &built, &tested)));

@@ -38,7 +38,8 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
 
 impl Repository {
     fn read(root: &Path) -> Result<Self> {
-        let (mut files, mut folders) = (BTreeMap::new(), vec![String::new()]);
+        let mut files = BTreeMap::new();
+        let mut folders = vec![String::new()];
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(root.join(&folder))? {
                 let entry = entry?;
@@ -143,7 +144,8 @@ fn links(document: &str) -> Vec<(usize, String)> {
 
 /// The anchors that GitHub gives the headings. It numbers those of repeated headings from 1.
 fn anchors(document: &str) -> BTreeSet<String> {
-    let (mut anchors, mut heading) = (BTreeSet::new(), String::new());
+    let mut anchors = BTreeSet::new();
+    let mut heading = String::new();
     for event in Parser::new(document) {
         match event {
             Event::Start(Tag::Heading { .. }) => heading.clear(),
@@ -151,7 +153,8 @@ fn anchors(document: &str) -> BTreeSet<String> {
             Event::End(TagEnd::Heading(_)) => {
                 let mut plain = heading.to_lowercase().replace(' ', "-");
                 plain.retain(|letter| letter.is_alphanumeric() || "-_".contains(letter));
-                let (mut anchor, mut repetitions) = (plain.clone(), 0);
+                let mut anchor = plain.clone();
+                let mut repetitions = 0;
                 while !anchors.insert(anchor) {
                     repetitions += 1;
                     anchor = format!("{plain}-{repetitions}");

@@ -30,7 +30,8 @@ pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path
     simulate.arg(&index);
     let plan = capture(simulate)?;
     step.begin(&format!("unpacking {packages} into {}", home.display()));
-    let (archives, root) = (tempfile::tempdir()?, home.join("root"));
+    let archives = tempfile::tempdir()?;
+    let root = home.join("root");
     let mut download = apt_get(step, "download")?;
     download.arg(&index).args(planned(&plan)).current_dir(archives.path());
     run_quietly(step, download)?;

@@ -50,7 +50,8 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
 /// Unpacks the package as it would be published, and compiles it with the oldest versions of its
 /// direct dependencies.
 fn check_oldest_dependencies(step: &Step, workspace: &Workspace) -> Result<()> {
-    let (packages, unpacked) = (Packages::make(step, workspace)?, tempfile::tempdir()?);
+    let packages = Packages::make(step, workspace)?;
+    let unpacked = tempfile::tempdir()?;
     let folder = unpacked.path().join(packages.unpack(PACKAGE, unpacked.path())?);
     packages.stand_in_for_registry(&folder)?;
     let manifest = folder.join("Cargo.toml");

@@ -53,7 +53,8 @@ pub(super) fn check(step: &Step, workspace: &Workspace) -> Result<()> {
 
 /// The scripts to check, relative to `root`.
 fn scripts(root: &Path) -> Result<Vec<PathBuf>> {
-    let (mut scripts, mut folders) = (Vec::new(), vec![PathBuf::new()]);
+    let mut scripts = Vec::new();
+    let mut folders = vec![PathBuf::new()];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(root.join(&folder))? {
             let entry = entry?;

@@ -37,9 +37,11 @@ fn main() -> ExitCode {
 
 /// Returns whether there is such an operation.
 fn run<S: Subject>(operation: &str, size: u64) -> bool {
-    let (ours, others) = (entries(1, size), entries(2, size));
+    let ours = entries(1, size);
+    let others = entries(2, size);
     let merge = |theirs: &[_]| {
-        let (mut state, message) = (S::build(&ours), S::build(theirs));
+        let mut state = S::build(&ours);
+        let message = S::build(theirs);
         let rest = measured(|| state.join(message));
         drop(black_box((state, rest)));
     };
@@ -50,7 +52,8 @@ fn run<S: Subject>(operation: &str, size: u64) -> bool {
         "merge of one known entry" => merge(&ours[..1]),
         "merge of one new entry" => merge(&others[..1]),
         "increment of the own replica" => {
-            let (mut state, own) = (S::build(&ours), ours[ours.len() / 2].0);
+            let mut state = S::build(&ours);
+            let own = ours[ours.len() / 2].0;
             state.increment(own);
             measured(|| state.increment(black_box(own)));
             black_box(state);

@@ -21,7 +21,8 @@ fn twenty_rows_that_are_left_of_100_000_take_under_4_kb() {
         seed = seed * 48_271 % 0x7fff_ffff;
         usize::try_from(seed).unwrap() % bound
     };
-    let (mut document, mut ids) = (Document::default(), Vec::new());
+    let mut document = Document::default();
+    let mut ids = Vec::new();
     for round in 0..100 {
         edit(&mut document, below(20), |list| {
             for _ in 0..1_000 {

@@ -36,7 +36,8 @@ pub(super) async fn visit(stream: &mut TcpStream, response: &mut Vec<u8>) -> Res
         Ipv4Addr::from(reader)
     );
     let hand_off = |clock: u8, p: &str, tokens: &[Value]| {
-        let (client, amount) = (format!("{reader:032x}"), json!({ "p": p, "n": "0" }));
+        let client = format!("{reader:032x}");
+        let amount = json!({ "p": p, "n": "0" });
         let view = json!({ "client": client, "clock": clock, "amount": amount, "tokens": tokens });
         let body = view.to_string();
         format!(

@@ -80,8 +80,11 @@ impl<P> Broker<P> {
         if same_client {
             return self.close(now, socket, CloseReason::Replaced);
         }
-        let (message, charged_to) = (Envelope::bare(Kind::IdTaken), client.source);
-        self.command(Command::Send { socket, message, charged_to });
+        self.command(Command::Send {
+            socket,
+            message: Envelope::bare(Kind::IdTaken),
+            charged_to: client.source,
+        });
         self.close(now, socket, CloseReason::Taken);
     }
 }

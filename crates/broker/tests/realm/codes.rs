@@ -177,7 +177,8 @@ fn a_refused_client_loses_its_id() {
 
 #[test]
 fn a_source_has_one_budget_at_all_nodes() {
-    let (mut first, mut second) = (realm(), Realm::new(Config::default()));
+    let mut first = realm();
+    let mut second = Realm::new(Config::default());
     second.input(Input::Appeared { id: PeerId::new(&code(RIGHT)).expect("an id") });
     (0..8).for_each(|number| drop(knock(&mut first, 1, number)));
     for event in first.events.iter().chain(&first.events) {

@@ -44,8 +44,8 @@ impl Replay {
             }
             "send" => {
                 let message = serde_json::from_str(details).expect("messages are JSON");
-                let (socket, bytes) = (self.sockets[client], details.len());
-                self.input(Input::Received { socket, message, bytes });
+                let socket = self.sockets[client];
+                self.input(Input::Received { socket, message, bytes: details.len() });
             }
             "close" => self.input(Input::Closed { socket: self.sockets[client] }),
             "expire" => {
@@ -104,14 +104,16 @@ fn the_broker_answers_as_the_official_server() {
     let mut stories = 0;
     for story in TRANSCRIPTS.split("\n\n").filter(|story| !story.trim().is_empty()) {
         stories += 1;
-        let (mut replay, mut expected) = (Replay::new(), Vec::new());
+        let mut replay = Replay::new();
+        let mut expected = Vec::new();
         let compare = |replay: &mut Replay, expected: &mut Vec<&str>| {
             assert_eq!(std::mem::take(&mut replay.received), std::mem::take(expected), "{story}");
         };
         for line in story.lines().filter(|line| !line.starts_with('#')) {
             let mut words = line.splitn(4, ' ');
             let mut word = || words.next().unwrap_or_default();
-            let (direction, client) = (word(), word());
+            let direction = word();
+            let client = word();
             if direction == "<" {
                 expected.push(line);
                 continue;

@@ -169,13 +169,16 @@ impl Model {
             self.queued.iter().filter(is_counted).count() * charged_bytes(100)
         };
         // Each sender has a source of its own.
-        let (of_peer, of_sender) = (count(&|q| q.dst == dst), count(&|q| q.src == src));
+        let of_peer = count(&|q| q.dst == dst);
+        let of_sender = count(&|q| q.src == src);
         let of_sender_to_peer = count(&|q| q.dst == dst && q.src == src);
         let has_room = |held: usize, total: usize, capacity: usize, divisor: usize| {
-            let (added, free) = (charged_bytes(100), capacity - total);
+            let added = charged_bytes(100);
+            let free = capacity - total;
             added <= free && (held == 0 || (held + added) * divisor <= free)
         };
-        let (total, limits) = (count(&|_| true), config());
+        let total = count(&|_| true);
+        let limits = config();
         let admitted = of_route().count() < 3
             && has_room(of_sender_to_peer, of_peer, limits.max_queued_bytes_per_peer, 2)
             && has_room(of_sender, total, limits.max_queued_bytes, 8)

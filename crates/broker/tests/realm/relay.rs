@@ -17,8 +17,11 @@ fn source(number: u8) -> Source {
 }
 
 fn id(game: u64, player: u64) -> PeerId {
-    let (game, player) = (GameId::from_random(game), PlayerId::from_random(player));
-    PeerId::new(&Address::Player { game, player }.to_peer_id()).expect("an address is an id")
+    PeerId::new(
+        &Address::Player { game: GameId::from_random(game), player: PlayerId::from_random(player) }
+            .to_peer_id(),
+    )
+    .expect("an address is an id")
 }
 
 /// Registers a player on the socket with its number.
@@ -73,8 +76,8 @@ fn frames_follow_a_player_to_its_new_socket() {
 
 #[test]
 fn beyond_each_limit_live_frames_are_dropped_and_control_frames_wait() {
-    let (tight, usual) =
-        (Rate { burst_bytes: 1_000, bytes_per_second: 100 }, RelayConfig::default());
+    let tight = Rate { burst_bytes: 1_000, bytes_per_second: 100 };
+    let usual = RelayConfig::default();
     // Player 1 floods. Player 2 shares its game, and player 3 its address.
     for (config, are_limited) in [
         (RelayConfig { client_rate: tight, ..usual }, [true, false, false]),
@@ -103,7 +106,8 @@ fn beyond_each_limit_live_frames_are_dropped_and_control_frames_wait() {
 fn a_hundred_relayed_players_of_one_address_stay_below_the_limits() {
     let mut relay = Relay::new(RelayConfig::default());
     (0..100).for_each(|player| join(&mut relay, 1, player, 1));
-    let (of_host, of_guest) = (frame(Channel::Live, 1, 710), frame(Channel::Live, 0, 100));
+    let of_host = frame(Channel::Live, 1, 710);
+    let of_guest = frame(Channel::Live, 0, 100);
     for step in 0..60 * 50 {
         let now = START + Duration::from_millis(20 * step);
         let guests = (1..100).map(|guest| (guest, &of_guest));

@@ -56,8 +56,8 @@ fn a_wrong_key_is_refused() {
 
 #[test]
 fn overlong_ids_and_tokens_are_refused() {
-    let (long_id, long_token) =
-        ("x".repeat(limits::PEER_ID_BYTES + 1), "x".repeat(limits::TOKEN_BYTES + 1));
+    let long_id = "x".repeat(limits::PEER_ID_BYTES + 1);
+    let long_token = "x".repeat(limits::TOKEN_BYTES + 1);
     assert_eq!(realm().connect(1, &long_id, "t"), refused(1, ConnectRefusal::TooLong));
     assert_eq!(realm().connect(1, "alice", &long_token), refused(1, ConnectRefusal::TooLong));
 }
@@ -201,7 +201,8 @@ fn the_same_token_resumes_with_open_and_closes_the_old_socket() {
     );
     let effects = realm.receive(2, to(Kind::Offer, "alice", 7));
     assert_eq!(effects, sent(3, relayed(Kind::Offer, "bob", "alice", 7)));
-    let (replaced, socket) = (SocketId(1), SocketId(3));
+    let replaced = SocketId(1);
+    let socket = SocketId(3);
     assert!(realm.events.contains(&Event::Resumed { socket, id: id("alice"), replaced }));
 }
 

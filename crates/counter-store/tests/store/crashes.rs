@@ -242,7 +242,8 @@ fn a_lost_log_is_an_error_unless_the_store_was_at_rest() {
     let busy = disk.synced_copy();
     store.rest().expect("there is room");
     for lose in LOSSES {
-        let (busy, resting) = (busy.synced_copy(), disk.synced_copy());
+        let busy = busy.synced_copy();
+        let resting = disk.synced_copy();
         lose(&busy);
         lose(&resting);
         for found in [read(&busy), Store::open(busy.clone(), 2, LOG_BYTES).map(|(_, pairs)| pairs)]

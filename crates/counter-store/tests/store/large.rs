@@ -19,7 +19,8 @@ fn steps(stride: u32) -> u64 {
 /// A new node gets its counters in the order of their hashes.
 #[test]
 fn a_large_commit_writes_no_more_pages_if_its_rows_are_scattered() {
-    let (sorted, scattered) = (steps(1), steps(7_919));
+    let sorted = steps(1);
+    let scattered = steps(7_919);
     assert!(scattered <= sorted + sorted / 10, "{scattered} steps in place of {sorted}");
 }
 

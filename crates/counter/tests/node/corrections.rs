@@ -69,7 +69,8 @@ fn a_retired_counter_leaves_room_at_all_nodes_until_somebody_counts_on_it() {
     assert_eq!(count(&mut shells[0], "page-a").and(count(&mut shells[1], "page-junk")), Ok(()));
     meet(&mut shells);
     meet(&mut shells);
-    let (away, full) = (shells[1].rows.clone(), Err(Refusal::TooManyCounters { most: 3 }));
+    let away = shells[1].rows.clone();
+    let full = Err(Refusal::TooManyCounters { most: 3 });
     assert_eq!(count(&mut shells[0], "page-b"), full);
     let retire = [("page-junk", Correction::Retire), ("page-never", Correction::Retire)];
     assert_eq!(correct(&mut shells[0], &retire), Ok(()));
@@ -88,7 +89,8 @@ fn a_retired_counter_leaves_room_at_all_nodes_until_somebody_counts_on_it() {
 
 #[test]
 fn corrections_that_are_refused_or_not_stored_change_nothing() {
-    let (mut shell, five) = (node(1, Rows::new()), Correction::Set(5));
+    let mut shell = node(1, Rows::new());
+    let five = Correction::Set(5);
     let too_many = ["page-a", "page-b", "page-c"].map(|name| (name, five));
     assert_eq!(correct(&mut shell, &too_many), Err(Refusal::TooManyCounters { most: 3 }));
     assert_eq!(correct(&mut shell, &[("page-a", five), ("x", five)]), Err(Refusal::UnknownCounter));

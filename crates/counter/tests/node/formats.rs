@@ -25,7 +25,8 @@ fn id(last: u8) -> Vec<u8> {
 
 #[test]
 fn messages_between_nodes_keep_their_bytes() {
-    let (to, counter) = (Incarnation(2), world());
+    let to = Incarnation(2);
+    let counter = world();
     let entries = vec![(Incarnation(1), Value { p: 300, n: 2 })];
     let name = b"\x05world".to_vec();
     let entry = [vec![1], id(1), vec![0xac, 2, 2]].concat();
@@ -64,7 +65,8 @@ fn messages_between_nodes_keep_their_bytes() {
 
 #[test]
 fn messages_about_many_counters_keep_their_bytes() {
-    let (to, request) = (Incarnation(2), 7);
+    let to = Incarnation(2);
+    let request = 7;
     let counts = vec![(world(), vec![(Incarnation(1), Value { p: 300, n: 2 })])];
     let ranges = vec![(Range { digits: 16, first: 3 }, 4)];
     let parts = vec![None, Some([5; 16])];

@@ -29,7 +29,8 @@ fn visit(client: &mut HandOffCounter, shell: &mut Shell) {
 
 #[test]
 fn a_hand_off_takes_two_requests_and_leaves_no_trace() {
-    let (mut shell, mut client) = (Shell::new(1), client(7, (5, 2)));
+    let mut shell = Shell::new(1);
+    let mut client = client(7, (5, 2));
     visit(&mut client, &mut shell);
     assert_eq!((shell.value(), shell.node.numbers().slots), (Value::default(), 1));
     visit(&mut client, &mut shell);
@@ -61,7 +62,8 @@ fn the_state_does_not_grow_with_the_clients() {
 
 #[test]
 fn a_crash_of_the_node_between_any_two_requests_costs_nothing() {
-    let (mut shell, mut client) = (Shell::new(1), client(7, (5, 2)));
+    let mut shell = Shell::new(1);
+    let mut client = client(7, (5, 2));
     let first = ClientView::of(&client);
     visit(&mut client, &mut shell);
     shell = shell.restart();
@@ -143,7 +145,8 @@ fn slots_are_bounded_by_number_and_by_age() {
 /// It has pressed again since it has made its token.
 #[test]
 fn a_token_for_an_old_slot_counts_although_all_slots_are_taken() {
-    let (mut shell, mut client) = (Shell::new(1), client(7, (5, 2)));
+    let mut shell = Shell::new(1);
+    let mut client = client(7, (5, 2));
     visit(&mut client, &mut shell);
     client.add(&(1, 0)).unwrap();
     for id in 1..limits::SLOTS as u128 {

@@ -154,7 +154,8 @@ fn the_commits_of_a_new_node_do_not_grow_with_the_time_that_it_fetches() {
 fn nodes_agree_after_lost_and_repeated_messages_failed_commits_and_crashes() {
     for seed in 0..40 {
         let mut choose = choices(seed);
-        let (mut shells, mut expected) = (realm(0), BTreeMap::new());
+        let mut shells = realm(0);
+        let mut expected = BTreeMap::new();
         for _ in 0..30 {
             let at = choose(3);
             shells[at].work();

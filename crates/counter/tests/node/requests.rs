@@ -76,7 +76,8 @@ fn what_the_store_refuses_is_not_counted_and_may_be_repeated() {
     let mut shell = Shell::new(1);
     shell.add(1, None);
     shell.work();
-    let (one, two) = (shell.add(3, Some("a")), shell.add(4, None));
+    let one = shell.add(3, Some("a"));
+    let two = shell.add(4, None);
     let kept = shell.commit();
     let three = shell.add(5, None);
     shell.handle(Input::CommitFailed);

@@ -38,7 +38,9 @@ fn transcript(seed: u64) -> (Vec<Value>, Vec<ClientView>) {
     let mut choose = choices(seed);
     let mut shells: Vec<_> = (1..=NODES as u128).map(Shell::new).collect();
     let mut end = HandOffCounter::new(CLIENT.0, 1).with_limits(0, limits::TOKENS);
-    let (mut steps, mut views, mut answers) = (Vec::new(), vec![ClientView::of(&end)], Vec::new());
+    let mut steps = Vec::new();
+    let mut views = vec![ClientView::of(&end)];
+    let mut answers = Vec::new();
     // Most messages are the newest one.
     let mut age = choices(!seed);
     let mut any_of = |length: usize| length - 1 - if age(4) == 0 { age(length.min(9)) } else { 0 };
@@ -47,7 +49,8 @@ fn transcript(seed: u64) -> (Vec<Value>, Vec<ClientView>) {
         if let Ok(Answer::HandOff(answer)) = shells[choose(NODES)].hand_off(view) {
             answers.push(answer);
         }
-        let (p, n) = (choose(10) as u64, choose(2) as u64);
+        let p = choose(10) as u64;
+        let n = choose(2) as u64;
         end.add(&(p, n)).expect("it is small");
         let answer = (choose(5) > 0).then(|| answers[any_of(answers.len())]);
         if let Some(answer) = answer {

@@ -97,8 +97,12 @@ impl Shell {
         counter: &str,
         view: ClientView,
     ) -> Result<Answer, Refusal> {
-        let (request, counter) = (self.next_request(), counter.parse().expect("a valid name"));
-        self.handle(Input::HandOff { request, counter, view });
+        let request = self.next_request();
+        self.handle(Input::HandOff {
+            request,
+            counter: counter.parse().expect("a valid name"),
+            view,
+        });
         let answers = self.work().answers;
         answers.into_iter().find(|(answered, _)| *answered == request).expect("an answer").1
     }

@@ -148,7 +148,8 @@ impl<'a, T> Iterator for Tail<'a, T> {
 
 /// `partition_point`, without the layers of calls that remain of it in a build for size.
 fn bisect<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
-    let (mut low, mut high) = (0, items.len());
+    let mut low = 0;
+    let mut high = items.len();
     while low < high {
         let middle = (low + high) / 2;
         if is_before(&items[middle]) {

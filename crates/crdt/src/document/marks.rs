@@ -37,13 +37,18 @@ impl Marks {
         match &mut self.0 {
             Some(stamp) if Arc::ptr_eq(&stamp.edit, edit) => {
                 if stamp.place != place {
-                    (stamp.place, stamp.touched) = (place, None);
+                    stamp.place = place;
+                    stamp.touched = None;
                 }
             }
             _ => {
                 let touched = (!visit.is_whole).then(ByDot::default);
-                let (edit, allocated) = (Arc::clone(edit), Dots::default());
-                self.0 = Some(Box::new(Stamp { edit, place, touched, allocated }));
+                self.0 = Some(Box::new(Stamp {
+                    edit: Arc::clone(edit),
+                    place,
+                    touched,
+                    allocated: Dots::default(),
+                }));
             }
         }
     }

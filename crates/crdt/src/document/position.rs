@@ -92,7 +92,8 @@ impl Position {
 
     #[expect(clippy::cast_possible_wrap, reason = "each half has 32 bits")]
     fn new(mut digits: Vec<i64>, id: Dot) -> Self {
-        let (high, low) = ((id.writer >> 32) as i64, (id.writer & 0xffff_ffff) as i64);
+        let high = (id.writer >> 32) as i64;
+        let low = (id.writer & 0xffff_ffff) as i64;
         digits.extend_from_slice(&[END, high, low, id.number.into()]);
         Self(digits.into())
     }
@@ -154,11 +155,13 @@ fn below<'a>(prefix: &[i64], position: Option<&'a Position>) -> &'a [i64] {
 
 /// The fewest digits between two others. An empty bound is no bound.
 fn digits_between(low: &[i64], high: &[i64]) -> Vec<i64> {
-    let (mut low, mut high) = (low.iter().copied(), high.iter().copied());
+    let mut low = low.iter().copied();
+    let mut high = high.iter().copied();
     let mut digits = Vec::new();
     let mut is_below_high = false;
     loop {
-        let (low, high) = (low.next().unwrap_or(END), high.next().filter(|_| !is_below_high));
+        let low = low.next().unwrap_or(END);
+        let high = high.next().filter(|_| !is_below_high);
         if let Some(digit) = digit_between(low, high) {
             digits.push(digit);
             return digits;

@@ -98,8 +98,11 @@ impl Tree {
         // A tree with an index is the result of merges, such as the join of a store's pieces.
         if self.is_empty() && delta.children.len() == delta.nodes.len() {
             *self = delta.clone();
-            let (seen, added) = (self.seen.spans().collect(), self.nodes.iter().cloned().collect());
-            return Diff { seen, added, ..Diff::default() };
+            return Diff {
+                seen: self.seen.spans().collect(),
+                added: self.nodes.iter().cloned().collect(),
+                ..Diff::default()
+            };
         }
         if self.children.len() != self.nodes.len() {
             for node in self.nodes.iter() {

@@ -63,9 +63,16 @@ pub(crate) fn write<T: Shared>(value: &mut T, parents: &[Dot], writer: &Writer<'
 pub(crate) fn remove<T: Shared>(dot: Dot, visit: Visit<'_>, writer: &Writer<'_>) {
     writer.remove(dot);
     if writer.is_outdated {
-        let (unreadable, unknown) = (&RefCell::default(), Some(&writer.unknown_removed));
-        let reader = Reader { tree: writer.tree, scope: Scope::All, unreadable, unknown };
-        let (mut value, parents, mut visit) = (T::empty(), [dot], visit);
+        let unknown = Some(&writer.unknown_removed);
+        let reader = Reader {
+            tree: writer.tree,
+            scope: Scope::All,
+            unreadable: &RefCell::default(),
+            unknown,
+        };
+        let mut value = T::empty();
+        let parents = [dot];
+        let mut visit = visit;
         visit.step = Step::Read(&reader);
         value.visit(visit.enter(&parents, true));
         attach(&mut value, &parents, &reader);
@@ -83,7 +90,8 @@ fn for_fields(value: &mut impl Shared, act: &dyn Fn(u32, Kind, &mut Unknown)) {
 
 /// The unknown fields, and the keys that a known set or map can't read.
 fn find(parents: &[Dot], known: &[(u32, Kind)], reader: &Reader<'_>) -> ByDot {
-    let (index, unreadable) = (reader.tree.children(), reader.unreadable.borrow());
+    let index = reader.tree.children();
+    let unreadable = reader.unreadable.borrow();
     let mut nodes = ByDot::default();
     for &parent in parents {
         let mut children = index.fields_from(parent, 0);

@@ -12,7 +12,8 @@ pub(crate) fn put(bytes: &mut Vec<u8>, mut value: u64) {
 
 /// Takes an integer from the front. Returns `None` if it is cut off or has more than 64 bits.
 pub(crate) fn take(bytes: &mut &[u8]) -> Option<u64> {
-    let (mut value, mut shift) = (0, 0);
+    let mut value = 0;
+    let mut shift = 0;
     loop {
         let (&byte, rest) = bytes.split_first()?;
         *bytes = rest;

@@ -59,7 +59,8 @@ impl Counter {
             return;
         }
         writer.declare(visit.label, Role::Share);
-        let (is_reset, me) = (sum != self.base, writer.edit.unspent().writer);
+        let is_reset = sum != self.base;
+        let me = writer.edit.unspent().writer;
         let mut before = 0;
         for node in visit.nodes(writer.tree.children()) {
             if is_reset {
@@ -107,7 +108,8 @@ impl Shared for Counter {
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => {
                 let sum = sum(visit, reader.tree, &|node| reader.report_unreadable(node));
-                (self.sum, self.base) = (sum, sum);
+                self.sum = sum;
+                self.base = sum;
             }
             Step::Fields(show) => show(visit.label, Kind::Counter, &mut self.unknown),
             Step::Describe(shape) => shape.add(visit),

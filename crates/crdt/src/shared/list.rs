@@ -122,7 +122,8 @@ impl<T> List<T> {
 
     /// Removes all rows. Rows that others insert at the same time stay.
     pub fn clear(&mut self) {
-        (self.rows, self.order) = (Chunks::new(), Chunks::new());
+        self.rows = Chunks::new();
+        self.order = Chunks::new();
         self.marks.touch_all();
     }
 
@@ -157,7 +158,8 @@ impl<T> List<T> {
 
     fn put_at(&mut self, index: usize, id: Dot, value: T) {
         let at = self.order.nth(index);
-        let (low, high) = (self.order.before(at), self.order.get(at));
+        let low = self.order.before(at);
+        let high = self.order.get(at);
         self.put(Position::between(low, high, id, self.marks.author()), value);
     }
 }

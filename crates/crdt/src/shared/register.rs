@@ -59,7 +59,8 @@ impl<T> Register<T> {
 
     /// Replaces the value.
     pub fn set(&mut self, value: T) {
-        (self.value, self.source) = (value, Source::Application);
+        self.value = value;
+        self.source = Source::Application;
     }
 }
 

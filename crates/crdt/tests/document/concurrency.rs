@@ -13,7 +13,8 @@ pub(super) fn race<T: Shared + Clone + PartialEq + Debug, R, S>(
     other: impl Fn(&mut T) -> S,
 ) -> [T; 2] {
     [(8, 9), (9, 8)].map(|writers| {
-        let (mut ana, mut ben) = (start.fork::<T>(writers.0), start.fork::<T>(writers.1));
+        let mut ana = start.fork::<T>(writers.0);
+        let mut ben = start.fork::<T>(writers.1);
         ana.edit(&one);
         ben.edit(&other);
         ana.merge(&ben.delta);
@@ -147,7 +148,8 @@ fn a_removed_row_never_returns_from_a_page_that_was_offline() {
 #[test]
 fn an_edit_that_arrives_before_its_row_waits_for_it() {
     let (mut ana, [tea]) = shopping(["tea"]);
-    let (first, mut ben) = (ana.delta.clone(), Page::<Shopping>::new(2));
+    let first = ana.delta.clone();
+    let mut ben = Page::<Shopping>::new(2);
     ana.edit(|list| list.items[tea].text.set("mate".into()));
     ben.merge(&ana.delta);
     assert!(ben.state().items.is_empty());

@@ -105,7 +105,8 @@ fn an_edit_that_changes_nothing_has_an_empty_delta() {
 #[test]
 fn an_edit_that_fails_or_panics_changes_nothing() {
     let (mut page, [tea, milk]) = shopping(["tea", "milk"]);
-    let (before, mut leaked) = (page.clone(), RowId::default());
+    let before = page.clone();
+    let mut leaked = RowId::default();
     let mut damage = |list: &mut Shopping| {
         list.title.set("x".repeat(100));
         list.items[tea].is_done.set(true);
@@ -233,7 +234,8 @@ fn the_derive_takes_tuples_units_generics_and_any_name_of_a_field() {
 
 #[test]
 fn a_note_replaces_those_that_were_seen_and_the_greatest_concurrent_one_wins() {
-    let (mut ana, mut ben) = (Document::<Shopping>::default(), Document::<Shopping>::default());
+    let mut ana = Document::<Shopping>::default();
+    let mut ben = Document::<Shopping>::default();
     assert_eq!(ana.note(), None);
     let deltas = (ana.set_note(1, b"b"), ben.set_note(2, b"a"));
     ana.merge(&deltas.1, NO_LIMIT).unwrap();

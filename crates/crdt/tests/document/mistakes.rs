@@ -85,8 +85,8 @@ fn each_wrong_field_gets_one_error_with_its_name_and_the_type_to_use() {
 
 #[test]
 fn the_derive_ignores_dependencies_that_are_off() {
-    let (crdt, package) =
-        (library().unwrap(), Path::new(env!("CARGO_TARGET_TMPDIR")).join("model"));
+    let crdt = library().unwrap();
+    let package = Path::new(env!("CARGO_TARGET_TMPDIR")).join("model");
     fs::create_dir_all(&package).unwrap();
     let head = "[package]\nname = 'model'\n[lib]\npath = 'lib.rs'\n[workspace]\n[dependencies]";
     for other in [

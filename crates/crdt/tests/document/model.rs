@@ -104,7 +104,8 @@ fn edit_list(
     dice: &mut Dice,
 ) -> (Operation, Vec<RowId>) {
     let mut ids: Vec<_> = list.ids().collect();
-    let (id, index) = (dice.row(list), dice.below(ids.len().max(1)));
+    let id = dice.row(list);
+    let index = dice.below(ids.len().max(1));
     let operation = match dice.below(5) {
         0 if !ids.is_empty() => {
             list[id].set(value);
@@ -132,7 +133,9 @@ fn edit_list(
 
 impl Replica {
     fn edit(&mut self, log: &mut Vec<Entry>, dice: &mut Dice) {
-        let (value, key, page) = (log.len(), dice.below(KEYS), &mut self.page);
+        let value = log.len();
+        let key = dice.below(KEYS);
+        let page = &mut self.page;
         let insertions = Model(log, &self.known).standing(InsertKey(key), RemoveKey(key));
         let first = insertions.into_iter().min_by_key(|&index| log[index].writer);
         let operation = match dice.below(12) {
@@ -181,9 +184,11 @@ impl Replica {
 
 fn run(mut dice: Dice) {
     let replica = |writer| Replica { page: Page::new(writer), known: [].into(), deltas: vec![] };
-    let (mut replicas, mut log) = ([0, 7, u64::MAX].map(replica), Vec::new());
+    let mut replicas = [0, 7, u64::MAX].map(replica);
+    let mut log = Vec::new();
     for _ in 0..60 {
-        let (one, other) = (dice.below(3), replicas[dice.below(3)].clone());
+        let one = dice.below(3);
+        let other = replicas[dice.below(3)].clone();
         let replica = &mut replicas[one];
         if dice.below(3) == 0 {
             replica.hear(&other, &log, &mut dice);
@@ -193,7 +198,8 @@ fn run(mut dice: Dice) {
         Model(&log, &replica.known).check(replica.page.state());
     }
     let mut deltas: Vec<_> = replicas.iter().flat_map(|it| &it.deltas).collect();
-    let (mut by_deltas, mut by_states) = (Page::<State>::new(1), Page::<State>::new(1));
+    let mut by_deltas = Page::<State>::new(1);
+    let mut by_states = Page::<State>::new(1);
     while !deltas.is_empty() {
         by_deltas.merge(deltas.swap_remove(dice.below(deltas.len())));
     }

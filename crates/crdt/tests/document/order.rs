@@ -44,7 +44,8 @@ fn insert_runs(mut dice: Dice) {
     for round in 0..10 {
         let place = dice.below(all.state().len() + 1);
         let runs = [1, 2, u64::MAX - round].map(|writer| {
-            let (mut page, style) = (all.fork::<Numbers>(writer), dice.below(3));
+            let mut page = all.fork::<Numbers>(writer);
+            let style = dice.below(3);
             let mut run = Vec::new();
             for len in 0..=dice.below(8) {
                 let at = [len, 0, dice.below(len + 1)][style];

@@ -25,7 +25,8 @@ pub(super) fn content(Folder { name, count, tags, list, map }: &Folder) -> Strin
 
 /// Does something to a folder or one below it. `spare` outlives the edit, and goes between pages.
 pub(super) fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
-    let (id, key) = (dice.row(&folder.list), dice.below(3));
+    let id = dice.row(&folder.list);
+    let key = dice.below(3);
     match dice.below(36) {
         0 => folder.name.set(key),
         1 => folder.count.add(1),
@@ -41,7 +42,10 @@ pub(super) fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
         13 => mem::swap(&mut folder.list, &mut spare.list),
         14 => mem::swap(&mut folder.map, &mut spare.map),
         15 => mem::swap(&mut folder.tags, &mut spare.tags),
-        16 => (folder.name, folder.count) = (spare.name.clone(), spare.count.clone()),
+        16 => {
+            folder.name = spare.name.clone();
+            folder.count = spare.count.clone();
+        }
         17 => *spare = folder.clone(),
         18 => *folder = spare.clone(),
         19 if key == 0 => folder.list.clear(),
@@ -59,7 +63,8 @@ pub(super) fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
 }
 
 fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
-    let (mut before, mut wanted) = (page.clone(), String::new());
+    let mut before = page.clone();
+    let mut wanted = String::new();
     let limit = if dice.below(8) == 0 { page.tree().size() } else { NO_LIMIT };
     let result = page.document.edit(page.writer, limit, |folder| {
         for _ in 0..=dice.below(8) {
@@ -77,7 +82,8 @@ fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
 
 fn run(mut dice: Dice) {
     // The third page is another document, whose ids are those of the first page.
-    let (mut pages, mut spare) = ([1, 2, 1].map(Page::<Folder>::new), Folder::default());
+    let mut pages = [1, 2, 1].map(Page::<Folder>::new);
+    let mut spare = Folder::default();
     for _ in 0..40 {
         let page = &mut pages[dice.below(3)];
         edit(page, &mut spare, &mut dice);

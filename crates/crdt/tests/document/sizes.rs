@@ -7,13 +7,15 @@ use super::{Dice, Item, Page, Shopping, bytes, shopping};
 type Marks = List<Register<u8>>;
 
 fn assert_size_is_close<T: delta_crdt::Shared>(page: &Page<T>) {
-    let (size, encoded) = (page.tree().size(), bytes(page.tree()).len());
+    let size = page.tree().size();
+    let encoded = bytes(page.tree()).len();
     assert!(encoded <= size && size < 2 * encoded, "{size} for {encoded} bytes");
 }
 
 #[test]
 fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
-    let (mut ana, mut dice) = (Page::<Shopping>::new(1), Dice(2));
+    let mut ana = Page::<Shopping>::new(1);
+    let mut dice = Dice(2);
     let row = || Item { text: "x".repeat(60).into(), is_done: true.into() };
     let mut ids = Vec::new();
     for writer in 0..20 {
@@ -37,7 +39,8 @@ fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
     for change in changes {
         ana.edit(change);
         assert!(bytes(&ana.delta).len() < 70, "{:?}", ana.delta);
-        let (there, back) = (ana.pull(&ben), ben.pull(&ana));
+        let there = ana.pull(&ben);
+        let back = ben.pull(&ana);
         assert!(there < 4_000 && back < 4_000, "{there} and {back} bytes");
         assert!(ana.tree() == ben.tree());
     }
@@ -47,7 +50,8 @@ fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
 
 #[test]
 fn a_writer_that_left_nothing_costs_about_five_bytes() {
-    let (mut page, mut dice) = (Page::<Register<usize>>::new(0), Dice(3));
+    let mut page = Page::<Register<usize>>::new(0);
+    let mut dice = Dice(3);
     for load in 1..=4_000 {
         page.writer = (0xfeed_beef << 32) + dice.below(1 << 31) as u64 * 2;
         page.edit(|register| register.set(load));
@@ -66,7 +70,8 @@ fn a_counter_does_not_grow_with_its_additions() {
 #[test]
 fn a_replica_that_hears_only_news_keeps_one_range_for_a_writer() {
     let (mut ana, [tea, _]) = shopping(["tea", "milk"]);
-    let (mut host, mut guest) = (ana.tree().clone(), ana.tree().clone());
+    let mut host = ana.tree().clone();
+    let mut guest = ana.tree().clone();
     let mut group = ana.delta.clone();
     for step in 0..100 {
         ana.edit(|list| list.items[tea].text.set(step.to_string()));
@@ -110,7 +115,8 @@ fn positions_do_not_grow_when_writers_insert_in_turns() {
 
 #[test]
 fn positions_stay_short_while_three_writers_churn_a_list() {
-    let (mut page, mut dice) = (Page::<Marks>::new(1), Dice(5));
+    let mut page = Page::<Marks>::new(1);
+    let mut dice = Dice(5);
     page.edit(|list| list.extend((0..20).map(|_| Register::default())));
     let sizes = Vec::from_iter((0..2_000).map(|_| {
         page.writer = 1_000_000 + dice.below(3) as u64;
@@ -126,7 +132,8 @@ fn positions_stay_short_while_three_writers_churn_a_list() {
 
 #[test]
 fn positions_stay_short_however_often_rows_move() {
-    let (mut page, mut dice) = (Page::<Marks>::new(1), Dice(4));
+    let mut page = Page::<Marks>::new(1);
+    let mut dice = Dice(4);
     let ids: [RowId; 10] = page.edit(|list| [0; 10].map(|_| list.push(Register::default())));
     page.edit(|list| {
         for _ in 0..20_000 {

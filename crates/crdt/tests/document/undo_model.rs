@@ -14,7 +14,8 @@ fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
 
 /// While nobody else writes, an undo gives exactly the state before, whoever has made that state.
 fn run_alone(mut dice: Dice) {
-    let (mut page, mut spare) = (Page::<Folder>::new(3), Folder::default());
+    let mut page = Page::<Folder>::new(3);
+    let mut spare = Folder::default();
     for _ in 0..4 {
         for mut other in [1, 2, 4].map(|writer| page.fork(writer)) {
             (0..3).for_each(|_| edit(&mut other, &mut spare, &mut dice));
@@ -22,7 +23,8 @@ fn run_alone(mut dice: Dice) {
         }
     }
     let mut watcher = page.fork::<Folder>(9);
-    let (mut states, mut at) = (vec![content(page.state())], 0);
+    let mut states = vec![content(page.state())];
+    let mut at = 0;
     for _ in 0..60 {
         match dice.below(5) {
             0 | 1 => {
@@ -110,7 +112,9 @@ fn edit_row(list: &mut List<Row>, fresh: usize, dice: &mut Dice) -> Option<(usiz
     }
     let id = dice.row(list);
     let row = list.get_mut(id)?;
-    let (name, from, tag) = (*row.name.get(), *row.value.get(), row.tags.iter().next().copied());
+    let name = *row.name.get();
+    let from = *row.value.get();
+    let tag = row.tags.iter().next().copied();
     let operation = match (dice.below(12), tag) {
         (0, _) => (list.remove(id), Operation::Remove).1,
         (1..5, _) => (row.value.set(fresh), Operation::Replace { from, to: fresh }).1,

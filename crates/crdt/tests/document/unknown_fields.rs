@@ -115,7 +115,8 @@ fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
         |it| *it.named.entry(0) = take(&mut it.open),
         |it| it.open.iter_mut().for_each(|(_, card)| mem::swap(card, it.named.entry(0))),
         |it| {
-            let (one, other) = (take(&mut it.open), it.named.remove(&0).unwrap_or_default());
+            let one = take(&mut it.open);
+            let other = it.named.remove(&0).unwrap_or_default();
             it.done.push(Old { title: one.title, tags: other.tags });
         },
     ];

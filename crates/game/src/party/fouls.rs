@@ -66,7 +66,8 @@ mod tests {
 
     #[test]
     fn a_press_on_red_holds_the_player_back_for_a_second_of_green() {
-        let (lights, mut fouls) = (lights(1, 1, 15), Fouls::default());
+        let lights = lights(1, 1, 15);
+        let mut fouls = Fouls::default();
         let stop = lights.stops().next().unwrap();
         assert!(fouls.judge(lights, stop.red - MICRO), "amber is only a warning");
         assert!(!fouls.judge(lights, stop.red));
@@ -78,7 +79,8 @@ mod tests {
 
     #[test]
     fn each_stop_costs_two_seconds_at_most() {
-        let (lights, mut fouls) = (lights(1, 1, 15), Fouls::default());
+        let lights = lights(1, 1, 15);
+        let mut fouls = Fouls::default();
         for stop in lights.stops().take(2) {
             assert!((0..5).all(|_| !fouls.judge(lights, stop.red)));
             assert_eq!(fouls.held_for(stop.green), Some(Fouls::MOST));

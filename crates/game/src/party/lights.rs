@@ -71,9 +71,11 @@ impl Lights {
     /// The stops, in order. Even the shortest round has one.
     pub fn stops(self) -> impl Iterator<Item = Stop> {
         let last_green = self.length.saturating_sub(SPRINT);
-        let (mut random, mut green) = (self.seed, Duration::ZERO);
+        let mut random = self.seed;
+        let mut green = Duration::ZERO;
         core::iter::from_fn(move || {
-            let (go, wait) = (draw(&mut random, GREEN_MS), draw(&mut random, RED_MS));
+            let go = draw(&mut random, GREEN_MS);
+            let wait = draw(&mut random, RED_MS);
             let latest = last_green.saturating_sub(AMBER + wait);
             let amber = if green.is_zero() { go.min(latest) } else { green + go };
             green = amber + AMBER + wait;
@@ -117,7 +119,8 @@ pub(super) mod tests {
 
     #[test]
     fn only_a_final_has_a_light() {
-        let (game, party) = (GameId::from_random(1), Settings::default().with_party(true));
+        let game = GameId::from_random(1);
+        let party = Settings::default().with_party(true);
         assert_eq!(Lights::of(game, party, RoundId { match_no: 1, round_no: 2 }), None);
         assert_eq!(
             Lights::of(game, Settings::default(), RoundId { match_no: 1, round_no: 3 }),

@@ -65,7 +65,8 @@ impl Application for Game {
     }
 
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
-        let ((view, out), replication) = (room.split(), &mut self.replication);
+        let (view, out) = room.split();
+        let replication = &mut self.replication;
         match change {
             Change::Linked(link) => replication.add(link, &view),
             Change::Unlinked(link) => replication.remove(link),
@@ -116,7 +117,8 @@ impl Application for Game {
 
     /// A commitment is signed. Checking a seal takes a hash for each press that it declares unused.
     fn add_checks(&self, delta: &Delta, checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
-        let (held, mut hashes) = (self.replication.state(), 0_u32);
+        let held = self.replication.state();
+        let mut hashes = 0_u32;
         for entries in &delta.rounds {
             let round = entries.round;
             for commitment in &entries.commitments {

@@ -180,7 +180,8 @@ impl Replication {
     /// Sends the queued changes that are due: reliable ones at once, and counts at the live interval.
     pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
         let players = if view.role.is_host() { view.presence().players().len() } else { 0 };
-        let (interval, state) = (live_interval(players), self.replicated.state());
+        let interval = live_interval(players);
+        let state = self.replicated.state();
         for (&id, remote) in self.remotes.iter_mut() {
             let due = remote.deltas.take_due(view.now, interval);
             if let Some(at) = due.rest_at {
@@ -226,10 +227,15 @@ impl Replication {
 impl Replication {
     pub(super) fn add(&mut self, id: LinkId, view: &View) {
         let Some(peer) = view.peers.get(id) else { return };
-        let (deltas, anti_entropy) = (DeltaQueue::new(view.now), AntiEntropy::default());
+        let deltas = DeltaQueue::new(view.now);
         self.remotes.insert(
             id,
-            Remote { player: peer.player(), features: peer.features(), deltas, anti_entropy },
+            Remote {
+                player: peer.player(),
+                features: peer.features(),
+                deltas,
+                anti_entropy: AntiEntropy::default(),
+            },
         );
     }
 
@@ -286,7 +292,8 @@ impl Replication {
     /// Records who has come and who has left. A guest assumes that a player whom it meets for the first time is a
     /// newcomer.
     pub(super) fn record_presence(&mut self, came: &[PlayerId], left: &[PlayerId], view: &View) {
-        let (now, state) = (view.clock.shared(view.now), self.replicated.state());
+        let now = view.clock.shared(view.now);
+        let state = self.replicated.state();
         let (round, until) = match state.round_span() {
             Some(span) => (Some(span.round), span.starts_at),
             None => (state.stage().map(following_round), now),

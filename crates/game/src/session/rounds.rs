@@ -64,7 +64,8 @@ pub(super) struct Facts<'a> {
 impl<'a> Facts<'a> {
     /// The facts of a room and a replica, and the room's outbox.
     pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
-        let (is_waking, has_server) = (room.is_waking(), room.has_server());
+        let is_waking = room.is_waking();
+        let has_server = room.has_server();
         let (View { now, identity, role, clock, peers, membership }, out) = room.split();
         (
             Self {
@@ -157,7 +158,8 @@ impl Rounds {
     /// A key was pressed. It counts if the round ran at the time stamp of the key event, and the player is within the
     /// limit on the [pace](crate::pace).
     pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
-        let (state, me) = (facts.state(), facts.me());
+        let state = facts.state();
+        let me = facts.me();
         let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
             self.warm_up(key, facts);
             return None;

@@ -43,8 +43,7 @@ struct Proofs {
 impl Proofs {
     fn new(commitments: Vec<Commitment>) -> Self {
         let [positive, negative, seal] = commitments[0].roots;
-        let (elements, unused) = ([positive, negative], Proof::of_zero(seal));
-        Self { commitments, elements, unused }
+        Self { commitments, elements: [positive, negative], unused: Proof::of_zero(seal) }
     }
 
     fn has_two_commitments(&self) -> bool {
@@ -134,7 +133,8 @@ impl Round {
 impl Round {
     /// Takes in a commitment. A replica that has made two has no count.
     pub(super) fn commit(&mut self, commitment: &Commitment) -> Merged {
-        let (replica, new) = (commitment.replica, *commitment);
+        let replica = commitment.replica;
+        let new = *commitment;
         let Some(held) = self.proofs.get_mut(&replica) else {
             self.proofs.insert(replica, Proofs::new(Vec::from([new])));
             self.drop_excess(replica.player);

@@ -47,7 +47,8 @@ fn entry(round: RoundId, player: PlayerId, incarnation: u16, presses: u32) -> De
 fn entries() -> Vec<Delta> {
     let mut deltas = Vec::new();
     for bits in 0..CROWD {
-        let (id, seat) = (player(bits * 7 % CROWD), u32::try_from(bits % 550).unwrap_or(0));
+        let id = player(bits * 7 % CROWD);
+        let seat = u32::try_from(bits % 550).unwrap_or(0);
         let profile = game::profile("Crowd", 1).expect("letters are a name");
         deltas.push(Delta {
             members: vec![Member { player: id, seat, request: signed_by() }],
@@ -152,8 +153,9 @@ fn a_press_of_an_incarnation_over_the_bound_is_not_counted() {
 /// A single case of the property above.
 #[test]
 fn a_replica_that_hears_too_much_backwards_holds_the_same() {
-    let (entries, mut forwards, mut backwards) =
-        (entries(), GameState::default(), GameState::default());
+    let entries = entries();
+    let mut forwards = GameState::default();
+    let mut backwards = GameState::default();
     for (first, last) in entries.iter().zip(entries.iter().rev()) {
         forwards.merge(first);
         backwards.merge(last);

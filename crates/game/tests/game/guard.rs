@@ -33,8 +33,12 @@ fn state(stage: Stage) -> GameState {
         |seat: u32| Member { player: replica(u64::from(seat) + 1, 0).player, seat, request: None };
     let members = (0..4).map(member).collect();
     let mut state = GameState::default();
-    let (claim, stage) = (Some(Claim { term, signed_by: None }), Some(record));
-    let _ = state.merge(&Delta { claim, stage, members, ..Delta::default() });
+    let _ = state.merge(&Delta {
+        claim: Some(Claim { term, signed_by: None }),
+        stage: Some(record),
+        members,
+        ..Delta::default()
+    });
     state
 }
 

@@ -281,10 +281,8 @@ fn nobody_but_its_owner_can_raise_a_count_or_seal_it() {
 
 #[test]
 fn what_its_player_has_not_signed_yet_stays_at_home() {
-    let (round, replica) = (
-        RoundId { match_no: 1, round_no: 1 },
-        Replica { player: PlayerId::from_random(1), incarnation: 0 },
-    );
+    let round = RoundId { match_no: 1, round_no: 1 };
+    let replica = Replica { player: PlayerId::from_random(1), incarnation: 0 };
     let mut writer = Writer::new(round, replica, &Secret([1; 32]), Duration::ZERO);
     writer.press(game::Direction::Left);
     let mut state = GameState::default();
@@ -299,7 +297,8 @@ fn what_its_player_has_not_signed_yet_stays_at_home() {
 #[test]
 fn presses_after_the_seal_leave_the_whole_count_out() {
     let (mut state, mut writer) = with_three_presses();
-    let (round, player) = (writer.round(), writer.commitment().replica.player);
+    let round = writer.round();
+    let player = writer.commitment().replica.player;
     state.merge(&Delta {
         members: vec![Member { player, seat: 0, request: None }],
         ..Delta::default()

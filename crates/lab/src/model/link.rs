@@ -51,8 +51,8 @@ impl Situation {
             Self::Free(history) => {
                 let Setup { replicas, rule, payload } = history.setup();
                 let letter = |letters: &'static str, at: usize| &letters[at..=at];
-                let (rule, payload) =
-                    (letter(RULES, rule as usize), letter(PAYLOADS, payload as usize));
+                let rule = letter(RULES, rule as usize);
+                let payload = letter(PAYLOADS, payload as usize);
                 let setup = format!("{replicas}{rule}{payload}");
                 let actions: String = history.actions().iter().map(Action::to_string).collect();
                 format!("#{LAB}/{setup}/{actions}/{}", checksum(&setup, &actions))

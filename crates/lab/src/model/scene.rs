@@ -210,7 +210,8 @@ mod tests {
             let rows = world.replicas().iter().flat_map(|it| it.table().rows.into_iter().skip(1));
             rows.map(|(label, _)| label).collect()
         };
-        let (slot, token) = (Label::Slot(1), Label::Token);
+        let slot = Label::Slot(1);
+        let token = Label::Token;
         let rows: Vec<_> = worlds("handoff").iter().map(extra_rows).collect();
         assert_eq!(rows, [vec![], vec![slot], vec![slot, token], vec![token], vec![]]);
         assert_eq!(values("handoff")[4], [5, 5]);

@@ -197,7 +197,8 @@ pub(super) fn open(tree: &Tree) -> Document<Set<Id>> {
 fn combine(ours: &mut Counter, theirs: &Counter, join: fn(u32, u32) -> u32) {
     // An id that both have gives the same entry twice, and `collect` keeps one of them.
     let entries = ours.iter().chain(theirs).map(|(id, ..)| {
-        let ((our_p, our_n), (their_p, their_n)) = (ours.counts(id), theirs.counts(id));
+        let (our_p, our_n) = ours.counts(id);
+        let (their_p, their_n) = theirs.counts(id);
         (*id, join(our_p, their_p), join(our_n, their_n))
     });
     *ours = entries.collect();

@@ -78,7 +78,8 @@ impl World {
             }
             Action::Drop(place) => self.ended.push((self.messages.remove(place), Fate::Lost)),
             Action::Double(place) => {
-                let (number, original) = (self.next_number(), self.messages[place].clone());
+                let number = self.next_number();
+                let original = self.messages[place].clone();
                 self.messages.push(Message { number, is_held: false, ..original });
             }
             Action::Hold(place) => self.messages[place].is_held ^= true,
@@ -184,7 +185,8 @@ impl World {
 
     fn send(&mut self, from: Id, to: Id) {
         let content = self.replicas[from].copy_for(&self.replicas[to], self.setup.payload);
-        let (number, bytes) = (self.next_number(), content.bytes_for(to));
+        let number = self.next_number();
+        let bytes = content.bytes_for(to);
         self.messages.push(Message { number, from, to, content, bytes, is_held: false });
         self.bytes_sent += bytes;
         self.next_sender = from + 1;

@@ -28,7 +28,9 @@ pub(super) struct CardProps {
 /// The card of a replica.
 #[component]
 pub(super) fn Card(&CardProps { ref tools, id, ref world, ref before }: &CardProps) -> Html {
-    let (words, replica, rule) = (&tools.words, &world.replicas()[id], world.setup().rule);
+    let words = &tools.words;
+    let replica = &world.replicas()[id];
+    let rule = world.setup().rule;
     let role = match rule {
         Rule::Handoff if id == NODE => Some(words.node().into()),
         Rule::Handoff => Some(words.client().into()),

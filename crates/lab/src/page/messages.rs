@@ -53,7 +53,8 @@ pub(super) struct ContentsProps {
 /// The entries that a message carries, without those that are zero.
 #[component]
 pub(super) fn Contents(ContentsProps { tools, message }: &ContentsProps) -> Html {
-    let (words, table) = (&tools.words, message.content.table());
+    let words = &tools.words;
+    let table = message.content.table();
     let number = |(column, number): (&Column, &i64)| {
         let (class, name) = column_name(words, *column);
         let text = match column {

@@ -15,7 +15,8 @@ pub(super) struct SettingsProps {
 
 #[component]
 pub(super) fn Settings(SettingsProps { tools, history }: &SettingsProps) -> Html {
-    let (words, setup) = (&tools.words, history.setup());
+    let words = &tools.words;
+    let setup = history.setup();
     let choice = |other: History, name: Html, outcome: Option<Html>| {
         let is_chosen = (other.setup() == setup).to_string();
         let onclick = tools.on_click(Msg::Replace(other));

@@ -210,7 +210,8 @@ fn a_new_host_may_find_its_time_and_is_not_blamed_for_the_steps_of_the_former_ho
         assert_eq!(clock.sample(local(0), shared(time), local(0)), Ok(()));
     }
     clock.resample();
-    let (mut clock, now) = (read_burst(clock, 100_000), local(100_000));
+    let mut clock = read_burst(clock, 100_000);
+    let now = local(100_000);
     let steps = [108_000, 111_000].map(|time| clock.sample(now, shared(time), now));
     assert_eq!(steps, [Ok(()), Err(ClockJump)]);
 }

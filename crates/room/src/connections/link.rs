@@ -178,8 +178,8 @@ impl Link {
 
     /// Both channels are open. Returns `None` if they were open already.
     pub(super) fn open(&mut self) -> Option<Binding> {
-        let (own, peers) =
-            (self.descriptions.0.unwrap_or_default(), self.descriptions.1.unwrap_or_default());
+        let own = self.descriptions.0.unwrap_or_default();
+        let peers = self.descriptions.1.unwrap_or_default();
         let binding = Binding { side: self.side, own, peers, player: self.address.player() };
         (!core::mem::replace(&mut self.is_open, true)).then_some(binding)
     }
@@ -305,15 +305,19 @@ mod tests {
     #[test]
     fn each_restart_of_ice_has_its_own_silence_socket_and_candidates() {
         let [mut offerer, mut answerer] = ends();
-        let (socket, since) = (SocketId(2), Instant::default());
+        let socket = SocketId(2);
+        let since = Instant::default();
         offerer.restart(offerer.address(), socket, since);
         assert!(!offerer.was_restarted_for(since + limits::PING_TIMEOUT));
         answerer.negotiation_mut().describe();
         answerer.answer_restart(socket);
         assert_eq!([offerer.socket(), answerer.socket()], [socket; 2]);
-        let (sdp_mid, sdp_m_line_index, username_fragment) = (None, None, None);
-        let path =
-            Candidate { candidate: "a path".into(), sdp_mid, sdp_m_line_index, username_fragment };
+        let path = Candidate {
+            candidate: "a path".into(),
+            sdp_mid: None,
+            sdp_m_line_index: None,
+            username_fragment: None,
+        };
         assert_eq!(answerer.negotiation_mut().pass_own(path), None, "it waits for the new answer");
     }
 }

@@ -252,7 +252,8 @@ impl Signalling {
 
     /// Sends the heartbeats that are due, and closes the sockets that are lost.
     fn beat(&mut self, now: Instant) {
-        let (mut beats, mut silent) = (Vec::new(), Vec::new());
+        let mut beats = Vec::new();
+        let mut silent = Vec::new();
         for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
             if socket.beat(now) {
                 beats.push((socket.id, socket.address));

@@ -13,7 +13,8 @@ fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Out
     let payload = Some(Payload { connection_id: Some("dc".into()), sdp, ..Payload::default() });
     let envelope =
         Envelope { src: Some(address(from).to_peer_id()), payload, ..Envelope::bare(kind) };
-    let (state, mut out) = (&owners.state, Outbox::default());
+    let state = &owners.state;
+    let mut out = Outbox::default();
     (
         owners.connections.handle_signal(owners.now, SocketId(1), envelope, state, &mut out),
         out.take_all(),
@@ -85,7 +86,8 @@ fn a_taken_address_replaces_only_a_player_without_links() {
 fn ice_is_restarted_once_for_a_silence() {
     let mut owners = Owners::new(0, 2);
     signal(&mut owners, Kind::Open, 9);
-    let (since, mut out) = (owners.now, Outbox::default());
+    let since = owners.now;
+    let mut out = Outbox::default();
     let due = since + limits::ICE_RESTART_AFTER;
     for now in [since, due, due] {
         owners.connections.advance_links(now, &|_| Some((player(1), since)), &mut out);

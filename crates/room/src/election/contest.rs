@@ -72,7 +72,8 @@ mod tests {
     #[test]
     fn a_held_claim_is_judged_once_and_not_after_its_rival_was_outbid_again() {
         for is_outbid_again in [false, true] {
-            let (mut owners, mut contests) = (Owners::new(0, 1), Contests::default());
+            let mut owners = Owners::new(0, 1);
+            let mut contests = Contests::default();
             let link = owners.connect(1, &hello(1, Some(term(2, 1))), true);
             contests.record(player(1), owners.now);
             assert!(contests.hold(player(1), (link, claim(term(4, 1))), owners.now));
@@ -80,7 +81,8 @@ mod tests {
             if is_outbid_again {
                 contests.record(player(1), owners.now);
             }
-            let (facts, out) = (owners.election_facts(), &mut Outbox::default());
+            let facts = owners.election_facts();
+            let out = &mut Outbox::default();
             let due = [(); 2].map(|()| contests.advance(&facts, out).len());
             assert_eq!(due, [usize::from(!is_outbid_again), 0]);
         }

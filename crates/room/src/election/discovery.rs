@@ -211,7 +211,9 @@ impl Discovery {
     pub(super) fn begin_dials(&mut self, step: DiscoveryStep, now: Instant) {
         self.dialling = Dialling::Everywhere;
         if step == DiscoveryStep::DialFirst {
-            (self.was_answered, self.had_path, self.is_undecided) = (false, false, false);
+            self.was_answered = false;
+            self.had_path = false;
+            self.is_undecided = false;
             self.dialling = Dialling::FirstUntil(now + limits::NEXT_HOST_ADDRESS_AFTER);
         }
     }
@@ -226,7 +228,10 @@ impl Discovery {
         self.dials.remove(position);
         match end {
             DialEnd::Gone(Failure::NotOpened { answered }) => self.was_answered |= answered,
-            DialEnd::Gone(Failure::BrokenOff) => (self.was_answered, self.had_path) = (true, true),
+            DialEnd::Gone(Failure::BrokenOff) => {
+                self.was_answered = true;
+                self.had_path = true;
+            }
             DialEnd::MetGuest | DialEnd::Gone(Failure::OfferLost) => self.is_undecided = true,
             DialEnd::Refused(ending) => self.refusal = Some(ending),
             DialEnd::MetRemoved => {}

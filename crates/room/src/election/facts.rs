@@ -59,7 +59,8 @@ impl Facts<'_> {
         via: Via,
         position: Position,
     ) -> Case {
-        let (term, known) = (claim.map(|claim| claim.term), self.state.host_term());
+        let term = claim.map(|claim| claim.term);
+        let known = self.state.host_term();
         let holder = term.map(|term| term.host.player);
         Case {
             via,

@@ -78,7 +78,8 @@ mod tests {
 
     #[test]
     fn a_player_to_whom_there_is_no_path_is_dialled_less_and_less_often() {
-        let (mut standby, mut now) = (Standby::default(), Instant::default());
+        let mut standby = Standby::default();
+        let mut now = Instant::default();
         let [one, other] = [1, 2].map(PlayerId::from_random);
         let mut pause_of = |player| {
             let mut out = Outbox::default();

@@ -97,7 +97,8 @@ impl Suspicion {
 
     /// An echo has come, so the successor may ask at once.
     pub(super) const fn record_echo(&mut self, now: Instant) {
-        (self.echo_at, self.next_question) = (now, now);
+        self.echo_at = now;
+        self.next_question = now;
     }
 
     /// Tells the others that the host is silent. The successor asks all of them, and they answer it.
@@ -107,7 +108,8 @@ impl Suspicion {
         facts: &Facts,
         out: &mut Outbox,
     ) -> Option<Event> {
-        let (host, term) = (facts.peers.get(host_link)?.liveness(), facts.state.host_term()?);
+        let host = facts.peers.get(host_link)?.liveness();
+        let term = facts.state.host_term()?;
         if host.silent_since().is_none() {
             self.asked_by = None;
         } else if is_successor(facts) {
@@ -155,7 +157,8 @@ impl Suspicion {
 
     /// As the successor: the time from which packet loss can hardly explain the host's silence.
     fn long_silence_from(&self, host: &Liveness) -> Option<Instant> {
-        let (confirmed, last_sign) = (host.confirmed_from()?, host.heard_at().max(self.beacon_at));
+        let confirmed = host.confirmed_from()?;
+        let last_sign = host.heard_at().max(self.beacon_at);
         Some(if host.is_relayed() {
             confirmed.max(last_sign + limits::BEACON_TIMEOUT)
         } else {

@@ -98,7 +98,8 @@ fn step(election: &mut Election, owners: &Owners, input: Input) -> Vec<Event> {
 /// A guest of player 0 among three players, which has just lost its host. Also returns the events of the loss.
 fn after_loss(me: u64) -> (Election, Owners, Vec<Event>) {
     let mut owners = Owners::new(me, 3);
-    let (mut election, link) = (Election::new(limits::TERMS, owners.now), owners.link(0));
+    let mut election = Election::new(limits::TERMS, owners.now);
+    let link = owners.link(0);
     let met = step(&mut election, &owners, Input::Met { link, stays: true, is_known: true });
     assert_eq!((met, election.role()), (Vec::from([Event::BecameGuest(link)]), Role::Guest(link)));
     let lost = Lost { link, failure: Failure::BrokenOff, peer: owners.peers.remove(link) };
@@ -124,7 +125,8 @@ fn the_first_in_line_claims_the_place_of_a_lost_host() {
 fn a_later_one_follows_that_claim() {
     let (mut election, owners, events) = after_loss(2);
     assert_eq!((events, election.role()), (Vec::new(), Role::Neither));
-    let (link, claim) = (owners.link(1), claim(term(2, 1)));
+    let link = owners.link(1);
+    let claim = claim(term(2, 1));
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Claim));
     assert_eq!(
         events,
@@ -150,7 +152,8 @@ fn a_host_that_steps_down_tells_everybody_and_searches_if_it_has_no_link_to_the_
     let mut election = Election::new(limits::TERMS, owners.now);
     step(&mut election, &owners, Input::Alone);
     owners.peers.remove(owners.link(2));
-    let (link, claim) = (owners.link(1), claim(term(5, 2)));
+    let link = owners.link(1);
+    let claim = claim(term(5, 2));
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Hello));
     assert_eq!(events[1..], [Event::HostChanged(player(2)), Event::SteppedDown, Event::Tell(link)]);
     assert_eq!(election.search().map(Discovery::line), Some(&[player(0)][..]));
@@ -177,8 +180,10 @@ fn a_dial_is_over_when_it_has_met_a_removed_player() {
 #[test]
 fn a_second_link_to_the_host_is_no_rival_and_takes_the_place_of_the_first() {
     let mut owners = Owners::new(1, 3);
-    let (first, second) = (owners.link(0), owners.connect(0, &hello(0, Some(term(1, 0))), true));
-    let (mut election, facts) = (Election::new(limits::TERMS, owners.now), owners.election_facts());
+    let first = owners.link(0);
+    let second = owners.connect(0, &hello(0, Some(term(1, 0))), true);
+    let mut election = Election::new(limits::TERMS, owners.now);
+    let facts = owners.election_facts();
     election.become_guest(first, &facts);
     assert_eq!(election.position(second, player(0), &facts), Position::GuestOnOtherLink);
     election.close(first, &facts);

@@ -69,7 +69,8 @@ impl Membership {
 
     /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
     pub(crate) fn enrol(&self, peer: &Peer, facts: &Facts) -> Result<Option<Delta>, RefusalReason> {
-        let (player, state) = (peer.player(), facts.state);
+        let player = peer.player();
+        let state = facts.state;
         if state.is_member(player) {
             Ok(None)
         } else if state.is_removed(player) {

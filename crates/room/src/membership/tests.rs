@@ -31,7 +31,8 @@ fn a_newcomer_needs_the_invite_code_and_an_open_room_and_a_member_neither() {
 #[test]
 fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
     for comes_back in [false, true] {
-        let (mut owners, mut out) = (Owners::new(0, 2), Outbox::default());
+        let mut owners = Owners::new(0, 2);
+        let mut out = Outbox::default();
         owners.peers.remove(owners.link(1));
         let (membership, facts) = owners.membership();
         assert!(
@@ -66,7 +67,8 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
 
 #[test]
 fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
-    let (now, mut awaited) = (Instant::default(), Awaited::default());
+    let now = Instant::default();
+    let mut awaited = Awaited::default();
     (0..400).for_each(|index| awaited.record_loss(player(index / 2)));
     awaited.wait_for_lost(now);
     let (players, until) = awaited.awaited(now).unwrap();
@@ -97,7 +99,8 @@ fn a_host_waits_for_the_guests_that_it_lost_without_a_goodbye() {
 #[test]
 fn a_player_without_a_host_shows_no_round_trips() {
     let mut owners = Owners::new(0, 2);
-    let (link, time) = (owners.link(1), limits::FIRST_TIME);
+    let link = owners.link(1);
+    let time = limits::FIRST_TIME;
     owners.peers.answer_ping(link, 0, Some(40), time, &mut Outbox::default());
     for role in [Role::Host, Role::Neither] {
         let (membership, facts) = owners.membership();

@@ -39,8 +39,13 @@ pub(super) enum Progress {
 
 impl Contact {
     pub(super) fn new(now: Instant) -> Self {
-        let (progress, allowance) = (Progress::Negotiating(Vec::new()), Allowance::new(now));
-        Self { progress, unverified: None, refusals: 0, allowance, is_relayed: false }
+        Self {
+            progress: Progress::Negotiating(Vec::new()),
+            unverified: None,
+            refusals: 0,
+            allowance: Allowance::new(now),
+            is_relayed: false,
+        }
     }
 
     /// The other end is heard through the relay from now on, or directly.

@@ -104,7 +104,8 @@ impl Greeting {
     fn statement(&self, signer: Side) -> Option<Statement> {
         let peers_hello = hash_hello(self.peers_hello.as_ref()?);
         let Binding { own, peers, .. } = self.binding;
-        let (own, peers) = ((own, self.own_hello), (peers, peers_hello));
+        let own = (own, self.own_hello);
+        let peers = (peers, peers_hello);
         let (offerers, answerers) =
             if self.binding.side == Side::Offerer { (own, peers) } else { (peers, own) };
         let transcript = Transcript {

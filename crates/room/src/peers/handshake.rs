@@ -57,8 +57,8 @@ impl Peers {
         last_incarnation: u16,
         out: &mut Outbox,
     ) -> Result<(), RefusalReason> {
-        let (replica, is_possible) =
-            (hello.replica(), self.is_incarnation_possible(hello.replica(), last_incarnation));
+        let replica = hello.replica();
+        let is_possible = self.is_incarnation_possible(hello.replica(), last_incarnation);
         let greeting = self.greeting_mut(id).ok_or(RefusalReason::OutOfPlace)?;
         let is_another = greeting.addressed().is_some_and(|player| player != replica.player);
         if hello.game != identity.room {
@@ -155,7 +155,8 @@ impl Peers {
         me: PlayerId,
         connections: &Connections,
     ) -> (bool, Vec<LinkId>) {
-        let (mut stays, mut closed) = (true, Vec::new());
+        let mut stays = true;
+        let mut closed = Vec::new();
         let Some((link, peer)) = connections.get(id).zip(self.get(id)) else {
             return (stays, closed);
         };

@@ -368,11 +368,14 @@ mod tests {
 
     #[test]
     fn the_pings_that_a_socket_holds_back_for_eight_seconds_are_no_flood() {
-        let (mut host, mut now, mut sent) = (Liveness::new(at(0)), at(0), 0);
+        let mut host = Liveness::new(at(0));
+        let mut now = at(0);
+        let mut sent = 0;
         while now < at(8_000) {
             host.record_ping(sent, now);
             host.record_message(now);
-            (now, sent) = (host.next_ping(now, PingPace::ClockBurst), sent + 1);
+            now = host.next_ping(now, PingPace::ClockBurst);
+            sent += 1;
         }
         assert!(sent <= limits::PINGS.burst, "{sent} pings");
         assert_eq!(host.record_pong(0, now), Some(at(0)));

@@ -41,8 +41,8 @@ fn read(
 #[test]
 fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     let mut owners = Owners::new(0, 2);
-    let (signed, ping) =
-        (Message::Delta(renaming(1)), Message::Ping { nonce: 1, round_trip_ms: None });
+    let signed = Message::Delta(renaming(1));
+    let ping = Message::Ping { nonce: 1, round_trip_ms: None };
     for message in [&ping, &Message::Hello(hello(1, None))] {
         assert_eq!(read(&mut owners, Channel::Control, message), Err(RefusalReason::OutOfPlace));
     }
@@ -78,7 +78,8 @@ fn the_link_to_an_earlier_page_is_spare_at_once() {
 #[test]
 fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
     let Owners { mut peers, now, .. } = Owners::new(0, 2);
-    let (connected, absent) = (player(1), player(2));
+    let connected = player(1);
+    let absent = player(2);
     let mut may_err = |player| peers.account(now, player).admit_false_proofs(now);
     for player in [connected, absent] {
         let errors = (0..100).filter(|_| may_err(player)).count();

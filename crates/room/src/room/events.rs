@@ -102,7 +102,8 @@ impl Room {
 
     fn route_election(&mut self, app: &mut dyn Application, event: election::Event) {
         use election::Event as E;
-        let (now, out) = (self.now, &mut self.outbox);
+        let now = self.now;
+        let out = &mut self.outbox;
         match event {
             E::BecameHost(term) => self.begin_hosting(app, term),
             E::BecameGuest(link) => {

@@ -111,7 +111,8 @@ impl Room {
             return Connection::Ended(ending);
         }
         let me = self.identity.me.player;
-        let (is_member, server) = (app.state().is_member(me), self.has_server());
+        let is_member = app.state().is_member(me);
+        let server = self.has_server();
         match self.role() {
             Role::Host => Connection::Connected { server },
             Role::Guest(link) if is_member && self.membership.presence().contains(me) => {

@@ -139,8 +139,11 @@ impl<D: State> Keeping<D> {
             match client.next_request() {
                 Some(due) if due > now => out.wake_at(due),
                 Some(_) => {
-                    let (store, request) = (*store, client.request(now, at, bytes));
-                    self.requests.push_back(StoreRequest { store, request, is_awaited: true });
+                    self.requests.push_back(StoreRequest {
+                        store: *store,
+                        request: client.request(now, at, bytes),
+                        is_awaited: true,
+                    });
                 }
                 None => {}
             }

@@ -118,7 +118,8 @@ impl<T: State> Stream<T> {
         let next = || Some((frame::encode(&self.waiting.take()?).into(), 0));
         let Some((whole, start)) = self.sending.take().or_else(next) else { return };
         let end = whole.len().min(start + PART_BYTES);
-        let (is_last, bytes) = (end == whole.len(), &whole[start..end]);
+        let is_last = end == whole.len();
+        let bytes = &whole[start..end];
         if is_last && view.peers.get(link).is_some_and(|it| it.understands(Feature::Readings)) {
             Frame::TimedPart { reading, bytes }.send(link, out);
         } else {
@@ -176,7 +177,8 @@ impl<T> Stream<T> {
         }
         let whole = take(&mut self.arriving);
         if V::HAS_SUMMARIES && !self.is_served {
-            (self.waiting, self.is_served) = (Some(value.lacking(&whole)?), true);
+            self.waiting = Some(value.lacking(&whole)?);
+            self.is_served = true;
             return Ok(None);
         }
         self.has_peers_state = true;

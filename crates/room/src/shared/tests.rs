@@ -138,7 +138,8 @@ impl Script {
 #[test]
 fn a_newcomer_gets_a_large_state_in_parts_and_no_faster_than_it_acknowledges() {
     let mut script = Script::host(2);
-    let (link, state) = (script.link(1), note(0, 300_000));
+    let link = script.link(1);
+    let state = note(0, 300_000);
     script.write(&state).unwrap();
     script.subscribe(link, &Board::default());
     for acknowledged in 0..15 {
@@ -181,7 +182,8 @@ fn a_guest_is_not_connected_until_the_whole_state_has_arrived() {
 #[test]
 fn a_host_forwards_news_once_and_not_to_its_sender() {
     let mut script = Script::room_of(3);
-    let (ben, cat) = (script.link(1), script.link(2));
+    let ben = script.link(1);
+    let cat = script.link(2);
     script.delta(ben, &count(1, 5));
     script.delta(ben, &count(1, 4));
     assert_eq!(script.session.state(), &count(1, 5));
@@ -220,7 +222,9 @@ fn a_change_beyond_the_limit_is_refused_and_the_room_goes_on() {
 #[test]
 fn of_two_pages_whose_states_are_too_large_together_the_guest_goes() {
     let mut host = Script::room_of(3);
-    let (ben, cat, half) = (host.link(1), host.link(2), MERGED_BYTES / 2);
+    let ben = host.link(1);
+    let cat = host.link(2);
+    let half = MERGED_BYTES / 2;
     host.delta(ben, &note(1, half));
     host.delta(cat, &note(2, half));
     assert_eq!((host.is_open(ben), host.is_open(cat)), (true, false));
@@ -254,7 +258,8 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
         (passing(&[0], 1), 2_000),
     ] {
         let mut script = Script::room_of(3);
-        let (ben, cat) = (script.link(1), script.link(2));
+        let ben = script.link(1);
+        let cat = script.link(2);
         (0..times).for_each(|_| script.frame(ben, &frame));
         assert_eq!((script.is_open(ben), script.is_open(cat)), (false, true), "{frame:.9?}");
         assert_eq!(script.session.state(), &Board::default());
@@ -277,7 +282,8 @@ fn a_frame_on_the_wrong_channel_is_refused() {
 #[test]
 fn a_page_acknowledges_by_the_bytes_that_have_arrived_however_they_were_cut() {
     let mut script = Script::room_of(2);
-    let (link, bytes) = (script.link(1), &[0; PART_BYTES * 5 / 8]);
+    let link = script.link(1);
+    let bytes = &[0; PART_BYTES * 5 / 8];
     for acknowledgements in [0, 1, 1, 2, 3] {
         script.frame(link, &Frame::Part { is_last: false, bytes });
         assert_eq!(crate::count!(script.frames(link), Frame::Acknowledge), acknowledgements);
@@ -358,7 +364,9 @@ fn a_guest_exchanges_no_state_with_anybody_but_its_host() {
 #[test]
 fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
     let mut script = Script::room_of(3);
-    let (ben, cat, bytes) = (script.link(1), script.link(2), &frame::encode(&"hello"));
+    let ben = script.link(1);
+    let cat = script.link(2);
+    let bytes = &frame::encode(&"hello");
     let from = |index| Frame::Passing(vec![Passing { sender: player(index), bytes }]);
     script.frame(ben, &from(2));
     script.frame(ben, &from(1));
@@ -369,7 +377,8 @@ fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
 
 #[test]
 fn a_guest_does_not_get_its_own_message_back() {
-    let (mut script, bytes) = (Script::guest(1, 3), &frame::encode(&"hello"));
+    let mut script = Script::guest(1, 3);
+    let bytes = &frame::encode(&"hello");
     let messages = [1, 2].map(|index| Passing { sender: player(index), bytes });
     script.frame(script.link(0), &Frame::Passing(messages.into()));
     assert_eq!(script.session.poll_message(), Some((player(2), "hello".into())));
@@ -393,7 +402,8 @@ fn a_congested_link_gets_the_newest_messages_once_it_is_free() {
 #[test]
 fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
     let mut script = Script::room_of(6);
-    let (link, text) = (script.link(1), "x".repeat(MESSAGE_BYTES - 2));
+    let link = script.link(1);
+    let text = "x".repeat(MESSAGE_BYTES - 2);
     let bytes = &frame::encode(&text);
     assert_eq!(bytes.len(), MESSAGE_BYTES);
     script.input(Input::Congested { link });

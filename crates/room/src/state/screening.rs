@@ -96,7 +96,8 @@ mod tests {
 
     /// The part of a delta that a guest believes, and whether it blames the host. The guest knows players 0 and 1.
     fn believed(mut delta: Delta) -> (Delta, bool) {
-        let (mut held, now) = (RoomState::default(), Instant::default());
+        let mut held = RoomState::default();
+        let now = Instant::default();
         held.merge(&Delta {
             claim: Some(claim(term(5, 0))),
             members: [0, 1].map(member).into(),

@@ -39,13 +39,15 @@ pub struct Owners {
 impl Owners {
     /// Player `me` among so many players. It has a link to each of them, in their order.
     pub fn new(me: u64, players: u64) -> Self {
-        let (now, config) = (Instant::from_micros(1_000_000), config(me, Opening::Join));
-        let (application, key, secret) = (ApplicationId::SEESAW, config.key, config.secret);
+        let now = Instant::from_micros(1_000_000);
+        let config = config(me, Opening::Join);
+        let key = config.key;
+        let secret = config.secret;
         let mut owners = Self {
             now,
             identity: Identity {
                 room: ROOM,
-                application,
+                application: ApplicationId::SEESAW,
                 me: replica(me),
                 key,
                 secret,
@@ -73,7 +75,8 @@ impl Owners {
 
     /// Establishes a link that this side has offered.
     pub fn connect(&mut self, index: u64, hello: &Hello, is_invited: bool) -> LinkId {
-        let (now, out) = (self.now, &mut Outbox::default());
+        let now = self.now;
+        let out = &mut Outbox::default();
         let link = self.connections.attempt(Side::Offerer, address(index), now);
         let binding = self.connections.open(link).expect("it is new");
         self.peers.greet(now, link, binding, hello.clone(), out);

@@ -236,9 +236,13 @@ impl<S: Subject> Script<S> {
         self.input(Input::LinkUp { link }.into());
         self.receive(link, Message::Hello(hello.clone()));
         if let Some(statement) = self.room().peers.awaited_proof(link) {
-            let (signature, invitation) =
-                (ideal::sign(hello.key, statement), codes.prove(statement));
-            self.receive(link, Message::Proof { signature, invitation });
+            self.receive(
+                link,
+                Message::Proof {
+                    signature: ideal::sign(hello.key, statement),
+                    invitation: codes.prove(statement),
+                },
+            );
         }
         link
     }

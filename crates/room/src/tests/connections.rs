@@ -64,14 +64,21 @@ fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
 }
 
 fn candidate() -> Candidate {
-    let (sdp_mid, sdp_m_line_index, username_fragment) = (None, None, None);
-    Candidate { candidate: "a path".into(), sdp_mid, sdp_m_line_index, username_fragment }
+    Candidate {
+        candidate: "a path".into(),
+        sdp_mid: None,
+        sdp_m_line_index: None,
+        username_fragment: None,
+    }
 }
 
 /// Player 1 signals a candidate for a link.
 fn signal_candidate(script: &mut Script, link: LinkId) {
-    let (connection_id, candidate) = (Some(link.0.to_string()), Some(candidate()));
-    let payload = Some(Payload { connection_id, candidate, ..Payload::default() });
+    let payload = Some(Payload {
+        connection_id: Some(link.0.to_string()),
+        candidate: Some(candidate()),
+        ..Payload::default()
+    });
     let src = Some(address(1).to_peer_id());
     let envelope = Envelope { src, payload, ..Envelope::bare(Kind::Candidate) };
     script.input(Input::Signalled { socket: SocketId(1), envelope });
@@ -80,7 +87,8 @@ fn signal_candidate(script: &mut Script, link: LinkId) {
 #[test]
 fn too_many_candidates_end_an_attempt_but_not_a_link_that_works() {
     let mut script = Script::host(2);
-    let (working, attempt) = (script.link(1), script.attempt(Side::Answerer, address(1)));
+    let working = script.link(1);
+    let attempt = script.attempt(Side::Answerer, address(1));
     for link in [working, attempt] {
         script.clear();
         (0..=limits::CANDIDATES).for_each(|_| signal_candidate(&mut script, link));

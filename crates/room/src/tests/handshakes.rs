@@ -37,7 +37,8 @@ fn assert_outlasts(script: &mut Script, [kept, closed]: [LinkId; 2]) {
 #[test]
 fn of_two_links_that_one_side_has_offered_the_later_one_stays() {
     let mut script = Script::host(2);
-    let (earlier, later) = (script.link(1), script.connect(Side::Answerer, &hello(1, None)));
+    let earlier = script.link(1);
+    let later = script.connect(Side::Answerer, &hello(1, None));
     assert_outlasts(&mut script, [later, earlier]);
 }
 
@@ -45,8 +46,8 @@ fn of_two_links_that_one_side_has_offered_the_later_one_stays() {
 fn of_two_links_that_cross_the_one_offered_by_the_higher_id_stays() {
     for (guest, is_above) in above_and_below() {
         let mut script = Script::host(guest + 1);
-        let (theirs, ours) =
-            (script.link(guest), script.connect(Side::Offerer, &hello(guest, None)));
+        let theirs = script.link(guest);
+        let ours = script.connect(Side::Offerer, &hello(guest, None));
         assert_outlasts(&mut script, if is_above { [theirs, ours] } else { [ours, theirs] });
     }
 }

@@ -49,7 +49,8 @@ fn beacon_sockets(host: &Script) -> Vec<u32> {
 
 /// A relayed successor whose host has been silent until an echo is due, and its link to another guest.
 fn successor_of_silent_host(mut script: Script) -> (Script, LinkId) {
-    let (host, witness) = (script.link(0), script.connect_guest(2));
+    let host = script.link(0);
+    let witness = script.connect_guest(2);
     stall(&mut script, host);
     script.pass(limits::CLOCK_INTERVAL + limits::RELAYED_SUSPICION);
     (script, witness)
@@ -179,7 +180,8 @@ fn a_guest_whose_offers_were_lost_with_its_socket_dials_again_and_does_not_claim
 #[test]
 fn a_relayed_witness_counts_only_after_many_lost_pings_of_the_successor() {
     let mut script = Script::guest(1, 3).urgent();
-    let (host, witness) = (script.link(0), script.connect_guest(2));
+    let host = script.link(0);
+    let witness = script.connect_guest(2);
     script.input(Input::path_changed(witness, true));
     script.silent.push(host);
     for takes_over in [false, true] {
@@ -193,7 +195,8 @@ fn a_relayed_witness_counts_only_after_many_lost_pings_of_the_successor() {
 #[test]
 fn without_urgency_a_relayed_guest_confirms_a_silence_and_follows_the_successor() {
     let mut script = Script::guest(2, 3);
-    let (host, successor) = (script.link(0), script.connect_guest(1));
+    let host = script.link(0);
+    let successor = script.connect_guest(1);
     stall(&mut script, host);
     script.receive(successor, Message::Suspect(term(1, 0)));
     script.pass(limits::RELAYED_SUSPICION - Duration::from_millis(1));

@@ -56,7 +56,8 @@ fn a_new_host_that_was_alone_waits_again_for_the_other_guests_when_one_finds_it(
 #[test]
 fn a_guest_reads_the_clock_of_a_new_host_at_once() {
     let mut script = Script::guest(2, 3);
-    let (successor, now) = (script.connect_guest(1), script.now);
+    let successor = script.connect_guest(1);
+    let now = script.now;
     script.room_mut().peers.record_ping(successor, now);
     script.receive(script.link(0), Message::Claim(claim(term(2, 1))));
     assert_eq!(script.room().view().clock.samples(), 1);

@@ -21,7 +21,8 @@ fn a_failed_dial_is_repeated_after_a_pause_and_a_lost_link_at_once() {
     assert_eq!(script.dialled, []);
     script.pass(limits::STANDBY_RETRY.0);
     assert_eq!(script.dialled, [address(1)]);
-    let (dial, standby) = (first_dial(&script), script.connect_guest(1));
+    let dial = first_dial(&script);
+    let standby = script.connect_guest(1);
     script.receive(standby, Message::Ping { nonce: 0, round_trip_ms: None });
     script.input(Input::LinkDown { link: dial });
     script.lose(1);
@@ -87,7 +88,8 @@ fn a_guest_whose_host_is_silent_follows_only_the_claim_of_the_successor_for_itse
 #[test]
 fn the_successor_asks_the_other_guests_at_a_pace_whether_they_hear_the_host() {
     let mut script = Script::guest(1, 3).urgent();
-    let (host, other) = (script.link(0), script.connect_guest(2));
+    let host = script.link(0);
+    let other = script.connect_guest(2);
     script.silent.push(host);
     script.pass(SECOND);
     script.clear();
@@ -107,7 +109,8 @@ fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
             == PingPace::Confirm
     };
     let mut script = Script::guest(2, 3).urgent();
-    let (host, successor) = (script.link(0), script.connect_guest(1));
+    let host = script.link(0);
+    let successor = script.connect_guest(1);
     script.silent.push(host);
     for (link, about) in [(successor, term(0, 0)), (host, term(1, 0))] {
         script.receive(link, Message::Suspect(about));
@@ -123,7 +126,8 @@ fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
 /// the host and with the successor.
 fn guest_of_silent_host() -> (Script, LinkId, LinkId) {
     let mut script = Script::guest(2, 3).urgent();
-    let (host, successor) = (script.link(0), script.connect_guest(1));
+    let host = script.link(0);
+    let successor = script.connect_guest(1);
     script.pass(SECOND);
     script.silent.push(host);
     script.clear();

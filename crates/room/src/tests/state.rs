@@ -18,7 +18,8 @@ fn a_host_takes_the_names_of_members_and_of_the_sender_but_of_no_stranger() {
 
 #[test]
 fn a_new_term_alone_is_a_change_and_stays_among_later_changes() {
-    let (mut state, mut keys) = (RoomState::default(), RoomKeys::default());
+    let mut state = RoomState::default();
+    let mut keys = RoomKeys::default();
     state.merge(&founding(2));
     assert!(keys.is_empty());
     keys.extend(&state.merge(&Delta { claim: Some(claim(term(2, 1))), ..Delta::default() }));

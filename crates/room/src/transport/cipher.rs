@@ -63,7 +63,8 @@ impl KeyPair {
             let sender = [u8::from(sender == Side::Offerer)];
             Secret(hash(Purpose::Relay, &[b"keys", &sender, &shared, &offerers, &answerers]))
         };
-        let (sending, receiving) = (key(side), key(side.other()));
+        let sending = key(side);
+        let receiving = key(side.other());
         Some(Cipher { route: truncated(offerers), sending, receiving, sent: 0, received: 0 })
     }
 }
@@ -122,7 +123,8 @@ mod tests {
     }
 
     fn ends() -> (Cipher, Cipher) {
-        let (offerer, answerer) = (pair(1), pair(2));
+        let offerer = pair(1);
+        let answerer = pair(2);
         let offerers = offerer.agree(Side::Offerer, answerer.public()).unwrap();
         (offerers, answerer.agree(Side::Answerer, offerer.public()).unwrap())
     }

@@ -61,8 +61,16 @@ enum Candidates {
 /// Beginning and ending attempts.
 impl Direct {
     pub(super) fn new(link: LinkId, side: Side, now: Instant) -> Self {
-        let (connection, retry_at, notes) = (None, None, Vec::new());
-        Self { link, side, attempt: 0, began_at: now, connection, failures: 0, retry_at, notes }
+        Self {
+            link,
+            side,
+            attempt: 0,
+            began_at: now,
+            connection: None,
+            failures: 0,
+            retry_at: None,
+            notes: Vec::new(),
+        }
     }
 
     /// As the offerer: begins the next attempt.
@@ -114,7 +122,8 @@ impl Direct {
         }
         self.close(shell);
         let id = if self.attempt == 0 { self.link } else { shell.new_connection() };
-        (self.attempt, self.began_at) = (attempt, now);
+        self.attempt = attempt;
+        self.began_at = now;
         self.connection = Some(Connection {
             id,
             is_open: false,
@@ -241,7 +250,8 @@ impl Direct {
 
     /// A candidate of this end is ready.
     pub(super) fn pass_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
-        let (link, attempt) = (self.link, self.attempt);
+        let link = self.link;
+        let attempt = self.attempt;
         match self.connection.as_mut().map(|connection| &mut connection.candidates) {
             Some(Candidates::Held(held)) => held.push(candidate),
             Some(Candidates::Signalled) => shell.report(Input::Gathered { link, candidate }),

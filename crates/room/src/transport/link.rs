@@ -328,8 +328,13 @@ impl Link {
     }
 
     fn header(&self, content: Content) -> Header {
-        let (sent, received) = (self.stream.sent(), self.stream.received());
-        Header { content, sent, received, needs_relay: self.hearing.doubts(), wants_resend: false }
+        Header {
+            content,
+            sent: self.stream.sent(),
+            received: self.stream.received(),
+            needs_relay: self.hearing.doubts(),
+            wants_resend: false,
+        }
     }
 }
 

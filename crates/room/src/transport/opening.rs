@@ -62,8 +62,8 @@ impl Opening {
     }
 
     fn new(now: Instant, id: LinkId, side: Side, (me, keys): (PlayerId, KeyPair)) -> Self {
-        let (direct, early) = (Direct::new(id, side, now), Vec::new());
-        Self { id, side, me, keys, peer: None, describe_at: None, direct, early }
+        let direct = Direct::new(id, side, now);
+        Self { id, side, me, keys, peer: None, describe_at: None, direct, early: Vec::new() }
     }
 
     /// The peer has introduced itself, with WebRTC's description unless `sdp` is empty.

@@ -193,7 +193,8 @@ impl Transport {
     /// The session offers a new link, or answers an offer.
     fn begin(&mut self, now: Instant, id: LinkId, command: Command) {
         let has_relay = self.has_relay == Some(true);
-        let (end, shell) = (|| (self.me, KeyPair::new(&self.secret, id)), &mut self.shell);
+        let end = || (self.me, KeyPair::new(&self.secret, id));
+        let shell = &mut self.shell;
         let opening = match &command {
             Command::MakeAnswer { offer, .. } if has_relay => Introduction::split_from(&offer.sdp)
                 .map(|offer| Opening::answer(now, id, end(), offer, shell)),
@@ -370,7 +371,8 @@ impl Transport {
         if !self.is_own(socket) {
             return self.shell.report(Input::Signalled { socket, envelope });
         }
-        let (own, shell) = (self.socket.as_mut(), &mut self.shell);
+        let own = self.socket.as_mut();
+        let shell = &mut self.shell;
         let change = own.map(|own| own.handle_message(now, (socket, envelope), has_relay, shell));
         self.apply(now, change);
     }

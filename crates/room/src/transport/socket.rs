@@ -106,7 +106,8 @@ impl Socket {
     ) -> Change {
         if self.spare.take_if(|(spare, _)| *spare == socket).is_some() {
             self.close(shell);
-            (self.current, self.had_spare) = (Some(socket), false);
+            self.current = Some(socket);
+            self.had_spare = false;
         } else if self.current != Some(socket) {
             return Change::Nothing;
         } else if self.had_spare && envelope.kind == Kind::IdTaken {
@@ -119,7 +120,9 @@ impl Socket {
         if !is_opened {
             return Change::Nothing;
         }
-        (self.has_relay, self.probed_at, self.round_trip) = (has_relay, None, None);
+        self.has_relay = has_relay;
+        self.probed_at = None;
+        self.round_trip = None;
         self.send_probe(now, shell);
         Change::Opened
     }
@@ -170,8 +173,11 @@ impl Socket {
         if let Some((spare, _)) = self.spare {
             return self.handle_closed(spare, shell);
         }
-        let (socket, address, token) = (shell.new_socket(), self.address, self.token.clone());
-        (self.spare, self.had_spare) = (Some((socket, now)), true);
+        let socket = shell.new_socket();
+        let address = self.address;
+        let token = self.token.clone();
+        self.spare = Some((socket, now));
+        self.had_spare = true;
         shell.command(Command::OpenSocket { socket, address, token });
         Change::Nothing
     }

@@ -11,7 +11,8 @@ use crate::peer_wire::{hex, seal_hash};
 
 /// One notice of each kind, whether a host sends it, and its bytes.
 fn golden() -> Vec<(Notice, bool, &'static str)> {
-    let (round, hash) = (RoundId { match_no: 1, round_no: 2 }, seal_hash());
+    let round = RoundId { match_no: 1, round_no: 2 };
+    let hash = seal_hash();
     let hashed = "14 0102 01 10ca04314bc1bee49087677a9a5e961269";
     vec![
         (Notice::CountClosed { round, hash: Some(hash) }, false, hashed),

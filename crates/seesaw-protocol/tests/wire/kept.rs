@@ -46,7 +46,8 @@ fn responses_keep_their_bytes() {
 #[test]
 fn the_largest_request_is_valid_and_a_larger_one_is_not() {
     let request = |known, length, delete| {
-        let (known, delete) = (vec![[1; 16]; known], vec![[3; 16]; delete]);
+        let known = vec![[1; 16]; known];
+        let delete = vec![[3; 16]; delete];
         Request { known, add: Some(piece(length)), delete }.encode(&ACCESS)
     };
     let largest = request(PIECES, PIECE_BYTES, PIECES);

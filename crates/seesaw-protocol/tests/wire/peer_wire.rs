@@ -26,8 +26,7 @@ const TERM: Term = Term { number: 2, host: REPLICA };
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 2 };
 
 fn signed_by() -> Option<SignedBy> {
-    let (key, signature) = (PublicKey::from([0xaa; 32]), Signature::from([0xbb; 64]));
-    Some(SignedBy { key, signature })
+    Some(SignedBy { key: PublicKey::from([0xaa; 32]), signature: Signature::from([0xbb; 64]) })
 }
 
 fn claim() -> Claim {
@@ -120,7 +119,8 @@ fn golden() -> Vec<(Message, String)> {
     let live = Delta { rounds: vec![live], ..Delta::default() };
     let by = format!("20{} 40{}", "aa".repeat(32), "bb".repeat(64));
     let signed = format!("01{by}");
-    let [counted, sealed] = ["11".repeat(8) + &"22".repeat(8), "33".repeat(8)];
+    let counted = "11".repeat(8) + &"22".repeat(8);
+    let sealed = "33".repeat(8);
     let roots = ["44".repeat(8), "55".repeat(8), "66".repeat(8)].concat();
     let profile = format!("0503416e6104010101010102 {signed}");
     let codes = "00".repeat(32);
@@ -273,7 +273,8 @@ fn long_messages_and_trailing_bytes_are_refused_with_their_length() {
 
 #[test]
 fn a_placed_replica_names_a_player_of_the_roster() {
-    let (other, roster) = (PlayerId::from_random(1), [PlayerId::from_random(2), PLAYER]);
+    let other = PlayerId::from_random(1);
+    let roster = [PlayerId::from_random(2), PLAYER];
     let placed = PlacedReplica::new(REPLICA, &roster);
     assert_eq!(placed, Some(PlacedReplica::at(1, REPLICA.incarnation)));
     assert_eq!(placed.and_then(|placed| placed.resolve(&roster)), Some(REPLICA));

@@ -58,15 +58,21 @@ fn records_packets_and_notes_keep_their_bytes() {
 
 #[test]
 fn the_longest_message_fits_into_a_packet() {
-    let (content, sent, received) = (Content::Control, u64::MAX, u64::MAX);
-    let header = Header { content, sent, received, needs_relay: true, wants_resend: true };
+    let header = Header {
+        content: Content::Control,
+        sent: u64::MAX,
+        received: u64::MAX,
+        needs_relay: true,
+        wants_resend: true,
+    };
     assert_eq!(Packet { header, body: &[0; MESSAGE_BYTES] }.encode().len(), PACKET_BYTES);
 }
 
 #[test]
 fn an_introduction_is_the_last_line_of_a_description() {
     let mut key = [0; 32];
-    (key[7], key[31]) = (1, 33);
+    key[7] = 1;
+    key[31] = 33;
     let introduction = Introduction { player: PLAYER, key };
     let line =
         "a=seesaw-relay:020g30g2gc1r8 0000000000001 0000000000000 0000000000000 0000000000011\r\n";

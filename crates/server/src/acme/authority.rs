@@ -152,7 +152,8 @@ impl HttpClient for Https {
         &self,
         request: Request<BodyWrapper<Bytes>>,
     ) -> Pin<Box<dyn Future<Output = Result<BytesResponse, Error>> + Send>> {
-        let (response, last) = (self.client.request(request), Arc::clone(&self.last));
+        let response = self.client.request(request);
+        let last = Arc::clone(&self.last);
         let record = move |head| *last.lock().unwrap_or_else(PoisonError::into_inner) = head;
         record(None);
         Box::pin(async move {

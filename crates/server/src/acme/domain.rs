@@ -100,7 +100,8 @@ mod tests {
 
     #[test]
     fn the_address_names_only_an_unusual_port() {
-        let (domain, path) = (Domain("a.example".into()), "/games".parse().expect("a path"));
+        let domain = Domain("a.example".into());
+        let path = "/games".parse().expect("a path");
         assert_eq!(domain.url(443, &BasePath::default()).to_string(), "https://a.example/");
         assert_eq!(domain.url(8443, &path).to_string(), "https://a.example:8443/games/");
     }

@@ -92,7 +92,8 @@ impl CounterOptions {
     }
 
     fn split(&self) -> (Vec<CounterName>, Vec<NamePattern>) {
-        let (mut names, mut patterns) = (Vec::new(), Vec::new());
+        let mut names = Vec::new();
+        let mut patterns = Vec::new();
         for allowed in self.counters.iter().chain(&self.public_tallies).cloned() {
             match allowed {
                 Names::One(name) => names.push(name),

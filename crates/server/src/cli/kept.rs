@@ -120,7 +120,8 @@ mod tests {
         let matches = command.get_matches_from(["", "--keep-rooms=rooms"]);
         let options: KeptOptions = clap::FromArgMatches::from_arg_matches(&matches).unwrap();
         let Limits { address_bytes, store_bytes, .. } = options.config().unwrap().limits;
-        let (pupils, bytes_of_each) = (2_000, 100_000);
+        let pupils = 2_000;
+        let bytes_of_each = 100_000;
         assert!((pupils * bytes_of_each..=store_bytes / 4).contains(&address_bytes));
     }
 

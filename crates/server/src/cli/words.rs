@@ -56,7 +56,8 @@ impl Words {
         this.note_unknown(command, variables);
         while let Some(inner) = rest.first().and_then(|word| command.find_subcommand(word)) {
             this.words.push(rest[0].clone());
-            (command, rest) = (inner, &rest[1..]);
+            command = inner;
+            rest = &rest[1..];
         }
         let secret = command.get_arguments().filter(|option| option.is_hide_env_values_set());
         this.secret = secret.map(long).collect();

@@ -124,7 +124,8 @@ fn parse_key(value: &HeaderValue) -> Option<IdempotencyKey> {
     let Some(quoted) = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) else {
         return text.parse().ok();
     };
-    let (mut key, mut characters) = (String::new(), quoted.chars());
+    let mut key = String::new();
+    let mut characters = quoted.chars();
     while let Some(character) = characters.next() {
         key.push(match character {
             '"' => return None,

@@ -46,7 +46,8 @@ mod tests {
 
     #[test]
     fn counts_move_within_seconds_whether_or_not_more_come() {
-        let (mut checkpoints, start) = (Checkpoints::default(), Instant::now());
+        let mut checkpoints = Checkpoints::default();
+        let start = Instant::now();
         let mut due = Vec::new();
         for second in 0..20 {
             let now = start + Duration::from_secs(second);

@@ -199,8 +199,8 @@ mod tests {
     /// A counter that answers nothing.
     fn counting() -> Counting {
         let realm = Realm::new(broker::Config::default(), 1_000, Arc::default());
-        let (config, now) =
-            (::counter::Config::new(Vec::new()), protocol::time::Instant::default());
+        let config = ::counter::Config::new(Vec::new());
+        let now = protocol::time::Instant::default();
         let node =
             ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
         let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());

@@ -76,7 +76,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_value_is_repeated_while_somebody_follows_it_and_then_forgotten() {
-        let (mut followers, name) = (Followers::default(), "a".parse().expect("a name"));
+        let mut followers = Followers::default();
+        let name = "a".parse().expect("a name");
         let updates = followers.follow(&name, Value::default()).expect("it is open");
         followers.sweep();
         assert!(!updates.has_changed().expect("it is kept"));

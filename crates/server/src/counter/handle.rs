@@ -62,9 +62,16 @@ pub(crate) struct Status {
 impl WorldCounter {
     /// `names` are the counters that the configuration lists by name.
     pub(crate) fn new(inbox: mpsc::Sender<Work>, node: Node, names: Vec<CounterName>) -> Self {
-        let (status, node) = (Mutex::new(Status::of(&node)), Mutex::new(node));
-        let (next_request, followers) = (AtomicU64::new(0), Mutex::default());
-        Self(Arc::new(Shared { inbox, next_request, names, node, followers, status }))
+        let status = Mutex::new(Status::of(&node));
+        let node = Mutex::new(node);
+        Self(Arc::new(Shared {
+            inbox,
+            next_request: AtomicU64::new(0),
+            names,
+            node,
+            followers: Mutex::default(),
+            status,
+        }))
     }
 
     /// Sends a request to the node, and waits until the answer is durable. `None` if the server stops first.

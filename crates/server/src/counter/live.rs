@@ -138,10 +138,12 @@ impl Client {
     /// Decodes the buffered frames. Returns their number and the pongs to send. An error means that the socket must be
     /// closed, and holds the closing frame's code and reason, if any.
     fn answers(&mut self) -> Result<(usize, Vec<u8>), Option<CloseFrame>> {
-        let (mut frames, mut pongs) = (0, Vec::new());
+        let mut frames = 0;
+        let mut pongs = Vec::new();
         let mut handled = 0;
         while let Some((frame, length)) = self.decoder.decode(&self.unread[handled..])? {
-            (handled, frames) = (handled + length, frames + 1);
+            handled += length;
+            frames += 1;
             match frame {
                 Incoming::Ping(payload) => {
                     pongs.extend_from_slice(Outgoing::pong(&payload).bytes());

@@ -91,7 +91,8 @@ async fn import(
     let turn = importer.turn().await;
     let bytes = read_body(body, Vec::with_capacity(TABLE_BUFFER_BYTES)).await?;
     let options = table::Options::read(&query.unwrap_or_default())?;
-    let (server, is_dry_run) = (counting.clone(), options.is_dry_run);
+    let server = counting.clone();
+    let is_dry_run = options.is_dry_run;
     let read = turn.run(move || {
         let room = |counters| server.counter.node().check_total(counters).map_err(Problem::Refused);
         let report = table::read(bytes, &options, &|name| server.name(name), &room)?;

@@ -22,7 +22,8 @@ pub(super) enum Selection {
 
 impl Selection {
     pub(super) fn read(query: Option<&str>) -> Result<Self, Problem> {
-        let (mut names, mut page) = (None, BTreeMap::<&str, Cow<'_, str>>::new());
+        let mut names = None;
+        let mut page = BTreeMap::<&str, Cow<'_, str>>::new();
         let mut each = None;
         for (name, value) in form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
             if name == "names" {

@@ -69,7 +69,8 @@ fn with_line_feeds(text: String) -> String {
     if !text.contains('\r') {
         return text;
     }
-    let (mut bytes, mut follows_return) = (text.into_bytes(), false);
+    let mut bytes = text.into_bytes();
+    let mut follows_return = false;
     bytes.retain_mut(|byte| {
         let is_second_half = follows_return && *byte == b'\n';
         follows_return = *byte == b'\r';
@@ -107,7 +108,9 @@ impl SeenRows {
 
 impl Import<'_> {
     fn add(&mut self, mut row: Row<'_>, columns: Columns) -> Result<(), String> {
-        let (line, cell, count) = (row.line, row.cell(columns.name), row.cell(columns.count));
+        let line = row.line;
+        let cell = row.cell(columns.name);
+        let count = row.cell(columns.count);
         let correction = count::correction(count).ok_or_else(|| {
             format!("the count `{count}` of `{cell}` is neither a whole number of at most 15 digits nor `retire`")
         })?;

@@ -9,7 +9,8 @@ const JSON_BYTES: usize = 128;
 
 /// The value of a counter as JSON. Counts are strings, since JavaScript's numbers are exact only up to 2⁵³.
 pub(super) fn value_json(name: &CounterName, value: Value) -> String {
-    let (sum, Value { p, n }) = (value.difference(), value);
+    let sum = value.difference();
+    let Value { p, n } = value;
     let name = serde_json::to_string(name).expect("a text can be serialized");
     let mut json = String::with_capacity(JSON_BYTES);
     let _ = write!(json, r#"{{"name":{name},"value":"{sum}","p":"{p}","n":"{n}"}}"#);

@@ -252,7 +252,9 @@ pub fn check_frames(bytes: &[u8], piece: usize) {
     /// The last 4 bytes are for the mask in a client's header.
     const LONGEST: usize = limits::SIGNAL_BYTES + CONTROL_BYTES + MAX_HEADER_BYTES + 4;
     let decode = |piece: usize| {
-        let (mut decoder, mut unread, mut frames) = (Decoder::default(), Vec::new(), Vec::new());
+        let mut decoder = Decoder::default();
+        let mut unread = Vec::new();
+        let mut frames = Vec::new();
         for arrived in bytes.chunks(piece.max(1)) {
             unread.extend_from_slice(arrived);
             while let Some(decoded) = decoder.decode(&unread).transpose() {

@@ -112,7 +112,8 @@ pub(crate) async fn serve(
     RawQuery(query): RawQuery,
     headers: HeaderMap,
 ) -> Response {
-    let (config, own) = (&servers.config, servers.own_stun_for(&headers));
+    let config = &servers.config;
+    let own = servers.own_stun_for(&headers);
     let asks_for_relay = form_urlencoded::parse(query.unwrap_or_default().as_bytes())
         .any(|(name, _)| name == RELAY_PARAMETER);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

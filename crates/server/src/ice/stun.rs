@@ -84,8 +84,10 @@ impl Stun {
 
     /// Answers until `stop` is cancelled.
     pub(crate) async fn serve(self, stop: CancellationToken) {
-        let (clock, mut budgets) = (Clock::start(), Budgets::new(ANSWERS));
-        let (mut buffer, mut swept_at) = ([0; REQUEST_BYTES], clock.now());
+        let clock = Clock::start();
+        let mut budgets = Budgets::new(ANSWERS);
+        let mut buffer = [0; REQUEST_BYTES];
+        let mut swept_at = clock.now();
         while let Some(received) = stop.run_until_cancelled(self.receive(&mut buffer)).await {
             // Some systems report here that an earlier answer was not delivered.
             let Ok(RecvMeta { addr: sender, dst_ip: asked, len, stride, .. }) = received else {

@@ -61,7 +61,8 @@ impl Reservation {
             0 => reserved.by_source.remove(&self.source),
             _ => reserved.by_source.insert(self.source, own),
         };
-        (reserved.total, self.counted) = (total, counted);
+        reserved.total = total;
+        self.counted = counted;
         Ok(())
     }
 }

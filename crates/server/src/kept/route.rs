@@ -93,7 +93,8 @@ async fn read(
     if body.size_hint().lower() > REQUEST_BYTES as u64 {
         return Err(Problem::Invalid(DecodeError::TooLarge));
     }
-    let (mut kept, mut length) = (Ok(Vec::new()), 0);
+    let mut kept = Ok(Vec::new());
+    let mut length = 0;
     let mut frames = body.into_data_stream();
     while let Some(frame) =
         timeout(PAUSE_TIMEOUT, frames.next()).await.map_err(|_| Problem::Slow)?

@@ -211,8 +211,8 @@ impl Rules {
         {
             return Err(Refusal::RoomFull);
         }
-        let (source, grown) =
-            (request.memory.source(), after.charge().saturating_sub(before.charge()));
+        let source = request.memory.source();
+        let grown = after.charge().saturating_sub(before.charge());
         let fits = match space {
             Space::Bytes(free) => grown <= free,
             Space::ReadOnly => !request.wants_change(),
@@ -225,8 +225,8 @@ impl Rules {
             // Of the reasons that all pages know, this one says that the network must wait.
             return Err(Refusal::TooManyRooms);
         }
-        (request.taken_bytes, request.freed_bytes) =
-            (grown, before.charge().saturating_sub(after.charge()));
+        request.taken_bytes = grown;
+        request.freed_bytes = before.charge().saturating_sub(after.charge());
         if after.exists() && !before.exists() && !request.has_quota {
             let mut new_rooms = self.new_rooms.lock().unwrap_or_else(PoisonError::into_inner);
             new_rooms.take(source).map_err(|_| Refusal::TooManyRooms)?;
@@ -301,7 +301,8 @@ pub(super) mod tests {
 
     #[test]
     fn one_wrong_clock_expires_no_room_and_hinders_no_renewal() {
-        let (rules, today_s) = (Rules::new(LIMITS), 20_000 * DAY_S);
+        let rules = Rules::new(LIMITS);
+        let today_s = 20_000 * DAY_S;
         let clocks = [0, today_s - 365 * DAY_S, today_s, today_s + 365 * DAY_S, u64::MAX];
         for (written_s, judged_s) in clocks.into_iter().flat_map(|a| clocks.map(|b| (a, b))) {
             let room =
@@ -361,8 +362,8 @@ pub(super) mod tests {
         let refusal = |it: &mut RoomRequest| {
             rules.plan(it, &Index::default(), PLENTY, at(0)).unwrap().refusal
         };
-        let (mut first, mut second) =
-            (request(1, Some((1, 1)), &[]), request(2, Some((1, 1)), &[]));
+        let mut first = request(1, Some((1, 1)), &[]);
+        let mut second = request(2, Some((1, 1)), &[]);
         assert_eq!([refusal(&mut first), refusal(&mut first)], [None, None]);
         assert_eq!(refusal(&mut second), Some(Refusal::TooManyRooms));
     }

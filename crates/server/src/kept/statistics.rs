@@ -114,7 +114,8 @@ impl Statistics {
 
     /// Adds the metrics.
     pub(crate) fn describe(&self, registry: &mut Registry) {
-        let (ready, limit) = (self.is_ready.clone(), ConstGauge::new(self.limit_bytes));
+        let ready = self.is_ready.clone();
+        let limit = ConstGauge::new(self.limit_bytes);
         registry.register("seesaw_kept_ready", "Whether the store of rooms can be used", ready);
         registry.register("seesaw_kept_bytes", "Bytes of all kept rooms", self.bytes.clone());
         registry.register("seesaw_kept_limit_bytes", "The most bytes of all kept rooms", limit);

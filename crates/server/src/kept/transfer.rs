@@ -76,15 +76,20 @@ fn copy(
     mut add: impl FnMut(&[Room]) -> Result<u64, RoomsError>,
 ) -> Result<u64, RoomsError> {
     let progress = Progress::new("copied", total_bytes);
-    let (mut batch, mut batch_bytes, mut count, mut left_out) = (Vec::new(), 0, 0, 0);
+    let mut batch = Vec::new();
+    let mut batch_bytes = 0;
+    let mut count = 0;
+    let mut left_out = 0;
     for room in rooms {
         let room = room?;
         let bytes = room.pieces.iter().map(|piece| piece.bytes.len()).sum::<usize>();
-        (batch_bytes, count) = (batch_bytes + bytes, count + 1);
+        batch_bytes += bytes;
+        count += 1;
         batch.push(room);
         if batch_bytes >= BATCH_BYTES || batch.len() >= BATCH_ROOMS {
             left_out += add(&batch)?;
-            (batch, batch_bytes) = (Vec::new(), 0);
+            batch = Vec::new();
+            batch_bytes = 0;
         }
         progress.add(bytes);
     }

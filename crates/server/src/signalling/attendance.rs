@@ -75,7 +75,8 @@ mod tests {
 
     #[test]
     fn a_node_is_cut_off_from_the_loss_of_its_last_neighbour_until_it_hears_one() {
-        let (mut attendance, mut now) = (Attendance::default(), Instant::now());
+        let mut attendance = Attendance::default();
+        let mut now = Instant::now();
         assert!(!attendance.hear(now, NODE));
         now += NODE_TIMEOUT;
         attendance.hear(now, OTHER);
@@ -90,7 +91,8 @@ mod tests {
 
     #[test]
     fn the_first_node_and_the_last_after_a_shutdown_are_ready() {
-        let (mut attendance, now) = (Attendance::default(), Instant::now());
+        let mut attendance = Attendance::default();
+        let now = Instant::now();
         assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![], false));
         attendance.hear(now, NODE);
         attendance.excuse(NODE);

@@ -147,7 +147,8 @@ impl Bus {
         let now = Instant::now();
         let lost: Vec<_> = self.attendance.take_lost(now).iter().map(NodeId::to_string).collect();
         if !lost.is_empty() {
-            let (nodes, still_heard) = (lost.join(", "), self.attendance.heard());
+            let nodes = lost.join(", ");
+            let still_heard = self.attendance.heard();
             warn!(
                 nodes,
                 still_heard, "nodes are lost: they have failed, or the line to them is cut"

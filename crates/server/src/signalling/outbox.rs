@@ -313,7 +313,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_message_that_has_expired_is_left_out_and_the_others_keep_their_order() {
-        let (outbox, second) = (Outbox::default(), std::time::Duration::from_secs(1));
+        let outbox = Outbox::default();
+        let second = std::time::Duration::from_secs(1);
         let after = |seconds| Some(Deadline::now() + second * seconds);
         for (letter, expires_at) in [(b'a', after(1)), (b'b', None), (b'c', after(2))] {
             outbox.send_until(message(letter, 1), expires_at, source(1), CAPACITY).unwrap();
@@ -327,7 +328,8 @@ mod tests {
 
     #[test]
     fn messages_that_may_expire_leave_room_for_the_others() {
-        let (outbox, capacity) = (Outbox::default(), broker::limits::SIGNAL_OUTBOX_BYTES);
+        let outbox = Outbox::default();
+        let capacity = broker::limits::SIGNAL_OUTBOX_BYTES;
         let live =
             || outbox.send_until(message(b'a', 1_000), Some(Deadline::now()), source(1), capacity);
         while live().is_ok() {}
@@ -357,7 +359,8 @@ mod tests {
 
     #[test]
     fn one_source_can_not_fill_the_memory_with_messages_that_nobody_reads() {
-        let (unwritten, capacity) = (Arc::new(Unwritten::default()), 4_000_000);
+        let unwritten = Arc::new(Unwritten::default());
+        let capacity = 4_000_000;
         let send =
             |outbox: &Outbox, number| outbox.send(message(b'f', 9_740), source(number), capacity);
         let outboxes: Vec<_> = (0..100).map(|_| Outbox::new(Arc::clone(&unwritten))).collect();

@@ -422,7 +422,8 @@ mod tests {
 
     #[test]
     fn the_time_never_goes_back_from_one_thread_to_the_next() {
-        let (realm, latest) = (realm(), AtomicU64::new(0));
+        let realm = realm();
+        let latest = AtomicU64::new(0);
         let lock_often = || {
             for _ in 0..10_000 {
                 let state = realm.lock();

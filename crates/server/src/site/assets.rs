@@ -70,7 +70,8 @@ impl Assets {
             Self::Embedded => embedded(name).map(File::Memory),
             Self::Folder(folder, private) => {
                 let Some(file) = DiskFile::find(folder, name).await? else { return Ok(None) };
-                let (private, path) = (Arc::clone(private), file.path());
+                let private = Arc::clone(private);
+                let path = file.path();
                 let is_private = spawn_blocking(move || private.contain(&path)).await??;
                 (!is_private).then_some(File::Disk(file))
             }

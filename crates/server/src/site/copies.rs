@@ -72,7 +72,8 @@ impl Copies {
             Encoding::Brotli if file.length() <= BROTLI_BYTES => (&self.brotli, brotli),
             _ => return None,
         };
-        let (path, length) = (file.path(), usize::try_from(file.length()).ok()?);
+        let path = file.path();
+        let length = usize::try_from(file.length()).ok()?;
         Some(memo.value(file, 0, move |room| {
             let room = room.min(length);
             if room == 0 {

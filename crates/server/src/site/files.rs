@@ -112,8 +112,15 @@ impl Site {
         if assets.are_left_out() {
             warn!("{WITHOUT_GAME}");
         }
-        let (pages, copies) = (Memo::new(ALL_PAGES_BYTES), Copies::default());
-        Arc::new(Self { assets, settings, policy, routes, pages, copies, tags: Tags::default() })
+        Arc::new(Self {
+            assets,
+            settings,
+            policy,
+            routes,
+            pages: Memo::new(ALL_PAGES_BYTES),
+            copies: Copies::default(),
+            tags: Tags::default(),
+        })
     }
 
     async fn respond(&self, request: Parts) -> io::Result<Response> {
@@ -163,7 +170,8 @@ impl Site {
 
     /// The response of the server's route that the path ends with.
     async fn at_root(&self, mut request: Request) -> Response {
-        let (route, query) = (last_segment(request.uri()), request.uri().query());
+        let route = last_segment(request.uri());
+        let query = request.uri().query();
         let uri = format!("/{route}?{}", query.unwrap_or_default()).parse();
         *request.uri_mut() = uri.expect("its parts come from a valid URI");
         let Ok(response) = self.routes.clone().oneshot(request).await;
@@ -242,7 +250,9 @@ impl Site {
             File::Memory(asset) => return Ok(Page::new(&asset.bytes, &self.settings, role).into()),
             File::Disk(file) => file,
         };
-        let (path, length, settings) = (file.path(), file.length(), self.settings.clone());
+        let path = file.path();
+        let length = file.length();
+        let settings = self.settings.clone();
         let prepare = move |_| {
             if length > PAGE_BYTES {
                 warn!(page = %path.display(), "a page over 32 MiB gets no settings and runs no inline script");
@@ -288,7 +298,8 @@ async fn send(
         File::Memory(asset) => asset.bytes.into_response(),
         File::Disk(file) => file.send(request, etag).await?,
     };
-    let (status, headers) = (response.status(), response.headers_mut());
+    let status = response.status();
+    let headers = response.headers_mut();
     if status.is_success() {
         let kind = HeaderValue::try_from(content_type(name)).expect("a media type is ASCII");
         headers.insert(header::CONTENT_TYPE, kind);

@@ -59,7 +59,9 @@ impl DiskFile {
             }
             found => found?,
         };
-        let (folder, name, version) = (folder.to_owned(), name.to_owned(), Version::of(&found));
+        let folder = folder.to_owned();
+        let name = name.to_owned();
+        let version = Version::of(&found);
         Ok(found.is_file().then_some(Self { folder, name, version }))
     }
 

@@ -41,7 +41,8 @@ pub(crate) fn tags(page: &[u8]) -> impl Iterator<Item = Tag<'_>> {
 /// The page after some edits. Insertions at one place keep their order.
 pub(crate) fn edited(page: &[u8], mut edits: Vec<Edit>) -> Vec<u8> {
     edits.sort_by_key(|Edit(range, _)| range.start);
-    let (mut result, mut done) = (Vec::new(), 0);
+    let mut result = Vec::new();
+    let mut done = 0;
     for Edit(range, text) in edits {
         result.extend_from_slice(&page[done..range.start]);
         result.extend_from_slice(text.as_bytes());

@@ -76,7 +76,8 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         kind: u8,
         make: impl FnOnce(usize) -> io::Result<(V, usize)> + Send + 'static,
     ) -> Promise<V> {
-        let (key, version) = ((file.path(), kind), file.version);
+        let key = (file.path(), kind);
+        let version = file.version;
         let mut state = self.state();
         if let Some(slot) = state.slots.get(&key).filter(|slot| slot.version == version) {
             return slot.promise.clone();

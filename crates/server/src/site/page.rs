@@ -79,7 +79,9 @@ struct Links<'a> {
 
 impl Page {
     pub(crate) fn new(html: &[u8], settings: &Settings, role: Role) -> Self {
-        let (mut needs, mut edits, mut links) = (Needs::default(), Vec::new(), Links::default());
+        let mut needs = Needs::default();
+        let mut edits = Vec::new();
+        let mut links = Links::default();
         for tag in html::tags(html) {
             if tag.is("script") && tag.attribute("src").is_none() && !is_data(&tag) {
                 needs.add_script(&tag.script);

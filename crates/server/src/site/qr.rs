@@ -84,7 +84,9 @@ fn dark_path(code: &QrCode) -> String {
         let mut column = 0;
         for run in colors.chunk_by(PartialEq::eq) {
             if run[0] == Color::Dark {
-                let (x, y, length) = (column + QUIET_MODULES, row + QUIET_MODULES, run.len());
+                let x = column + QUIET_MODULES;
+                let y = row + QUIET_MODULES;
+                let length = run.len();
                 write!(path, "M{x} {y}h{length}v1h-{length}z")
                     .expect("a string can always be written to");
             }

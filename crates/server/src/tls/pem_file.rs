@@ -201,7 +201,8 @@ mod tests {
 
     #[test]
     fn files_are_read_as_they_are_saved_and_pasted() {
-        let ((own, key), (authority, _)) = (pair(), pair());
+        let (own, key) = pair();
+        let (authority, _) = pair();
         let chain = format!("{own}{authority}");
         let forms = text_file::saved_forms(&chain).into_iter().zip(text_file::saved_forms(&key));
         for ((form, chain), (_, key)) in forms {
@@ -217,7 +218,8 @@ mod tests {
 
     #[test]
     fn an_error_names_its_cause() {
-        let ((own, key), (other, other_key)) = (pair(), pair());
+        let (own, key) = pair();
+        let (other, other_key) = pair();
         let legacy = key.replacen("-----\n", "-----\nProc-Type: 4,ENCRYPTED\n", 1);
         let short = "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n".to_owned();
         let cases = [

@@ -75,7 +75,8 @@ async fn a_code_works_at_all_nodes_and_guesses_at_one_count_at_the_others() {
         return;
     }
     let Some(nats) = start_nats(NATS, &[]) else { return };
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
     let mut host = first.client_from(HOST, &code(0)).await;
     let mut friend = second.client_from(FRIEND, "friend").await;
     introduce(&mut friend, &mut host, &code(0)).await;

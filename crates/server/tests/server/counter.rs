@@ -148,7 +148,8 @@ async fn a_source_is_not_charged_for_what_can_not_be_counted() {
     let token =
         json!({ "node": node, "slot": slot, "amount": { "p": u64::MAX.to_string(), "n": "0" } });
     let other = json!({ "node": "0".repeat(32), "slot": slot, "amount": token["amount"] });
-    let (client, amount) = ("1".repeat(32), json!({ "p": "0", "n": "0" }));
+    let client = "1".repeat(32);
+    let amount = json!({ "p": "0", "n": "0" });
     let view = json!({ "client": client, "clock": 0, "amount": amount, "tokens": [other, token] });
     post(&server, "/counters/world/handoff", &[], &view.to_string()).await;
     let target = format!("/counters/world/increment?amount={}", u64::MAX);

@@ -72,7 +72,8 @@ async fn every_response_is_as_described() {
         let client = "0123456789abcdef0123456789abcdef";
         json!({ "client": client, "clock": 0, "amount": amount, "tokens": [] }).to_string()
     };
-    let (good, bad) = (view(json!({ "p": "5", "n": "2" })), view(json!({ "p": 5, "n": 2 })));
+    let good = view(json!({ "p": "5", "n": "2" }));
+    let bad = view(json!({ "p": 5, "n": 2 }));
     let cases = [
         ("/counters/{name}/increment", "?amount=5", ""),
         ("/counters/{name}/increment", "?amount=-5", ""),

@@ -65,7 +65,8 @@ async fn count(node: SocketAddr, client: u64, ledger: Arc<Ledger>) {
         if ledger.is_closed.load(Ordering::Relaxed) {
             return;
         }
-        let (key, amount) = (format!("{client}-{number}"), number % 7 + 1);
+        let key = format!("{client}-{number}");
+        let amount = number % 7 + 1;
         let path = format!("/counters/world/increment?amount={amount}");
         let headers = [("Idempotency-Key", key.as_str())];
         let answered = async {
@@ -189,7 +190,8 @@ pub(crate) async fn command(words: [&str; 2], store: &Path, input: &str) -> (boo
 #[tokio::test]
 async fn a_running_server_is_backed_up_and_restored_as_another_node() {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let (old, new) = (folder.path().join("old"), folder.path().join("new"));
+    let old = folder.path().join("old");
+    let new = folder.path().join("new");
     let option = format!("--store={}", old.display());
     let (mut process, address) = start_at(0, &[&option]).await;
     for path in ["/counters/world/increment?amount=70", "/counters/world/decrement?amount=28"] {
@@ -244,7 +246,8 @@ async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
     ];
     for (fault, named, left) in faults {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let (old, new) = (folder.path().join("old"), folder.path().join("new"));
+        let old = folder.path().join("old");
+        let new = folder.path().join("new");
         crashed(&old);
         fault(&old.with_extension("log")).expect("it is writable");
 
@@ -265,7 +268,8 @@ async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
 #[tokio::test]
 async fn the_database_alone_soon_has_what_was_counted() {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let (store, copy) = (folder.path().join("store"), folder.path().join("copy"));
+    let store = folder.path().join("store");
+    let copy = folder.path().join("copy");
     let (_process, address) = start_at(0, &[&format!("--store={}", store.display())]).await;
     let response = request(address, "POST", "/counters/world/increment?amount=50", &[]).await;
     assert_eq!(response.status, 200);

@@ -125,14 +125,16 @@ async fn a_node_that_was_away_catches_up_over_nats() {
         TestServer::start(Config { nats, ..config(folders[at].path()) })
     };
     let all = async |server: &TestServer| list(server, "prefix=page-&limit=1000").await.0;
-    let (one, other) = (start(0), start(1));
+    let one = start(0);
+    let other = start(1);
     count(&other, "page-0", 7).await;
     within(async { while all(&one).await != ["page-0=7"] {} }).await;
     other.stop().await;
     for page in 0..200 {
         count(&one, &format!("page-{page}"), 1).await;
     }
-    let (other, expected) = (start(1), all(&one).await);
+    let other = start(1);
+    let expected = all(&one).await;
     assert_eq!((expected.len(), &*expected[0]), (200, "page-0=8"));
     within(async { while all(&other).await != expected {} }).await;
 }

@@ -73,7 +73,8 @@ async fn a_released_store_opens_with_its_values_its_keys_and_its_hand_off() {
 async fn an_export_is_the_released_one_and_changes_no_byte() {
     for (store, expected) in STORES {
         let folder = copy_of(store);
-        let (path, before) = (folder.path().join("counter"), files(folder.path()));
+        let path = folder.path().join("counter");
+        let before = files(folder.path());
         let backup = fs::read_to_string(released(store).join("export.txt")).expect("it exists");
         assert_eq!(command(["counter", "export"], &path, "").await, (true, backup.clone()));
         assert!(files(folder.path()) == before, "{store} has changed");
@@ -98,7 +99,8 @@ async fn a_released_store_that_was_killed_is_not_read_without_its_log_in_silence
 
 #[tokio::test]
 async fn released_free_names_and_corrections_open_from_the_store_and_from_its_export() {
-    let (copy, new) = (copy_of("free-names"), tempfile::tempdir().expect("a temporary folder"));
+    let copy = copy_of("free-names");
+    let new = tempfile::tempdir().expect("a temporary folder");
     let [copied, imported] = [&copy, &new].map(|folder| folder.path().join("counter"));
     let backup = fs::read_to_string(released("free-names/export.txt")).expect("it exists");
     assert_eq!(command(["counter", "export"], &copied, "").await, (true, backup.clone()));

@@ -121,7 +121,8 @@ fn the_compose_file_keeps_the_state_in_its_volume_and_opens_the_ports_of_a_domai
 async fn every_metric_of_the_dashboard_exists() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let path = |name| folder.path().join(name).display().to_string();
-    let [node, single] = [free_address(), free_address()];
+    let node = free_address();
+    let single = free_address();
     // The metrics of nodes exist even while NATS can't be reached. Only a single server counts its kept rooms.
     let nats = format!("--nats=nats://{}", free_address());
     let _servers = [
@@ -225,7 +226,8 @@ async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<
     let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
         .map(|kind| format!("{kind}_temp_path {};\n", path(kind).display()))
         .concat();
-    let (pid, log) = (path("pid").display().to_string(), path("log").display().to_string());
+    let pid = path("pid").display().to_string();
+    let log = path("log").display().to_string();
     let config = format!(
         "daemon off; pid {pid}; error_log {log}; worker_processes 1;\n\
          events {{}}\nhttp {{\naccess_log {log};\n{temporary}{site}\n}}\n"

@@ -293,7 +293,8 @@ async fn each_refusal_is_named_and_the_server_waits_as_it_is_told() {
 
 #[tokio::test]
 async fn an_authority_that_is_not_trusted_is_not_called_unreachable() {
-    let (world, other) = (World::without_pebble(), World::without_pebble());
+    let world = World::without_pebble();
+    let other = World::without_pebble();
     world.start_refusing_authority(500, "", String::new()).await;
     fs::copy(other.path("crt"), world.path("crt")).expect("the folder is writable");
     let log = world.start_server().await.log_until("no certificate was obtained").await;

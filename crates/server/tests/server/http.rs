@@ -79,8 +79,8 @@ const OLD_OBJECTION: &str = "metric name should not include type 'counter'";
 
 #[tokio::test]
 async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions() {
-    let (folder, metrics) =
-        (tempfile::tempdir().expect("a folder"), Some(([127, 0, 0, 1], 0).into()));
+    let folder = tempfile::tempdir().expect("a folder");
+    let metrics = Some(([127, 0, 0, 1], 0).into());
     let server = TestServer::start(Config { metrics, ..config(folder.path()) });
     let metrics = server.metrics.expect("the config asks for them");
     let response = crate::support::request(metrics, "GET", "/metrics", &[("Accept", "*/*")]).await;

@@ -95,8 +95,8 @@ async fn the_page_itself_says_whether_direct_paths_are_forbidden() {
     let dist = tempfile::tempdir().unwrap();
     std::fs::write(dist.path().join("index.html"), PAGE).unwrap();
     for relay_only in [false, true] {
-        let (ice, dist) =
-            (IceConfig { relay_only, ..IceConfig::default() }, dist.path().to_owned());
+        let ice = IceConfig { relay_only, ..IceConfig::default() };
+        let dist = dist.path().to_owned();
         let server = TestServer::start(Config { ice, dist: Some(dist), ..Config::default() });
         assert_eq!(server.get("/", &[]).await.text().contains("seesaw-relay-only"), relay_only);
     }

@@ -89,8 +89,10 @@ pub(crate) async fn introduce(from: &mut Client, to: &mut Client, name: &str) ->
 #[tokio::test]
 async fn players_of_different_nodes_exchange_frames() {
     let Some(nats) = start_nats(NATS, &[]) else { return };
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
-    let (mut one, mut two) = (relay::player(&first, 1).await, relay::player(&second, 2).await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
+    let mut one = relay::player(&first, 1).await;
+    let mut two = relay::player(&second, 2).await;
     // Players meet by an offer and an answer, so their nodes know of both.
     introduce(&mut one, &mut two, "000000000001-0000000000002").await;
     introduce(&mut two, &mut one, "000000000001-0000000000001").await;
@@ -100,7 +102,8 @@ async fn players_of_different_nodes_exchange_frames() {
 #[tokio::test]
 async fn peers_of_different_nodes_find_each_other_and_an_id_is_held_once() {
     let Some(nats) = start_nats(NATS, &[]) else { return };
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
     let mut alice = first.client("alice").await;
     let mut bob = second.client("bob").await;
     let payload = json!({"sdp": "…", "n": 1});
@@ -142,8 +145,10 @@ async fn peers_of_different_nodes_find_each_other_and_an_id_is_held_once() {
 #[tokio::test]
 async fn a_message_between_two_nodes_is_counted_once() {
     let Some(nats) = start_nats(NATS, &[]) else { return };
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
-    let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
+    let mut alice = first.client("alice").await;
+    let mut bob = second.client("bob").await;
     introduce(&mut alice, &mut bob, "bob").await;
     // Now the first node knows where bob is.
     introduce(&mut alice, &mut bob, "bob").await;
@@ -191,14 +196,16 @@ async fn the_loss_of_a_node_costs_only_its_own_sockets() {
     let url = format!("nats://{}", nats.address);
     let arguments = ["--nats", &url, "--nats-realm", "test"];
     let (mut killed, killed_at) = program::start_with(&arguments).await;
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
     until_ready(killed_at, 200).await;
     let query = "key=peerjs&id=alice&token=token-of-alice";
     let mut alice = Client::connect(killed_at, query).await;
     assert_eq!(alice.json().await["type"], "OPEN");
     let mut other = Client::connect(killed_at, "key=peerjs&id=otto&token=t").await;
     assert_eq!(other.json().await["type"], "OPEN");
-    let (mut bob, mut carl) = (first.client("bob").await, second.client("carl").await);
+    let mut bob = first.client("bob").await;
+    let mut carl = second.client("carl").await;
     introduce(&mut bob, &mut alice, "alice").await;
 
     killed.kill().await.expect("it runs");
@@ -222,8 +229,10 @@ async fn the_loss_of_a_node_costs_only_its_own_sockets() {
 #[tokio::test]
 async fn without_nats_peers_of_one_node_meet_and_with_it_all_do_again() {
     let Some(mut nats) = start_nats(NATS, &[]) else { return };
-    let (first, second) = (node(nats.address).await, node(nats.address).await);
-    let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);
+    let first = node(nats.address).await;
+    let second = node(nats.address).await;
+    let mut alice = first.client("alice").await;
+    let mut bob = second.client("bob").await;
     introduce(&mut alice, &mut bob, "bob").await;
 
     nats.process.kill().expect("it runs");
@@ -271,8 +280,10 @@ async fn link(nats: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
 async fn after_a_partition_the_first_of_two_holders_keeps_the_id() {
     let Some(nats) = start_nats(NATS, &[]) else { return };
     let (linked, parted) = link(nats.address).await;
-    let (first, second) = (node(nats.address).await, node(linked).await);
-    let (mut alice, mut bob) = (first.client("alice").await, second.client("bob").await);
+    let first = node(nats.address).await;
+    let second = node(linked).await;
+    let mut alice = first.client("alice").await;
+    let mut bob = second.client("bob").await;
     introduce(&mut alice, &mut bob, "bob").await;
 
     parted.send_replace(true);

@@ -147,10 +147,16 @@ async fn a_balancer_that_asks_with_options_keeps_the_server_until_it_stops() {
         balancer.response().await.expect("the server responds").status
     };
     for path in ["/", "/games/"] {
-        let (drain_delay, base) = (Duration::from_hours(1), path.parse().expect("a path"));
-        let server = TestServer::start(Config { drain_delay, path: base, ..Config::default() });
-        let (address, health) = (server.address, format!("{path}health"));
-        let (ready, alive) = (["/readyz?local", "/readyz", "/", "*", path], ["/healthz", &health]);
+        let base = path.parse().expect("a path");
+        let server = TestServer::start(Config {
+            drain_delay: Duration::from_hours(1),
+            path: base,
+            ..Config::default()
+        });
+        let address = server.address;
+        let health = format!("{path}health");
+        let ready = ["/readyz?local", "/readyz", "/", "*", path];
+        let alive = ["/healthz", &health];
         for target in ready.iter().chain(&alive) {
             assert_eq!(status(address, target).await, 200, "{target} with {path}");
         }
@@ -168,7 +174,8 @@ async fn a_balancer_that_asks_with_options_keeps_the_server_until_it_stops() {
 async fn everything_is_below_the_configured_path() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     std::fs::write(folder.path().join("index.html"), "the page").expect("it is writable");
-    let (dist, path) = (Some(folder.path().to_owned()), "/games".parse().expect("a path"));
+    let dist = Some(folder.path().to_owned());
+    let path = "/games".parse().expect("a path");
     let server = TestServer::start(Config { dist, path, ..Config::default() });
     assert_eq!(server.get("/games/", &[]).await.text(), "the page");
     let response = server.get("/games?x=1", &[]).await;

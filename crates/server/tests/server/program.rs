@@ -172,7 +172,8 @@ async fn an_empty_variable_switches_the_counter_of_the_unit_off() {
 
 /// Reads on in the log of a program, up to the end of the next line with this text.
 pub(crate) async fn log_until(child: &mut Child, text: &str) -> String {
-    let (stderr, mut log) = (child.stderr.as_mut().expect("it is piped"), Vec::new());
+    let stderr = child.stderr.as_mut().expect("it is piped");
+    let mut log = Vec::new();
     while !(log.ends_with(b"\n") && String::from_utf8_lossy(&log).contains(text)) {
         let Ok(Ok(byte)) = tokio::time::timeout(TIMEOUT, stderr.read_u8()).await else {
             panic!("the log lacks {text:?}: {}", String::from_utf8_lossy(&log))
@@ -365,7 +366,8 @@ async fn sighup_takes_a_new_certificate_into_use() {
     std::fs::rename(path("key"), path("second.key")).expect("the folder is writable");
     let first = arguments("first");
     let (child, address) = start_with(&first.each_ref().map(String::as_str)).await;
-    let (first, second) = (path("first.crt"), path("second.crt"));
+    let first = path("first.crt");
+    let second = path("second.crt");
     std::fs::copy(&first, path("kept.crt")).expect("the folder is writable");
     let trusts = async |file: &str| {
         get_over_tls(address, "/healthz", std::path::Path::new(file)).await.is_ok()

@@ -108,7 +108,8 @@ mod slow {
         let mut west = west.expect("the program exists");
         let joined = west.logged("joined the realm").await;
         let number = joined.rsplit('=').next().expect("the line names the node");
-        let (mut alice, mut bob) = (east.client("alice", "a").await, west.client("bob", "b").await);
+        let mut alice = east.client("alice", "a").await;
+        let mut bob = west.client("bob", "b").await;
         introduce(&mut alice, &mut bob, "bob").await;
         introduce(&mut bob, &mut alice, "alice").await;
 

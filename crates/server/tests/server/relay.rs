@@ -15,7 +15,8 @@ use crate::support::{Client, TestServer, request, within};
 const ANNOUNCEMENT: &str = r#"{"type":"OPEN","payload":{"msg":"relay"}}"#;
 
 fn query(player: u64) -> String {
-    let (game, player) = (GameId::from_random(1), PlayerId::from_random(player));
+    let game = GameId::from_random(1);
+    let player = PlayerId::from_random(player);
     format!("key=peerjs&id={}&token=t&relay=1", Address::Player { game, player })
 }
 
@@ -64,7 +65,8 @@ async fn dropped(server: &TestServer, reason: &str) -> u64 {
 #[tokio::test]
 async fn players_exchange_frames_by_default_and_the_metrics_count_them() {
     let server = with_metrics(Config::default());
-    let (mut one, mut two) = (player(&server, 1).await, player(&server, 2).await);
+    let mut one = player(&server, 1).await;
+    let mut two = player(&server, 2).await;
     exchange_frames(&mut one, &mut two).await;
     one.send(frame(Channel::Control, 3, b"nobody")).await;
     probe(&mut one).await;
@@ -93,7 +95,8 @@ async fn a_server_that_allows_only_relays_and_has_none_does_not_start() {
 #[tokio::test]
 async fn the_longest_frame_passes_and_a_longer_one_closes_its_socket() {
     let server = TestServer::start(Config::default());
-    let (mut one, mut two) = (player(&server, 1).await, player(&server, 2).await);
+    let mut one = player(&server, 1).await;
+    let mut two = player(&server, 2).await;
     one.send(frame(Channel::Control, 2, &[7; FRAME_BYTES - 9])).await;
     assert_eq!(two.binary().await.len(), FRAME_BYTES);
     one.send(frame(Channel::Control, 2, &[7; FRAME_BYTES - 8])).await;
@@ -107,7 +110,8 @@ async fn beyond_the_limit_control_frames_arrive_in_order_and_live_ones_do_not() 
     let client_rate = Rate { burst_bytes: 100, bytes_per_second: 100_000 };
     let relay = Some(RelayConfig { client_rate, ..RelayConfig::default() });
     let server = with_metrics(Config { relay, ..Config::default() });
-    let (mut one, mut two) = (player(&server, 1).await, player(&server, 2).await);
+    let mut one = player(&server, 1).await;
+    let mut two = player(&server, 2).await;
     for number in 0..20 {
         one.send(frame(Channel::Live, 2, &[number])).await;
         one.send(frame(Channel::Control, 2, &[number])).await;

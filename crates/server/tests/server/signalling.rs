@@ -58,7 +58,8 @@ async fn a_taken_id_is_refused_and_its_client_stays_registered() {
 #[tokio::test]
 async fn messages_are_relayed_with_the_registered_sender_and_nothing_added() {
     let server = start();
-    let (mut alice, mut bob) = (server.client("alice").await, server.client("bob").await);
+    let mut alice = server.client("alice").await;
+    let mut bob = server.client("bob").await;
     // The payload's text is relayed unchanged.
     let offer = r#"{"payload":{"b":1, "a":[1e3,"\u00e9"]},"extra":1,"dst":"bob","src":"eve","type":"OFFER"}"#;
     let relayed =
@@ -188,7 +189,8 @@ fn with_low_rate() -> TestServer {
 #[tokio::test]
 async fn a_client_that_sends_too_much_is_read_more_slowly_and_affects_no_other() {
     let server = with_low_rate();
-    let (mut alice, mut bob) = (server.client("alice").await, server.client("bob").await);
+    let mut alice = server.client("alice").await;
+    let mut bob = server.client("bob").await;
     let started = Instant::now();
     for number in 0..430 {
         alice.send(json!({"type": "OFFER", "dst": "alice", "payload": number}).to_string()).await;
@@ -246,17 +248,15 @@ async fn a_flood_to_a_client_that_does_not_read_costs_only_the_sender() {
         return;
     }
     let rate = Rate { burst_bytes: usize::MAX, bytes_per_second: usize::MAX };
-    let (client_rate, source_rate) = (rate, rate);
-    let realm = broker::Config { client_rate, source_rate, ..broker::Config::default() };
+    let realm =
+        broker::Config { client_rate: rate, source_rate: rate, ..broker::Config::default() };
     let outbox_bytes = 4 * limits::SIGNAL_BYTES;
     let server = TestServer::start(Config { realm, outbox_bytes, ..Config::default() });
     let mut alice = server.client("alice").await;
     let mut bob = server.client("bob").await;
     let long = "x".repeat(limits::SIGNAL_BYTES / 2);
-    let (to_bob, to_herself) = (
-        json!({"type": "CANDIDATE", "dst": "bob", "payload": long}).to_string(),
-        r#"{"type":"CANDIDATE","dst":"alice"}"#,
-    );
+    let to_bob = json!({"type": "CANDIDATE", "dst": "bob", "payload": long}).to_string();
+    let to_herself = r#"{"type":"CANDIDATE","dst":"alice"}"#;
     // The operating system buffers some megabytes first; this loop sends up to 64.
     let mut response = json!(null);
     for _ in 0..2_000 {

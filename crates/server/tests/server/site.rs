@@ -66,7 +66,8 @@ fn set_modified(path: &Path, secs: u64) {
 }
 
 fn decoded(response: &Response) -> String {
-    let (mut text, body) = (String::new(), &*response.body);
+    let mut text = String::new();
+    let body = &*response.body;
     match response.header("content-encoding") {
         Some("gzip") => GzDecoder::new(body).read_to_string(&mut text),
         Some("br") => brotli::Decompressor::new(body, 4_096).read_to_string(&mut text),
@@ -310,7 +311,8 @@ async fn an_option_allows_other_origins_and_devices() {
 #[tokio::test]
 async fn a_reload_gets_a_changed_file_even_with_the_same_length_and_date() {
     let name = "menu-20261229.json";
-    let (old, new) = ("soup ".repeat(100), "fish ".repeat(100));
+    let old = "soup ".repeat(100);
+    let new = "fish ".repeat(100);
     let folder = Folder::with(&[(name, &old)]);
     set_modified(&folder.path(name), 1);
     let server = folder.serve(Config::default());
@@ -379,7 +381,8 @@ async fn eight_downloads_of_a_large_file_take_little_memory() {
     let mut downloads = join_all((0..8).map(|_| begin_download(address, "/film.mp4"))).await;
     let head = request(address, "HEAD", "/film.mp4", &[]).await;
     assert_eq!(head.header("content-length"), Some("100000000"));
-    let (mut length, mut part) = (0, vec![0; 1 << 20]);
+    let mut length = 0;
+    let mut part = vec![0; 1 << 20];
     while let read @ 1.. = within(downloads[0].read(&mut part)).await.expect("it is open") {
         length += read;
     }

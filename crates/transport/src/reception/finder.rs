@@ -61,9 +61,16 @@ impl Finder {
     ) -> Self {
         let others = JoinCode::candidates(invitation).filter(|&code| Some(code) != known);
         let candidates = known.into_iter().chain(others).collect();
-        let (line, id) = (Line::default(), String::new());
-        let mut finder =
-            Self { invitation, secret, line, id, candidates, asked: 0, next: None, code: None };
+        let mut finder = Self {
+            invitation,
+            secret,
+            line: Line::default(),
+            id: String::new(),
+            candidates,
+            asked: 0,
+            next: None,
+            code: None,
+        };
         finder.ask(now);
         finder
     }
@@ -84,7 +91,8 @@ impl Finder {
         // Ask for the first code twice: it is nearly always right, and its host may just have been late.
         let code = self.candidates[self.asked.saturating_sub(1) % self.candidates.len()];
         self.line.send(Kind::Offer, code.to_peer_id(), Call::Which.encode());
-        (self.asked, self.next) = (self.asked + 1, Some(now + WAIT));
+        self.asked += 1;
+        self.next = Some(now + WAIT);
     }
 
     fn end(&mut self) {

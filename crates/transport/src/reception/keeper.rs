@@ -198,7 +198,8 @@ impl Keeper {
             (Kind::IdTaken, _) if self.is_settled => self.lose_socket(now),
             (Kind::IdTaken, _) => self.try_next_code(now),
             (Kind::Answer, Some(sender)) if *sender == self.code.to_peer_id() => {
-                (self.is_settled, self.pause) = (true, RETRY[0]);
+                self.is_settled = true;
+                self.pause = RETRY[0];
                 self.next = (now + PROBE_INTERVAL, Step::Probe);
             }
             (Kind::Offer, Some(caller)) if self.has_time_for_call(now) => {
@@ -232,8 +233,14 @@ impl Keeper {
             && self.knocks.len() < KNOCKS
         {
             self.last_number = number;
-            let (caller, reply) = (caller.into(), Reply::Wait);
-            self.knocks.push(Knock { number, caller, key, name, heard_at: now, reply });
+            self.knocks.push(Knock {
+                number,
+                caller: caller.into(),
+                key,
+                name,
+                heard_at: now,
+                reply: Reply::Wait,
+            });
             if self.policy != Policy::Ask {
                 return self.decide(number, self.policy == Policy::Open);
             }

@@ -172,7 +172,8 @@ impl Side for Knocker {
         match heard {
             Heard::Signal(envelope) => {
                 if let Some(answer) = self.read(&envelope) {
-                    (self.answer, self.gives_up_at) = (answer, now + PATIENCE);
+                    self.answer = answer;
+                    self.gives_up_at = now + PATIENCE;
                 }
             }
             Heard::Closed if self.answer == Answer::NotYet => self.answer = Answer::Unreachable,

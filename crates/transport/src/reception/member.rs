@@ -91,7 +91,9 @@ impl Member {
             }
         };
         if is_outdated {
-            (self.known, self.duty, self.must_close) = (self.code(), Duty::Idle, true);
+            self.known = self.code();
+            self.duty = Duty::Idle;
+            self.must_close = true;
         }
         if !is_connected || !matches!(self.duty, Duty::Idle) {
             return;

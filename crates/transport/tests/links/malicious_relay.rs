@@ -97,8 +97,10 @@ impl Middle {
         let end = |facing: usize| {
             let config = Config { secret: Secret([9; 32]), ..config(1 - facing) };
             let mut end = Transport::new(&config, WebRtc::Missing);
-            let (game, player) = (config.invitation.game, config.player());
-            let address = protocol::id::Address::Player { game, player };
+            let address = protocol::id::Address::Player {
+                game: config.invitation.game,
+                player: config.player(),
+            };
             end.carry_out(
                 NOW,
                 game::Command::OpenSocket { socket: SOCKET, address, token: config.token },
@@ -156,7 +158,8 @@ impl Middle {
 fn with_its_own_keys_in_between_it_reads_the_handshake_and_nothing_is_played() {
     let middle = std::rc::Rc::new(std::cell::RefCell::new(Middle::new()));
     let mut world = World::new(false);
-    let (describing, passing) = (middle.clone(), middle.clone());
+    let describing = middle.clone();
+    let passing = middle.clone();
     world.rewrite = Box::new(move |from, sdp| {
         *sdp = describing.borrow_mut().replace(from, sdp).unwrap_or_default();
     });

@@ -90,7 +90,8 @@ impl World {
     }
 
     fn cause_fault(&mut self) {
-        let (page, span) = (self.rng.index(PAGES), self.rng.millis(500, 25_000));
+        let page = self.rng.index(PAGES);
+        let span = self.rng.millis(500, 25_000);
         match self.rng.below(7) {
             0 => self.lines[page].stalls_until = self.now + span,
             1 => self.lines[page].is_dead = true,
@@ -226,7 +227,9 @@ impl Line {
             return self.to_server.extend(socket.map(received));
         }
         self.to_server.extend(socket.map(|socket| Input::Closed { socket }));
-        (self.socket, self.to_page, self.is_dead) = (None, VecDeque::new(), false);
+        self.socket = None;
+        self.to_page = VecDeque::new();
+        self.is_dead = false;
         if let Action::Open { id, token } = action {
             *sockets += 1;
             let params =

@@ -126,7 +126,8 @@ fn a_spare_that_was_given_up_is_not_taken_for_another_tab() {
 fn a_deaf_page_keeps_its_socket_and_its_path() {
     for (has_direct_path, deaf) in [(true, HOST), (true, GUEST), (false, HOST), (false, GUEST)] {
         let mut world = joined(has_direct_path);
-        let (sockets, records) = (world.pages[deaf].sockets, world.records);
+        let sockets = world.pages[deaf].sockets;
+        let records = world.records;
         world.be_deaf_ms(deaf, 8_000);
         world.assert_nothing_lost();
         assert_eq!(world.pages[deaf].sockets, sockets);

@@ -72,7 +72,8 @@ impl Server {
             Action::Close => self.ids.remove(&own?).and(None),
             Action::Send(envelope) => {
                 self.seen += &format!("{envelope:?}");
-                let (src, dst) = (Some(own?), envelope.dst.clone()?);
+                let src = Some(own?);
+                let dst = envelope.dst.clone()?;
                 Some(match self.ids.get(&dst) {
                     Some(&(_, to)) => (to, Heard::Signal(Envelope { src, ..envelope })),
                     None => {
@@ -87,7 +88,8 @@ impl Server {
 
 #[test]
 fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
-    let (mut server, mut host) = (Server::default(), keeper());
+    let mut server = Server::default();
+    let mut host = keeper();
     let [mut friend, mut stranger] = [2, 3].map(|number| knocker(START, number));
     server.run(60, &mut [&mut host, &mut friend, &mut stranger]);
     assert_eq!([friend.answer(), stranger.answer()], [Answer::Heard; 2]);
@@ -106,7 +108,8 @@ fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
 
 #[test]
 fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
-    let (mut server, mut host) = (Server::default(), Member::new(link(), None));
+    let mut server = Server::default();
+    let mut host = Member::new(link(), None);
     let mut friend = knocker(START, 2);
     for is_in_round in [false, true, true, false] {
         let situation = Situation { host: None, is_host: true, is_connected: true, is_in_round };
@@ -121,7 +124,9 @@ fn a_policy_decides_for_those_who_wait_and_those_who_come() {
     for (policy, expected) in
         [(Policy::Open, Answer::Admitted(link())), (Policy::Closed, Answer::Refused)]
     {
-        let (mut server, mut host, mut early) = (Server::default(), keeper(), knocker(START, 2));
+        let mut server = Server::default();
+        let mut host = keeper();
+        let mut early = knocker(START, 2);
         server.run(1, &mut [&mut host, &mut early]);
         host.set_policy(policy);
         let mut late = knocker(server.now(), 3);
@@ -141,9 +146,11 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
         (Policy::Ask, link(), Answer::Admitted(link())),
         (Policy::Ask, replaced, Answer::Heard),
     ] {
-        let (mut server, mut host) = (Server::default(), keeper());
+        let mut server = Server::default();
+        let mut host = keeper();
         host.set_policy(policy);
-        let (code, name) = (JoinCode::of(link(), 0), Name::clean("Ben").unwrap());
+        let code = JoinCode::of(link(), 0);
+        let name = Name::clean("Ben").unwrap();
         let mut player = Knocker::returning(START, code, name, Some(former), Secret([2; 32]));
         server.run(1, &mut [&mut host, &mut player]);
         assert_eq!(player.answer(), expected, "{policy:?}");
@@ -160,7 +167,8 @@ fn a_code_without_a_game_is_unknown() {
 
 #[test]
 fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
-    let (mut server, mut host) = (Server::default(), keeper());
+    let mut server = Server::default();
+    let mut host = keeper();
     server.ids.insert(JoinCode::of(link(), 0).to_peer_id(), ("of another game".into(), 9));
     let mut guest = Finder::new(START, link(), Secret([2; 32]));
     server.run(10, &mut [&mut host, &mut guest]);
@@ -177,8 +185,8 @@ fn no_code_is_shown_if_the_host_holds_none() {
 
 #[test]
 fn a_glance_at_a_game_that_has_ended_tries_one_code() {
-    let (mut server, mut visitor) =
-        (Server::default(), Finder::glance(START, link(), Secret([2; 32])));
+    let mut server = Server::default();
+    let mut visitor = Finder::glance(START, link(), Secret([2; 32]));
     server.run(60, &mut [&mut visitor]);
     let tried =
         JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));
@@ -187,7 +195,8 @@ fn a_glance_at_a_game_that_has_ended_tries_one_code() {
 
 #[test]
 fn a_new_host_takes_over_the_code_and_those_who_wait() {
-    let (mut server, mut friend) = (Server::default(), knocker(START, 2));
+    let mut server = Server::default();
+    let mut friend = knocker(START, 2);
     server.run(1, &mut [&mut keeper(), &mut friend]);
     let mut successor = Keeper::new(server.now(), link(), Secret([9; 32]));
     successor.set_policy(Policy::Open);
@@ -197,7 +206,8 @@ fn a_new_host_takes_over_the_code_and_those_who_wait() {
 
 #[test]
 fn the_host_remembers_few_knocks_and_forgets_those_who_have_gone() {
-    let (mut server, mut host) = (Server::default(), keeper());
+    let mut server = Server::default();
+    let mut host = keeper();
     let mut crowd: Vec<_> = (2..100).map(|number| knocker(START, number)).collect();
     let mut sides: Vec<&mut dyn Side> = vec![&mut host];
     sides.extend(crowd.iter_mut().map(|knocker| knocker as &mut dyn Side));

@@ -277,7 +277,8 @@ impl World {
         let before = self.pages.each_ref().map(|page| page.sent.len());
         self.pass_ms(1_500);
         for (from, to) in [(HOST, GUEST), (GUEST, HOST)] {
-            let (sent, received) = (&self.pages[from].sent, &self.pages[to].received);
+            let sent = &self.pages[from].sent;
+            let received = &self.pages[to].received;
             assert_eq!(self.pages[to].links, 1, "links of {}", NAMES[to]);
             assert!(sent.starts_with(received), "{} got what was not sent next", NAMES[to]);
             assert!(received.len() >= before[from], "{} lacks messages", NAMES[to]);

@@ -69,7 +69,8 @@ impl Destination {
         });
         let check = move || check();
         // The router renders first, because its new route may have no place for this room.
-        let (timeout, later) = (Rc::new(Cell::new(None)), check.clone());
+        let timeout = Rc::new(Cell::new(None));
+        let later = check.clone();
         let check_soon = move || timeout.set(Some(Timeout::new(0, later.clone())));
         (
             web::listen(["click", "submit", "popstate"], check_soon),
@@ -127,7 +128,8 @@ fn with_key(fragment: &str, key: RoomKey) -> String {
 
 fn show(key: RoomKey) {
     let location = web::window().location();
-    let (path, query) = (location.pathname(), location.search());
+    let path = location.pathname();
+    let query = location.search();
     // A bare fragment would be relative to the page's `base` element.
     let url = path.unwrap_or_default() + &query.unwrap_or_default() + &with_key(&fragment(), key);
     replace(&url);

@@ -181,7 +181,8 @@ impl<T> RoomHandle<T> {
         &self,
         write: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<R, E> {
-        let (mut write, mut outcome) = (Some(write), None);
+        let mut write = Some(write);
+        let mut outcome = None;
         let written = self.0.edit(&mut |state| {
             outcome = write.take().map(|write| write(state));
             // Any error undoes the edit. The caller gets its own.
@@ -276,9 +277,11 @@ where
     V: Clone + PartialEq + 'static,
     F: Fn(&T) -> V + 'static,
 {
-    let (RoomHandle(room), component) = (use_room::<T>(), use_force_update());
+    let RoomHandle(room) = use_room::<T>();
+    let component = use_force_update();
     let value = select(&room.state());
-    let (watched, shown) = (Rc::clone(&room), value.clone());
+    let watched = Rc::clone(&room);
+    let shown = value.clone();
     let compare = move |(): &()| {
         if select(&watched.state()) != shown {
             component.force_update();

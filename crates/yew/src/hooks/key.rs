@@ -259,7 +259,8 @@ mod tests {
             last: Register<RoomKey>,
             own: Map<PlayerId, Register<RoomKey>>,
         }
-        let (key, mut document) = (RoomKey::random(), Document::<Bookmarks>::default());
+        let key = RoomKey::random();
+        let mut document = Document::<Bookmarks>::default();
         let fill = |it: &mut Bookmarks| {
             it.rooms = Set::from_iter([key, RoomKey::strong(), new_invitation().into()]);
             it.own.entry(PlayerId::from_random(1)).set(key);
@@ -278,7 +279,9 @@ mod tests {
         let text = key.to_string();
         assert_eq!(text.to_uppercase().replace('0', "O").replace('1', "l").parse(), Ok(key));
         for at in 0..text.len() {
-            let (before, letter, after) = (&text[..at], &text[at..=at], &text[at + 1..]);
+            let before = &text[..at];
+            let letter = &text[at..=at];
+            let after = &text[at + 1..];
             let mut slips = vec![before.to_owned(), format!("{before}{after}")];
             for other in "0123456789abcdefghjkmnpqrstuvwxyzé".chars() {
                 slips.extend([
@@ -298,8 +301,8 @@ mod tests {
     #[test]
     fn a_strong_key_keeps_its_text_and_its_secrets_which_its_bits_alone_do_not_give() {
         let [strong, long] = [Form::Strong([1, 2]), Form::Long([1, 2])].map(RoomKey);
-        let (secret, keys) =
-            (strong.link_secret("list").unwrap(), strong.server_keys("list").unwrap());
+        let secret = strong.link_secret("list").unwrap();
+        let keys = strong.server_keys("list").unwrap();
         let starts = [secret.0, keys.access, keys.cipher.0].map(|it| [it[0], it[1]]);
         assert_eq!(
             format!("{strong} {} {starts:?}", strong.invitation("list")),

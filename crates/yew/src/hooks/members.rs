@@ -70,7 +70,8 @@ pub fn use_members() -> Rc<[Member]> {
 /// If there is no [`Room`](super::Room) above the component.
 #[hook]
 pub fn use_people() -> Rc<[Member]> {
-    let (members, mut people) = (use_members(), Vec::<Member>::new());
+    let members = use_members();
+    let mut people = Vec::<Member>::new();
     for member in members.iter() {
         match people.iter_mut().find(|it| it.person == member.person) {
             Some(first) if member.is_me => first.clone_from(member),

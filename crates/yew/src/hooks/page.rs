@@ -143,11 +143,13 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
         warnings.queue(matches!(setup.keep, Keep::Device).then_some(Error::ShortKey));
-        let (member, hear) = ((record, is_kept_member), handler(this, Self::hear));
+        let member = (record, is_kept_member);
+        let hear = handler(this, Self::hear);
         let adapter = plan.is_kept.then(|| StoreAdapter::new(stored_as, member, access, hear));
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
-        (extras.version, extras.person) = (plan.version, Some(person));
+        extras.version = plan.version;
+        extras.person = Some(person);
         extras.link_secret = plan.key.link_secret(&plan.application);
         let session =
             Session::open_with(config, &plan.application, (&setup, &extras), clock::now());

@@ -144,12 +144,14 @@ fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
 /// The room of the given key, or else that of the page's address; `None` while the last room is looked up.
 #[hook]
 fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
-    let (given, application) = (props.room_key, props.application.clone());
+    let given = props.room_key;
+    let application = props.application.clone();
     let current = use_memo(given, |given| {
         let named = given.map(Destination::of).or_else(|| Destination::of_address(new_key));
         Cell::new(named.or_else(|| (!props.reopen).then(|| Destination::shown(new_key()))))
     });
-    let (destination, component) = (current.get(), use_force_update());
+    let destination = current.get();
+    let component = use_force_update();
     use_effect_with((given, destination), move |_| {
         let go = Rc::new(move |next| {
             current.set(Some(next));
@@ -165,7 +167,8 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
                 go(named.unwrap_or_else(|| Destination::shown(last.unwrap_or_else(new_key))));
             });
         }
-        let (watched, follow) = (destination.filter(|_| given.is_none()), Rc::clone(&go));
+        let watched = destination.filter(|_| given.is_none());
+        let follow = Rc::clone(&go);
         let watch = watched.map(|it| it.watch_address(move |next| follow(next)));
         move || drop((watch, go))
     });
@@ -179,7 +182,8 @@ where
     V: Value + 'static,
     M: PassingMessage + 'static,
 {
-    let (component, on_error) = (use_force_update(), use_mut_ref(|| None::<Callback<Error>>));
+    let component = use_force_update();
+    let on_error = use_mut_ref(|| None::<Callback<Error>>);
     on_error.replace(props.on_error.clone());
     let on_recovery = use_mut_ref(Callback::noop);
     on_recovery.replace(props.on_recovery.clone());
@@ -192,7 +196,8 @@ where
         replacements: *replacements.borrow(),
     });
     let guard = use_memo(plan.clone(), |_| RefCell::new(None::<PageGuard<V, M>>));
-    let (slot, name) = (Rc::downgrade(&guard), props.member_name.clone());
+    let slot = Rc::downgrade(&guard);
+    let name = props.member_name.clone();
     let first_content = props.first_content.clone();
     use_effect_with(plan, move |plan| {
         let Some((plan, to)) = plan.clone().zip(to) else { return };

@@ -29,11 +29,14 @@ impl Slot {
     pub(super) fn choose(room: RoomId, is_readable: &dyn Fn(&[u8]) -> bool) -> (Self, Earlier) {
         let first = identity::saved_key(room);
         let key = |index| if index == 0 { first.clone() } else { format!("{first}.{index}") };
-        let (mut earlier, mut chosen, mut index) = (Earlier::default(), None, 0);
+        let mut earlier = Earlier::default();
+        let mut chosen = None;
+        let mut index = 0;
         while let Some(text) = Memory::Tab.load(&key(index)) {
             let bytes = Memory::Tab.load_bytes(&key(index)).unwrap_or_else(|| text.into_bytes());
             if chosen.is_none() && is_readable(&bytes) {
-                (chosen, earlier.own) = (Some(index), Some(bytes));
+                chosen = Some(index);
+                earlier.own = Some(bytes);
             } else {
                 earlier.others.push(bytes);
             }

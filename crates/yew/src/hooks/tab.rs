@@ -48,8 +48,10 @@ pub(super) struct Entry {
 pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
     let Plan { application, key, is_kept, replacements, .. } = plan;
     let opening = key.claim(application);
-    let (stored_as, name) = (key.stored_as(application), clean(name));
-    let (mut record, mut is_kept_member) = (None, false);
+    let stored_as = key.stored_as(application);
+    let name = clean(name);
+    let mut record = None;
+    let mut is_kept_member = false;
     if *is_kept {
         let is_taken = match kept::token_in_use(stored_as) {
             Some(token) => is_in_another_tab(&token).await,

@@ -63,8 +63,13 @@ impl<T> PartialEq for ProbeProps<T> {
 
 #[component]
 fn Probe<T: Shareable + 'static>(ProbeProps { show }: &ProbeProps<T>) -> Html {
-    let (room, members, connection) = (use_room(), use_members(), use_connection());
-    show.emit(View { room, members, connection, kept: use_kept(), origin: use_origin() });
+    show.emit(View {
+        room: use_room(),
+        members: use_members(),
+        connection: use_connection(),
+        kept: use_kept(),
+        origin: use_origin(),
+    });
     Html::default()
 }
 
@@ -89,8 +94,10 @@ struct Mounted<T> {
 impl<T: Shareable + 'static> Mounted<T> {
     /// Mounts what `content` makes of a child for the provider and of its `on_error`, and waits for that child.
     async fn new(content: impl FnOnce(Html, Callback<Error>) -> Html) -> Self {
-        let (view, errors) = (Rc::new(RefCell::new(None)), Rc::new(RefCell::new(Vec::new())));
-        let (last, all) = (Rc::clone(&view), Rc::clone(&errors));
+        let view = Rc::new(RefCell::new(None));
+        let errors = Rc::new(RefCell::new(Vec::new()));
+        let last = Rc::clone(&view);
+        let all = Rc::clone(&errors);
         let show = Callback::from(move |view| drop(last.replace(Some(view))));
         let on_error = Callback::from(move |error| all.borrow_mut().push(error));
         let props = AppProps { content: content(html! { <Probe<T> {show} /> }, on_error) };

@@ -77,7 +77,8 @@ impl TimerWorker {
             move |_| ring()
         });
         let on_error = EventListener::new(&worker, "error", {
-            let (ring, failed) = (Rc::clone(ring), Rc::clone(&failed));
+            let ring = Rc::clone(ring);
+            let failed = Rc::clone(&failed);
             // The instant may be past already. The callback looks at the time, and sets the alarm
             // again.
             move |_| {

@@ -52,8 +52,8 @@ impl Identity {
     #[must_use]
     pub fn config(self, invitation: Invitation, room: RoomId, key: PublicKey) -> Config {
         let Self { incarnation, token, opening, profile } = self;
-        let (saved, saved_age) = (load_session(room), session_age(room));
-        let (seed, secret) = (random::bits(), random::secret());
+        let saved = load_session(room);
+        let saved_age = session_age(room);
         Config {
             invitation,
             key,
@@ -63,8 +63,8 @@ impl Identity {
             opening,
             saved,
             saved_age,
-            seed,
-            secret,
+            seed: random::bits(),
+            secret: random::secret(),
         }
     }
 
@@ -236,7 +236,8 @@ mod tests {
             (Participation::Display, None),
         ] {
             let mut identity = identity();
-            (identity.profile.participation, identity.profile.team) = (participation, team);
+            identity.profile.participation = participation;
+            identity.profile.team = team;
             assert_eq!(Identity::from_text(&identity.to_text()), Some(identity));
         }
     }

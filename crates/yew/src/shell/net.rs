@@ -55,8 +55,13 @@ impl Network {
     /// A network with nothing open. It reports to `sink`.
     #[must_use]
     pub fn new(sink: Sink) -> Self {
-        let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
-        Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
+        Self {
+            sink,
+            frames: Rc::new(|_, _| {}),
+            sockets: BTreeMap::new(),
+            links: BTreeMap::new(),
+            closing: Vec::new(),
+        }
     }
 
     /// Adds a sink for the relay's frames.
@@ -76,7 +81,8 @@ impl Network {
     pub fn carry_out(&mut self, command: Command) {
         match command {
             Command::OpenSocket { socket: id, address, token } => {
-                let (sink, frames) = (Rc::clone(&self.sink), Rc::clone(&self.frames));
+                let sink = Rc::clone(&self.sink);
+                let frames = Rc::clone(&self.frames);
                 match Socket::open(id, &address.to_peer_id(), &token, sink, frames) {
                     Ok(socket) => drop(self.sockets.insert(id, socket)),
                     Err(_) => (self.sink)(Input::SocketClosed { socket: id }),

@@ -102,7 +102,8 @@ impl Probe {
                 done(token);
             }
         };
-        let (on_answer, answer) = (finish.clone(), about(ANSWER, name));
+        let on_answer = finish.clone();
+        let answer = about(ANSWER, name);
         let on_message = move |message: String| {
             if let Some(token) = message.strip_prefix(&answer) {
                 on_answer(Some(token.to_owned()));

@@ -25,7 +25,8 @@ pub(crate) struct Shield {
 
 impl Shield {
     fn grown(self, by: f64) -> Self {
-        let (width, height) = (self.width + 2.0 * by, self.height + 2.0 * by);
+        let width = self.width + 2.0 * by;
+        let height = self.height + 2.0 * by;
         Self { left: self.left - by, top: self.top - by, width, height }
     }
 }

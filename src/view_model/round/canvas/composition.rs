@@ -52,15 +52,16 @@ impl Composition<'_> {
             _ if is_blind(snapshot) => return None,
             Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
             Drawable::LaneScore(id) => {
-                let (at, width) = (middle(slot, SCORE_HEIGHT), width(slot, SCORE_HEIGHT));
+                let at = middle(slot, SCORE_HEIGHT);
+                let width = width(slot, SCORE_HEIGHT);
                 self.racers_score(at, width, snapshot.player(id)?);
             }
             Drawable::Field(team) => self.field(slot, team),
             Drawable::Score(id) => self.score(slot, snapshot.player(id)?),
             Drawable::TeamScore(team) => self.team_score(slot, team)?,
             Drawable::Place => {
-                let (at, text) =
-                    (middle(slot, SENTENCE_HEIGHT), (self.caption)(slot.part, snapshot)?);
+                let at = middle(slot, SENTENCE_HEIGHT);
+                let text = (self.caption)(slot.part, snapshot)?;
                 self.scene.sentence(at, width(slot, SENTENCE_HEIGHT), &text);
             }
             Drawable::Sums => {
@@ -81,8 +82,8 @@ impl Composition<'_> {
     fn sand(&mut self, area: Area) {
         let left = Time::of(self.snapshot).remaining_permille(self.snapshot.round_length());
         let left = self.movements.follow(Drawable::Sand, Motion::Drain, left.into()) / 1_000.0;
-        let (width, height) =
-            ((left * area.width()).round(), area.bottom.round() - area.top.round());
+        let width = (left * area.width()).round();
+        let height = area.bottom.round() - area.top.round();
         let at = Transform::at(area.left, area.top, 1.0).moved(width / 2.0, height / 2.0);
         self.scene.bar(at, Paint::ACCENT, width, height.min(width));
     }
@@ -166,9 +167,11 @@ impl Composition<'_> {
     }
 
     fn team_score(&mut self, slot: &Slot, team: Team) -> Option<()> {
-        let (teams, text) = (self.snapshot.teams?, (self.caption)(slot.part, self.snapshot)?);
+        let teams = self.snapshot.teams?;
+        let text = (self.caption)(slot.part, self.snapshot)?;
         let leads = teams[team as usize].won && !teams[1 - team as usize].won;
-        let (at, width) = (middle(slot, SCORE_HEIGHT), width(slot, SCORE_HEIGHT));
+        let at = middle(slot, SCORE_HEIGHT);
+        let width = width(slot, SCORE_HEIGHT);
         if leads {
             self.scene.bar(at, Paint::GOLD, width, SCORE_HEIGHT);
         }
@@ -188,7 +191,8 @@ impl Composition<'_> {
     fn place_in_lane(&mut self, slot: &Slot, player: &PlayerSnapshot) -> (Transform, f64) {
         let progress = self.highlights.race.progress(player).into();
         let progress = self.movements.follow(Drawable::Lane(player.id), Motion::Glide, progress);
-        let (area, unit) = (slot.area, slot.area.height() / LANE_HEIGHT);
+        let area = slot.area;
+        let unit = slot.area.height() / LANE_HEIGHT;
         let start = unit * if slot.manner == Manner::Compact { 1.2 } else { 2.0 };
         let x = start + (area.width() - start) * progress / 1_000.0;
         (Transform::at(area.left + x, area.bottom, unit), x.round() / area.width())
@@ -218,7 +222,8 @@ const fn paint_of_score(player: &PlayerSnapshot) -> Paint {
 
 /// Coordinates around the middle of a slot, in which it has this `height`.
 fn middle(Slot { area, manner, .. }: &Slot, height: f64) -> Transform {
-    let (x, y) = (area.left.midpoint(area.right), area.top.midpoint(area.bottom));
+    let x = area.left.midpoint(area.right);
+    let y = area.top.midpoint(area.bottom);
     let at = Transform::at(x, y, area.height() / height);
     if *manner == Manner::UpsideDown { at.scaled(-1.0) } else { at }
 }

@@ -104,7 +104,8 @@ impl Transform {
 
     /// Turns clockwise.
     pub(super) fn turned(self, degrees: f64) -> Self {
-        let ([a, b, c, d, e, f], (sin, cos)) = (self.0, degrees.to_radians().sin_cos());
+        let [a, b, c, d, e, f] = self.0;
+        let (sin, cos) = degrees.to_radians().sin_cos();
         Self([a * cos + c * sin, b * cos + d * sin, c * cos - a * sin, d * cos - b * sin, e, f])
     }
 }

@@ -20,7 +20,8 @@ const GAP: Caption = |_, round| {
 fn round(left: u32, right: u32, twist: Option<Twist>) -> Rc<Snapshot> {
     let mut round = snapshot(&[("Ana", left.min(right).into()), ("Ben", 9)]);
     let ana = &mut round.players[0];
-    (ana.negative, ana.positive) = (left.into(), right.into());
+    ana.negative = left.into();
+    ana.positive = right.into();
     ana.value = i64::from(right) - i64::from(left);
     let phase = Phase::Playing { left: Duration::from_secs(3) };
     Rc::new(Snapshot { phase, pot: 11, settings: round.settings.with_twist(twist), ..round })
@@ -69,12 +70,13 @@ fn weights(scene: &Scene) -> [[f64; 2]; 2] {
 #[test]
 fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_counts_say() {
     for is_calm in [false, true] {
-        let (mut show, slots) = (Show::default(), all_slots());
+        let mut show = Show::default();
+        let slots = all_slots();
         show.advance(round(3, 2, None));
         show.scene(&slots, GAP, 0.0, is_calm);
         show.advance(round(4, 2, None));
-        let (first, last) =
-            (show.scene(&slots, GAP, 10.0, is_calm), at_rest(round(4, 2, None), &slots));
+        let first = show.scene(&slots, GAP, 10.0, is_calm);
+        let last = at_rest(round(4, 2, None), &slots);
         assert_eq!((texts(&first), &*first.counted), (vec!["2", "11", "2", "4", "2"], &[ANA][..]));
         assert_eq!((first == last, show.is_moving()), (is_calm, !is_calm));
         assert_eq!((show.scene(&slots, GAP, 400.0, is_calm), show.is_moving()), (last, false));
@@ -150,7 +152,8 @@ fn only_the_best_score_stands_on_gold() {
 #[test]
 fn the_gap_to_a_rival_changes_in_the_same_frame_as_the_score() {
     let wide = Slot { area: Area { right: 1_000.0, ..AREA }, ..slot(Drawable::Place) };
-    let (mut show, slots) = (Show::default(), [slot(Drawable::Score(ANA)), wide]);
+    let mut show = Show::default();
+    let slots = [slot(Drawable::Score(ANA)), wide];
     for (score, expected) in
         [(4, ["4", "2nd of 2 · 5 behind Ben"]), (6, ["6", "2nd of 2 · 3 behind Ben"])]
     {

@@ -156,7 +156,8 @@ async fn measure(testbed: &Testbed) -> Result<([Side; 3], f64)> {
 impl List {
     /// Makes the list in a new room with both pages, and ticks its rows on the first page.
     async fn tick(&mut self, pages: [&Player; 2], home: &str, size: (&str, usize)) -> Result<()> {
-        let ([ana, ben], (button, rows)) = (pages, size);
+        let [ana, ben] = pages;
+        let (button, rows) = size;
         create(ana, home).await?;
         self.address = join(ana, ben).await?;
         ana.browser().script::<()>(&asynchronous(FILL), vec![button.into(), rows.into()]).await?;

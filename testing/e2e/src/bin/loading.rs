@@ -52,7 +52,8 @@ type Visit = [f64; 4];
 fn main() -> Result<()> {
     let comparison = Comparison::from_arguments();
     let runs = comparison.choose(RUNS, 1);
-    let (mut visits, mut joins) = (Vec::new(), Vec::new());
+    let mut visits = Vec::new();
+    let mut joins = Vec::new();
     for &(device, network, slowdown) in comparison.choose(&DEVICES[..], &DEVICES[1..]) {
         for build in &comparison.builds {
             let twice = iter::repeat_with(|| visit_twice(build, network, slowdown)).take(runs);

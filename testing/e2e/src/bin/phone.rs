@@ -105,11 +105,13 @@ async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case)
     e2e::wait::until_page(&ana, "document.documentElement.dataset.page === 'playing'").await?;
 
     browser.script::<()>("beginRecord()", vec![]).await?;
-    let (before, began) = (ana.work().await?, Instant::now());
+    let before = ana.work().await?;
+    let began = Instant::now();
     browser.slow_processor_down(slowdown).await?;
     browser.tap_steadily(TAPS, TAPS_A_SECOND).await?;
     let [deaf_ms, frames]: [f64; 2] = browser.script("return endRecord()", vec![]).await?;
-    let (busy, time) = (ana.work().await?.since(before).page, began.elapsed());
+    let busy = ana.work().await?.since(before).page;
+    let time = began.elapsed();
 
     let bots = crowd.report().await?;
     browser.slow_processor_down(1).await?;

@@ -56,7 +56,8 @@ fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
         ana.record_frames().await?;
         ana.lobby().await?.start().await?;
         ana.round().await?;
-        let (before, began) = (ana.work().await?, Instant::now());
+        let before = ana.work().await?;
+        let began = Instant::now();
         ana.result().await?;
         let processor = ana.work().await?.since(before).processor;
         let processor = processor.as_secs_f64() / began.elapsed().as_secs_f64();
@@ -69,7 +70,8 @@ fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
 /// One of the bots hosts a round.
 fn host_by_bot(bots: usize) -> Result<Value> {
     named_story("players", async |testbed| {
-        let (all, length) = (bots.to_string(), ROUND_SECS.to_string());
+        let all = bots.to_string();
+        let length = ROUND_SECS.to_string();
         let options = ["--host", "--start-with", &all, "--round-length", &length, "--pause", "60"];
         let crowd = Crowd::start(testbed, testbed.server().address(), bots, &options)?;
         Ok(row(&format!("{bots}, a bot"), &crowd.report().await?, None))

@@ -31,7 +31,9 @@ fn main() -> Result<()> {
 /// All of the server's work, from the first socket on, counts as that of the round.
 fn measure(games: usize, bots: usize) -> Result<Value> {
     named_story("relay", async |testbed| {
-        let (server, all, length) = (testbed.server(), bots.to_string(), ROUND_SECS.to_string());
+        let server = testbed.server();
+        let all = bots.to_string();
+        let length = ROUND_SECS.to_string();
         let host = ["--host", "--start-with", &all, "--round-length", &length, "--pause", "60"];
         let options = [&host[..], &["--relay-only"]].concat();
         let before = server.processor_time()?;

@@ -91,6 +91,7 @@ async fn press(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<[f64; 4]> {
     .await?;
     let cores = (costs[0] + costs[1]).div_duration_f64(began.elapsed());
     let keys = ben.keys_pressed().await?;
-    let [own, other] = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
+    let own = ben.delays_after(&keys).await?;
+    let other = ana.delays_after(&keys).await?;
     Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores])
 }

@@ -96,7 +96,8 @@ impl Driver {
         match session.client(Client::default()).await {
             Ok(session) => Ok((session, process)),
             Err(error) => {
-                let (cause, log) = (with_hint(error.into(), hint), process.log()?);
+                let cause = with_hint(error.into(), hint);
+                let log = process.log()?;
                 Err(Error::msg(format!(
                     "{engine:?} did not start: {cause:#}\nIts driver's log:\n{log}"
                 )))

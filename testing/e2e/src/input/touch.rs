@@ -31,7 +31,8 @@ const REST_MS: u64 = 100;
 impl Browser {
     /// Taps the paddles one after the other with one finger.
     pub(crate) async fn tap_paddles(&self, arrows: impl IntoIterator<Item = Arrow>) -> Result<()> {
-        let (left, right) = (self.paddle(Arrow::Left).await?, self.paddle(Arrow::Right).await?);
+        let left = self.paddle(Arrow::Left).await?;
+        let right = self.paddle(Arrow::Right).await?;
         let taps = arrows.into_iter().map(|arrow| match arrow {
             Arrow::Left => left.to_argument(),
             Arrow::Right => right.to_argument(),
@@ -42,7 +43,8 @@ impl Browser {
 
     /// Taps both paddles with two fingers at the same time, `times` times.
     pub(crate) async fn tap_both_paddles(&self, times: usize) -> Result<()> {
-        let (left, right) = (self.paddle(Arrow::Left).await?, self.paddle(Arrow::Right).await?);
+        let left = self.paddle(Arrow::Left).await?;
+        let right = self.paddle(Arrow::Right).await?;
         let first = tapping_finger("first finger", vec![left.to_argument()?; times]);
         let second = tapping_finger("second finger", vec![right.to_argument()?; times]);
         self.perform_touch_actions(vec![first, second]).await

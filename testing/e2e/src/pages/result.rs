@@ -28,8 +28,8 @@ impl ResultRow {
     /// The row of a player with these presses and points.
     #[must_use]
     pub fn of(player: &str, right: u64, left: u64, points: impl Into<Option<u64>>) -> Self {
-        let (player, points) = (player.to_owned(), points.into());
-        Self { player, right, left, balanced: right.min(left), points }
+        let points = points.into();
+        Self { player: player.to_owned(), right, left, balanced: right.min(left), points }
     }
 }
 
@@ -47,7 +47,8 @@ impl RoundResult<'_> {
     /// counts still count.
     pub async fn wait_for_rows(self, pot: u64, rows: &[ResultRow]) -> Result<()> {
         until(format!("a pot of {pot} and {rows:#?}"), async || {
-            let (shown_pot, shown_rows) = (self.pot().await?, self.rows().await?);
+            let shown_pot = self.pot().await?;
+            let shown_rows = self.rows().await?;
             let equal = shown_pot == pot && shown_rows == rows;
             Ok(Poll::ready_if(equal, format!("a pot of {shown_pot} and {shown_rows:#?}")))
         })

@@ -170,7 +170,8 @@ async fn the_cache_of_a_released_worker_opens_offline(ana: &Visitor) -> Result<(
     ana.sees("blank.html", "Blank").await?;
     let fill = format!("return caches.open({}).then(it => it.addAll(arguments))", ana.app.cache);
     browser.script::<()>(&fill, site.keys().map(|it| format!("/{it}").into()).collect()).await?;
-    let (worker, down) = (ana.app.worker, Answer::page(StatusCode::BAD_GATEWAY, "Down"));
+    let worker = ana.app.worker;
+    let down = Answer::page(StatusCode::BAD_GATEWAY, "Down");
     ana.host.serve(&Site::new(), &[(worker, site[worker].clone()), (ANY, down)]);
     ana.until(&format!("await navigator.serviceWorker.register('{worker}')")).await?;
     ana.wait_for_worker().await?;
@@ -197,7 +198,8 @@ async fn first_visit(testbed: &Testbed, app: App, file: fn(&Release) -> &str) ->
     let ana = Visitor::new(testbed, Engine::Chromium, app, Limits::Long).await?;
     ana.expect_broken_files();
     let release = ana.release(1)?;
-    let (site, name) = (&release.site, file(&release));
+    let site = &release.site;
+    let name = file(&release);
     ana.host.serve(site, &[(name, site[name].cut(1))]);
     ana.sees(HOME, "Release 1").await?;
     ana.wait_for_worker().await?;

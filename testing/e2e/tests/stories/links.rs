@@ -48,7 +48,8 @@ fn a_changed_link_leads_to_the_game_and_a_wrong_one_is_explained() -> Result<()>
 fn an_open_lobby_follows_the_address_of_its_server_and_says_whom_the_link_reaches() -> Result<()> {
     story(async |testbed| {
         let mut server = testbed.start_server(&[]).await?;
-        let (home, port) = (server.address().to_owned(), format!("--port={}", server.port()?));
+        let home = server.address().to_owned();
+        let port = format!("--port={}", server.port()?);
         let ana = testbed.player("Ana", Device::Desktop).await?;
         for failure in ["WebSocket connection", "net::ERR_", "when fetching the script"] {
             ana.browser().ignore_console(failure);

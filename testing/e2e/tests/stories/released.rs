@@ -70,7 +70,8 @@ fn a_released_challenge_and_best_round_are_played_against() -> Result<()> {
 }
 
 async fn ana_in_a_new_tab(testbed: &Testbed) -> Result<(Rc<Player>, &str, Value)> {
-    let (ana, home) = (testbed.player("Ana", Device::Desktop).await?, testbed.server().address());
+    let ana = testbed.player("Ana", Device::Desktop).await?;
+    let home = testbed.server().address();
     let stored = restore(&ana, home, Return::NewTab).await?;
     Ok((ana, home, stored))
 }

@@ -20,7 +20,8 @@ async fn check(player: &Player, most: usize) -> Result<()> {
         return [page.scrollHeight - page.clientHeight, shown('a, button, input'), shown('.primary')]";
     player.browser().wait_for_animations().await?;
     let [scroll, controls, primary]: [usize; 3] = player.browser().script(script, vec![]).await?;
-    let (name, page) = (player.name(), player.page().await?);
+    let name = player.name();
+    let page = player.page().await?;
     ensure!(
         scroll == 0 && controls <= most && primary <= 1,
         "{name}'s {page} scrolls by {scroll} px, and has {controls} controls, {primary} of them primary"

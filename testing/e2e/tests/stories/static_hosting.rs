@@ -19,7 +19,9 @@ use tokio::try_join;
 async fn host_statically(testbed: &Testbed) -> Result<Rc<FlakyProxy>> {
     let peer_server = testbed.keep(PeerServer::start(&testbed.path("peer-server")).await?);
     let proxy = testbed.keep(FlakyProxy::start(peer_server.port()).await?);
-    let (address, path, key) = (proxy.address(), PeerServer::PATH, PeerServer::KEY);
+    let address = proxy.address();
+    let path = PeerServer::PATH;
+    let key = PeerServer::KEY;
     let signalling = format!("http://{address}{path}peerjs?key={key}");
     let site = testbed.keep(StaticSite::start(&testbed.path("site"), &signalling).await?);
     testbed.set_home(site.address());

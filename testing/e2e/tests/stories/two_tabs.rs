@@ -156,7 +156,8 @@ fn the_hint_in_a_hosts_second_tab_fits_its_main_button() -> Result<()> {
 fn the_link_brings_back_the_player_whose_tab_was_closed() -> Result<()> {
     story(async |testbed| {
         let ana = &testbed.player("Ana", Device::Desktop).await?;
-        let (browser, link) = (ana.browser(), ana.start_game().await?);
+        let browser = ana.browser();
+        let link = ana.start_game().await?;
         ana.lobby().await?.choose(1, round_length::LONGEST).await?;
         open_second_tab(ana).await?;
         ana.join_as("Ben").await?.wait_for_number(2).await?;
@@ -181,7 +182,8 @@ fn the_link_brings_back_the_player_whose_tab_was_closed() -> Result<()> {
 fn both_players_come_back_after_both_tabs_were_closed() -> Result<()> {
     story(async |testbed| {
         let ana = &testbed.player("Ana", Device::Desktop).await?;
-        let (browser, link) = (ana.browser(), ana.start_game().await?);
+        let browser = ana.browser();
+        let link = ana.start_game().await?;
         let second = "W".repeat(20);
         let as_second = format!("Continue here as {second}");
         open_second_tab(ana).await?;

@@ -68,8 +68,9 @@ fn counter_ranges() {
             let mut shell = Shell::new();
             shell.handle(Input::BusConnected);
             for (kind, numbers) in messages {
-                let (to, request, numbers) =
-                    (Incarnation(1), u64::from(kind / 64), numbers.iter().copied());
+                let to = Incarnation(1);
+                let request = u64::from(kind / 64);
+                let numbers = numbers.iter().copied();
                 let counts = |(name, p, n): (u8, u64, u64)| {
                     (
                         name.to_string().parse().expect("a name"),

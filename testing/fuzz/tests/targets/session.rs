@@ -279,7 +279,8 @@ fn session_inputs() {
     check!().with_iterations(20_000).with_generator(bytes).for_each(|bytes: &Vec<u8>| {
         let mut choices = Choices(bytes);
         let Start { clients, subject } = &starts[usize::from(choices.below(4))];
-        let (mut clients, subject) = (clients.clone(), *subject);
+        let mut clients = clients.clone();
+        let subject = *subject;
         while !choices.is_empty() {
             pass(&mut choices, &mut clients);
             let before = clients.session(subject).state().clone();

@@ -89,7 +89,8 @@ fn a_fast_key_does_not_crowd_out_a_slow_one() {
 
 #[test]
 fn a_fast_guest_who_reloads_again_and_again_is_not_refused() {
-    let (mut clients, mut guest) = (started(2, 3_400), 1);
+    let mut clients = started(2, 3_400);
+    let mut guest = 1;
     for second in 0..15 {
         if second % 3 == 2 {
             guest = clients.reload(guest, Opening::Join, Duration::ZERO);

@@ -21,7 +21,9 @@ fn play(
     late: Duration,
     lights: Option<Lights>,
 ) -> Tally {
-    let (mut at, mut fouls, mut tally) = (user.start_round(), Fouls::default(), Tally::default());
+    let mut at = user.start_round();
+    let mut fouls = Fouls::default();
+    let mut tally = Tally::default();
     while at < LENGTH {
         if let Some(wait) = lights.and_then(|lights| attention.wait(lights, at)) {
             at += wait;
@@ -39,7 +41,8 @@ fn play(
 
 /// A user's mean score in ten plain rounds.
 fn speed(seed: u64) -> u64 {
-    let (mut user, mut attention) = (User::new(seed), Attention::new(seed));
+    let mut user = User::new(seed);
+    let mut attention = Attention::new(seed);
     (0..10).map(|_| play(&mut user, &mut attention, Duration::ZERO, None).balanced()).sum::<u64>()
         / 10
 }
@@ -48,16 +51,19 @@ fn speed(seed: u64) -> u64 {
 fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
     let mut players =
         seeds.map(|it| (PlayerId::from_random(it), User::new(it), Attention::new(!it)));
-    let (mut standings, mut largest) = ([].into_iter().collect(), 0);
+    let mut standings = [].into_iter().collect();
+    let mut largest = 0;
     for round_no in 1..=settings.rounds() {
         let round = RoundId { match_no: 1, round_no };
         let lights = Lights::of(GameId::from_random(seeds[0]), settings, round);
-        let (leaders, late) = (rules::leaders(&standings), party::late_start(settings, round_no));
+        let leaders = rules::leaders(&standings);
+        let late = party::late_start(settings, round_no);
         let tallies = players.iter_mut().map(|(id, user, attention)| {
             let late = if leaders == [*id] { late } else { Duration::ZERO };
             (*id, play(user, attention, late, lights))
         });
-        let (tallies, kind) = (tallies.collect(), RoundKind::of(settings, round_no));
+        let tallies = tallies.collect();
+        let kind = RoundKind::of(settings, round_no);
         let outcome = match settings.party() {
             true => party::score(&mut standings, &tallies, kind, largest),
             false => rules::score(&mut standings, &tallies),

@@ -13,7 +13,8 @@ fn statistics(clients: &Clients, client: usize) -> SessionStatistics {
 #[test]
 fn host_and_guest_agree_on_the_term_and_list_their_links() {
     let clients = Clients::connected(3);
-    let (host, guest) = (statistics(&clients, 0), statistics(&clients, 1));
+    let host = statistics(&clients, 0);
+    let guest = statistics(&clients, 1);
     assert_eq!(host.term, guest.term);
     assert_eq!(host.term.map(|term| term.host.player), Some(player(0)));
     assert_eq!(guest.me.player, player(1));
@@ -31,7 +32,8 @@ fn host_and_guest_agree_on_the_term_and_list_their_links() {
 #[test]
 fn only_a_guest_measures_the_games_clock() {
     let clients = Clients::connected(2);
-    let (host, guest) = (statistics(&clients, 0), statistics(&clients, 1));
+    let host = statistics(&clients, 0);
+    let guest = statistics(&clients, 1);
     assert_eq!(host.clock_samples, 0);
     assert!(guest.clock_samples > 0);
     let game_time =

@@ -189,7 +189,8 @@ fn the_teams_of_the_next_match_are_about_equally_strong() {
     let profile = game::profile("Left", 4).expect("letters are a name");
     clients.control(4, Control::Profile(Profile { team: Some(Team::Left), ..profile }));
     clients.control(0, Control::Rematch(one_round().with_teams(true)));
-    let (left, right) = (Some(Team::Left), Some(Team::Right));
+    let left = Some(Team::Left);
+    let right = Some(Team::Right);
     let teams = (0..5).map(|of| clients.snapshot(2).player(player(of)).and_then(|it| it.team));
     assert_eq!(teams.collect::<Vec<_>>(), [right, left, right, left, left]);
 }
@@ -208,7 +209,8 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
         let team = |of| snapshot.player(player(of)).and_then(|it| it.team).expect("it has one");
         (0..clients.count()).map(team).collect::<Vec<_>>()
     };
-    let (left, right) = (Team::Left, Team::Right);
+    let left = Team::Left;
+    let right = Team::Right;
     assert_eq!(teams(&clients), [left, right, right]);
     clients.join(clients::config(3, Opening::Join), Duration::ZERO);
     assert_eq!(teams(&clients), [left, right, right, left], "a newcomer sees the same");

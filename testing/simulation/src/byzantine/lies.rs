@@ -71,7 +71,8 @@ pub(super) fn more_presses(
 /// or by others.
 pub(super) fn contradiction(page: &Tab, is_committed: bool) -> Option<RoundDelta> {
     let state = page.session()?.state();
-    let (record, replica) = (state.stage()?, page.replica());
+    let record = state.stage()?;
+    let replica = page.replica();
     let round = state.rounds().filter(|&round| state.is_sealed(round, replica.player)).last()?;
     let length = record.settings.round_length();
     let secret = if is_committed { page.secret().clone() } else { Secret([7; 32]) };

@@ -160,8 +160,8 @@ fn is_too_fast(
 fn total(session: &Session) -> u32 {
     let running = session.state().stage().and_then(|record| session.writer(record.round));
     let hidden = running.map_or(0, |writer| {
-        let (all, shown) =
-            (writer.presses(), session.state().count(writer.round(), session.replica()));
+        let all = writer.presses();
+        let shown = session.state().count(writer.round(), session.replica());
         (all.0 + all.1).saturating_sub(shown.0 + shown.1)
     });
     let counts = counts_of(session, session.replica());

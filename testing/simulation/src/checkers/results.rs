@@ -27,7 +27,8 @@ pub(super) struct ResultChecker {
 impl ResultChecker {
     /// Checks the session in `tab` after a step. A byzantine player can make a page show anything as final.
     pub(super) fn check(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
-        let (page, now) = (&scene.tabs[tab], scene.env.now());
+        let page = &scene.tabs[tab];
+        let now = scene.env.now();
         let Some(session) = page.session() else { return Ok(()) };
         let (state, Some(record)) = (session.state(), session.state().stage()) else {
             return Ok(());

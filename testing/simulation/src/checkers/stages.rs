@@ -71,7 +71,8 @@ impl StageChecker {
         // In one step a session may call a stage, and then end or follow another host.
         let term_before = core::mem::replace(&mut self.terms[tab.index()], term);
         let hosts_in = |term: Option<Term>| term.filter(|term| term.host == session.replica());
-        let (seen, stage) = (&mut self.seen[tab.index()], session.state().stage());
+        let seen = &mut self.seen[tab.index()];
+        let stage = session.state().stage();
         let Some(record) = stage.filter(|&it| seen.as_ref() != Some(it)) else { return Ok(()) };
         let before = seen.replace(record.clone());
         let now = page.local(scene.env.now());

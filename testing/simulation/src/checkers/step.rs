@@ -170,7 +170,8 @@ impl Seen {
         session: &Session,
         round: RoundId,
     ) -> Result<(), Violation> {
-        let (state, tab) = (session.state(), page.id());
+        let state = session.state();
+        let tab = page.id();
         let seen = self.counts.entry(round).or_default();
         if state.counts(round).eq(seen.iter().copied()) {
             return Ok(());

@@ -41,7 +41,8 @@ impl Modelled for Board {
         rng: &mut Rng,
         bytes: usize,
     ) -> Result<(), String> {
-        let (me, mut delta) = (session.room().view().identity.me, Self::default());
+        let me = session.room().view().identity.me;
+        let mut delta = Self::default();
         let Self { counter, blobs, topic } = session.state();
         let mut expected_topic = *topic.value();
         match rng.below(80) {
@@ -56,7 +57,8 @@ impl Modelled for Board {
                 delta.topic = LwwRegister::new(session.now(now), expected_topic);
             }
             draw => {
-                let (made, shown) = (record.counts.entry(me).or_default(), counter.counts(&me));
+                let made = record.counts.entry(me).or_default();
+                let shown = counter.counts(&me);
                 let step = if draw < 55 { (1, 0) } else { (0, 1) };
                 *made = (made.0 + step.0, made.1 + step.1);
                 delta.counter.raise(me, shown.0 + step.0, shown.1 + step.1);

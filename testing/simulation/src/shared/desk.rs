@@ -65,7 +65,9 @@ impl Desk {
         bytes: usize,
     ) -> Result<(Target, bool), String> {
         self.journal.insert(number);
-        let (key, is_removal, rows) = (rng.index(KEYS), rng.percent(40), self.rows.len());
+        let key = rng.index(KEYS);
+        let is_removal = rng.percent(40);
+        let rows = self.rows.len();
         let row = self.rows.iter().nth(rng.index(rows + 1)).map(|(id, it)| (id, *it.origin.get()));
         let target = match (rng.below(8), row) {
             (0, _) => {
@@ -145,7 +147,8 @@ impl Desk {
         if record.is_empty() || !earlier.all(|number| self.journal.contains(number)) {
             return Ok(());
         }
-        let (shown, expected) = (self.shown(), self.expected(record));
+        let shown = self.shown();
+        let expected = self.expected(record);
         let is_right = shown.len() == expected.len()
             && shown.iter().zip(&expected).all(|((target, from), (due, edits))| {
                 target == due && from.is_none_or(|it| edits.contains(&it))
@@ -164,9 +167,11 @@ impl Modelled for Desk {
         rng: &mut Rng,
         bytes: usize,
     ) -> Result<(), String> {
-        let (author, number) = (session.room().view().identity.me, record.len() + 1);
+        let author = session.room().view().identity.me;
+        let number = record.len() + 1;
         let had = Vec::from_iter(session.value().journal.iter().map(|&it| (it, &record[it - 1])));
-        let (mut made, mut order) = (Err(String::new()), Vec::new());
+        let mut made = Err(String::new());
+        let mut order = Vec::new();
         let edited = session.edit(now, &mut |desk| {
             made = desk.edit(number, rng, bytes);
             order = desk.rows.ids().collect();
@@ -177,8 +182,13 @@ impl Modelled for Desk {
         let overruled = had.iter().filter(|(_, it)| it.target == target && !it.is_removal);
         let last: BTreeMap<_, _> =
             had.iter().map(|(number, edit)| (edit.author, *number)).collect();
-        let (overruled, after) = (overruled.map(|it| it.0).collect(), last.into_values().collect());
-        record.push(Edit { author, target, is_removal, overruled, after });
+        record.push(Edit {
+            author,
+            target,
+            is_removal,
+            overruled: overruled.map(|it| it.0).collect(),
+            after: last.into_values().collect(),
+        });
         if !session.value().rows.ids().eq(order) {
             return Err("shows its rows in another order than its user left them in".into());
         }

@@ -54,7 +54,8 @@ pub(super) fn with_ten_people(plan: Plan) -> Plan {
 /// Plans the day with this index, which begins at `dawn`.
 pub(super) fn day(rng: &mut Rng, index: usize, dawn: Moment) -> Day {
     let is_for_all = index == 0 || index == DAYS - 1;
-    let (first, mut visits) = (rng.index(PEOPLE - 1), Vec::new());
+    let first = rng.index(PEOPLE - 1);
+    let mut visits = Vec::new();
     for person in 0..PEOPLE {
         let is_regular = person < PEOPLE - 1;
         let share = if index == RESTLESS_DAY { 20 } else { 75 };

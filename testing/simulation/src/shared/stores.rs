@@ -90,7 +90,10 @@ impl Stores {
         };
         match is_faulty.then(|| env.rng.below(20)) {
             None => return Some(pieces.answer(request)),
-            Some(0) => (*pieces, self.losses) = (Pieces::default(), self.losses + 1),
+            Some(0) => {
+                *pieces = Pieces::default();
+                self.losses += 1;
+            }
             // The disk is full.
             Some(1..8) => {
                 return Some(Response {

@@ -41,10 +41,13 @@ pub fn traffic() -> Traffic {
     let plan = plan(&mut rng, 1).without_faults().with_relay();
     let plan = Plan { players: vec![plan.players[0]; MEMBERS], ..plan };
     let mut world = World::<Desk>::new(Scene::new(plan, rng, false), 0, None);
-    let (host, guest, second) = (TabId::new(0), TabId::new(MEMBERS - 1), Duration::from_secs(1));
+    let host = TabId::new(0);
+    let guest = TabId::new(MEMBERS - 1);
+    let second = Duration::from_secs(1);
     world.open_page(host);
     // A third of the rows are removed again and replaced, so that the ids in the state have many gaps.
-    let (row, mut draws) = (|_| Row { text: "x".repeat(60).into(), ..Row::default() }, Rng::new(2));
+    let row = |_| Row { text: "x".repeat(60).into(), ..Row::default() };
+    let mut draws = Rng::new(2);
     world.edit(host, &mut |desk| desk.rows.extend((0..ROWS).map(row)));
     world.edit(host, &mut |desk| {
         desk.rows.retain(|_| draws.percent(67));

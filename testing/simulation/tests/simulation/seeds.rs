@@ -104,7 +104,8 @@ fn a_deaf_page_loses_no_player_and_changes_no_host() {
         let report = simulation::run_with_deaf_page(seed, &mut |observation| {
             let tab = observation.tabs().nth(observation.changed().0).expect("a tab has changed");
             let Some(session) = tab.session() else { return };
-            let (state, presence) = (session.state(), session.leadership().presence);
+            let state = session.state();
+            let presence = session.leadership().presence;
             if let Some(StageRecord { round, stage: Stage::Round { roster, .. }, .. }) =
                 state.stage()
                 && state.counts(*round).next().is_some()
@@ -152,7 +153,8 @@ fn a_relayed_crowd_on_lossy_lines_keeps_its_living_host_and_replaces_a_dead_one(
 #[test]
 fn a_seed_always_gives_the_same_trace_and_another_seed_a_different_one() {
     for seed in 0..SEEDS / 10 {
-        let (first, again) = (run(seed), run(seed));
+        let first = run(seed);
+        let again = run(seed);
         assert_eq!(first, again);
         assert_ne!(first.trace, run(seed + SEEDS).trace);
     }
@@ -167,7 +169,8 @@ fn a_replay_is_the_same_run_with_a_log() {
 
 #[test]
 fn an_observer_sees_every_step_and_changes_nothing() {
-    let (mut opened, mut stepped) = (0, 0);
+    let mut opened = 0;
+    let mut stepped = 0;
     let report = run_observed(3, &mut |observation| {
         let (changed, change) = observation.changed();
         let tab = observation.tabs().nth(changed).expect("a tab has changed");

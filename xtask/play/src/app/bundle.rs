@@ -55,7 +55,8 @@ impl Bundle<'_> {
     /// A file that the page names is missing, or a tool fails.
     pub(super) fn write(&self, page: &Page) -> Result<()> {
         self.run_hooks()?;
-        let (mut html, mut preload) = (String::new(), String::new());
+        let mut html = String::new();
+        let mut preload = String::new();
         for piece in &page.pieces {
             match piece {
                 Piece::Html(text) => html += text,
@@ -149,7 +150,8 @@ impl Bundle<'_> {
         }
         shrink::module(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)?;
-        let (wasm, script) = (with_hash(&wasm)?, with_hash(&script)?);
+        let wasm = with_hash(&wasm)?;
+        let script = with_hash(&script)?;
         *preload = format!(
             "<link rel=\"preload\" href=\"./{wasm}\" crossorigin=\"anonymous\" as=\"fetch\" \
              type=\"application/wasm\">"

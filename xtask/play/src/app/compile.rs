@@ -82,7 +82,8 @@ pub(super) fn modules(
     profile: Profile,
     will_be_split: bool,
 ) -> Result<Vec<PathBuf>> {
-    let (mut cargo, mut modules) = (profile.cargo(workspace, "build"), Vec::new());
+    let mut cargo = profile.cargo(workspace, "build");
+    let mut modules = Vec::new();
     for asset in page.assets().filter(|asset| matches!(asset.kind, Kind::App | Kind::Module)) {
         cargo.args(["--bin", asset.program()?]);
         modules.push(profile.module(workspace, asset.program()?));

@@ -61,7 +61,8 @@ impl Page {
 
     fn parse(html: &str) -> Result<Self> {
         let html = without_comments(html);
-        let (mut pieces, mut rest) = (Vec::new(), html.as_str());
+        let mut pieces = Vec::new();
+        let mut rest = html.as_str();
         while let Some(mark) = rest.find("data-trunk") {
             let start = rest[..mark].rfind('<').context("data-trunk stands outside a tag")?;
             let (tag, after) = rest[start + 1..].split_once('>').context("a tag does not end")?;

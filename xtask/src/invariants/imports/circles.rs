@@ -37,7 +37,8 @@ type Arrows = BTreeMap<String, BTreeMap<String, String>>;
 pub(super) fn check(root: &Path) -> Result<Vec<String>> {
     let mut violations = Vec::new();
     for name in FOLDERS {
-        let (folder, mut sources) = (root.join(name), Vec::new());
+        let folder = root.join(name);
+        let mut sources = Vec::new();
         for file in files_below(&folder)?.iter().filter(|file| has_extension(file, &["rs"])) {
             sources.push((
                 file.strip_prefix(&folder)?.display().to_string(),
@@ -54,13 +55,15 @@ pub(super) fn check(root: &Path) -> Result<Vec<String>> {
 
 /// A message for each import that is part of a cycle. `sources` are the crate's files, as pairs of path and text.
 fn check_crate(sources: &[(String, String)]) -> Result<Vec<String>> {
-    let (mut arrows, mut violations) = (Arrows::new(), Vec::new());
+    let mut arrows = Arrows::new();
+    let mut violations = Vec::new();
     let modules: BTreeSet<_> = sources.iter().map(|(file, _)| module_of(Path::new(file))).collect();
     for (file, text) in sources.iter().filter(|(file, _)| !is_test_file(Path::new(file))) {
         let own = module_of(Path::new(file));
         let found = imports(Path::new(file), text, &[]);
         for import in found.with_context(|| format!("can't parse {file}"))? {
-            let (path, place) = (import.path, format!("{file}:{}", import.line));
+            let path = import.path;
+            let place = format!("{file}:{}", import.line);
             let shared = own.iter().zip(&path).take_while(|(own, other)| own == other).count();
             let (Some(from), Some(to)) = (own.get(..=shared), path.get(..=shared)) else {
                 continue;
@@ -85,7 +88,8 @@ fn check_crate(sources: &[(String, String)]) -> Result<Vec<String>> {
 }
 
 fn reaches(arrows: &Arrows, start: &str, goal: &str) -> bool {
-    let (mut seen, mut next) = (BTreeSet::new(), vec![start]);
+    let mut seen = BTreeSet::new();
+    let mut next = vec![start];
     while let Some(module) = next.pop() {
         if seen.insert(module) {
             next.extend(
@@ -107,8 +111,9 @@ mod tests {
 
     #[test]
     fn each_arrow_of_a_circle_of_files_is_a_violation() {
-        let [a, b, outside] =
-            [("a.rs", "use crate::b::B;"), ("b.rs", "use super::c;"), ("d.rs", "use crate::a::A;")];
+        let a = ("a.rs", "use crate::b::B;");
+        let b = ("b.rs", "use super::c;");
+        let outside = ("d.rs", "use crate::a::A;");
         assert_eq!(found(&[a, b, ("c.rs", ""), outside]), [""; 0]);
         let circle = found(&[a, b, ("c.rs", "\nfn f() { crate::a::g() }"), outside]);
         assert_eq!(circle.len(), 3, "{circle:?}");

@@ -123,7 +123,8 @@ impl Visitor {
                 TokenTree::Ident(it)
                     if it == "crate" && at > 0 && tokens[at - 1].to_string() == "$" => {}
                 TokenTree::Ident(ident) => {
-                    let (mut path, line) = (vec![ident.to_string()], ident.span().start().line);
+                    let mut path = vec![ident.to_string()];
+                    let line = ident.span().start().line;
                     while is_colon(at + 1) && is_colon(at + 2) {
                         at += 3;
                         match tokens.get(at) {

@@ -143,7 +143,8 @@ impl Realm {
                 self.input(node, ClusterInput::Connected);
             }
             Fault::Heal => {
-                (self.parted, self.loss_percent) = (false, 0);
+                self.parted = false;
+                self.loss_percent = 0;
                 for (lane, message) in self.stalled.take().unwrap_or_default() {
                     self.send(lane, message);
                 }

@@ -58,7 +58,8 @@ impl Record {
     /// An added row goes in any case.
     pub(in crate::document) fn revert(&self, writer: &Writer<'_>) -> Copies {
         let tree = writer.tree;
-        let (in_use, mut taken) = (self.in_use(tree), Places::default());
+        let in_use = self.in_use(tree);
+        let mut taken = Places::default();
         for node in &self.added {
             let role = self.roles.of(node.label);
             let stays = in_use.contains(if role == Role::Value { node.parent } else { node.dot });
@@ -101,7 +102,8 @@ impl Record {
 
     /// The added keys into which others have written. What goes with an added row does not count.
     fn in_use(&self, tree: &Tree) -> Dots {
-        let (mut own, mut in_use) = (Dots::default(), Dots::default());
+        let mut own = Dots::default();
+        let mut in_use = Dots::default();
         self.added.iter().for_each(|node| own.insert(Span::of(node.dot)));
         let own_parent =
             |it: &Node| tree.nodes().get(it.parent).filter(|_| own.contains(it.parent));

@@ -39,7 +39,9 @@ const MAX_LABELS: usize = 127;
 
 fn encode_tree(tree: &Tree) -> Vec<u8> {
     let mut output = Output::new(&tree.seen, tree.size());
-    let (mut dot, mut parent, mut labels) = (Dot::ROOT, Dot::ROOT, Vec::new());
+    let mut dot = Dot::ROOT;
+    let mut parent = Dot::ROOT;
+    let mut labels = Vec::new();
     for node in tree.nodes.iter() {
         output.dot(&mut dot, node.dot);
         output.dot(&mut parent, node.parent);
@@ -60,7 +62,9 @@ fn encode_tree(tree: &Tree) -> Vec<u8> {
 fn decode_tree(bytes: &[u8]) -> Option<Tree> {
     let (mut input, seen) = Input::new(bytes)?;
     let mut tree = Tree { seen, ..Tree::default() };
-    let (mut last, mut last_parent, mut labels) = (Dot::ROOT, Dot::ROOT, Vec::new());
+    let mut last = Dot::ROOT;
+    let mut last_parent = Dot::ROOT;
+    let mut labels = Vec::new();
     while !input.bytes.is_empty() {
         let dot = input.next_dot(&mut last).filter(|dot| tree.seen.contains(*dot))?;
         let parent = input.dot(&mut last_parent)?;
@@ -89,7 +93,8 @@ fn encode_summary(summary: &Summary) -> Vec<u8> {
 
 fn decode_summary(bytes: &[u8]) -> Option<Summary> {
     let (mut input, seen) = Input::new(bytes)?;
-    let (mut last, mut runs) = (Dot::ROOT, Vec::new());
+    let mut last = Dot::ROOT;
+    let mut runs = Vec::new();
     while !input.bytes.is_empty() && runs.len() < MAX_RUNS {
         let start = input.next_dot(&mut last)?;
         runs.push(Run { start, hash: u64::from_le_bytes(input.slice(8)?.try_into().ok()?) });
@@ -113,12 +118,15 @@ impl Output {
         }
         output.bytes.push(FORMAT);
         output.count(output.writers.len());
-        let (mut writer, mut end, mut is_first) = (0, 1, true);
+        let mut writer = 0;
+        let mut end = 1;
+        let mut is_first = true;
         let mut spans = seen.spans().peekable();
         while let Some(span) = spans.next() {
             if is_first {
                 put(&mut output.bytes, span.writer - writer);
-                (writer, end) = (span.writer, 1);
+                writer = span.writer;
+                end = 1;
             }
             let has_more = spans.peek().is_some_and(|next| next.writer == writer);
             let flags = u64::from(has_more) << 1 | u64::from(span.start > end);
@@ -126,7 +134,8 @@ impl Output {
             if span.start > end {
                 put(&mut output.bytes, (span.start - end).into());
             }
-            (end, is_first) = (span.end, !has_more);
+            end = span.end;
+            is_first = !has_more;
         }
         output
     }
@@ -163,11 +172,13 @@ impl<'a> Input<'a> {
     /// Reads the format and the seen dots.
     fn new(bytes: &'a [u8]) -> Option<(Self, Dots)> {
         let mut input = Self { bytes: bytes.strip_prefix(&[FORMAT])?, writers: Vec::new() };
-        let (mut seen, mut writer) = (Dots::default(), 0_u64);
+        let mut seen = Dots::default();
+        let mut writer = 0_u64;
         for _ in 0..input.count()? {
             writer = writer.checked_add(take(&mut input.bytes)?)?;
             input.writers.push(writer);
-            let (mut end, mut has_more) = (1_u32, true);
+            let mut end = 1_u32;
+            let mut has_more = true;
             while has_more {
                 let head = take(&mut input.bytes)?;
                 let start = end.checked_add(if head & 1 == 0 { 0 } else { input.number()? })?;

@@ -79,7 +79,8 @@ impl<T: Shared> List<T> {
             *self = Self::new();
         }
         self.blank.take();
-        (self.has_missed_row, self.is_sorted_anew) = (false, false);
+        self.has_missed_row = false;
+        self.is_sorted_anew = false;
         for node in nodes {
             let id = node.dot;
             let node = if is_whole { Some(node) } else { visit.node(reader.tree, id) };

@@ -69,7 +69,8 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     }
 
     fn write_all(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
-        let (nodes, mut kept) = (visit.nodes(writer.tree.children()), ByDot::default());
+        let nodes = visit.nodes(writer.tree.children());
+        let mut kept = ByDot::default();
         // A value that lacks an insertion of its key is inserted afresh. If some insertions stayed,
         // an undo would take them for later writes of others, and not bring the rest back.
         for node in &nodes {

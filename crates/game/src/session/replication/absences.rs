@@ -95,7 +95,8 @@ mod tests {
             starts_at: second(starts_at),
             ends_at: second(starts_at + 15),
         };
-        let (first, next) = (span(1, 20), span(2, 60));
+        let first = span(1, 20);
+        let next = span(2, 60);
         let [known, stranger] = [1, 2].map(PlayerId::from_random);
         let mut absences = Absences::new();
         assert_eq!(absences.away(stranger, first), Duration::MAX);

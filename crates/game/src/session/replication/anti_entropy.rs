@@ -66,7 +66,8 @@ impl AntiEntropy {
         self.has_heard = is_equal;
         if core::mem::replace(&mut self.is_near, is_near) && !is_near {
             // Until now the peer has had only checksums. It needs a digest to find out what it lacks.
-            (self.was_settled, self.compared_at) = (false, None);
+            self.was_settled = false;
+            self.compared_at = None;
         }
     }
 

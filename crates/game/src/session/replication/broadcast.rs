@@ -75,7 +75,8 @@ impl Group {
     fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Message> {
         self.sent_at = Some(now);
         self.turn = (self.turn + 1) % TURNS;
-        let (mut proved, mut unproved) = (ProvedCounts::new(), Vec::new());
+        let mut proved = ProvedCounts::new();
+        let mut unproved = Vec::new();
         for (count, elements) in self.risen.drain().filter_map(|key| live_count(state, key)) {
             if count.replica.place() % TURNS == self.turn {
                 proved.push((count, elements));
@@ -115,8 +116,11 @@ impl Replication {
                 let is_in_group = link.0 as usize % broadcast.groups.len() == index;
                 // Anti-entropy brings the counts to a peer whose link is congested.
                 if is_in_group && !peer.deltas.is_congested() {
-                    let (channel, bytes) = (Channel::Live, bytes.clone());
-                    out.command(Command::Send { link, channel, bytes });
+                    out.command(Command::Send {
+                        link,
+                        channel: Channel::Live,
+                        bytes: bytes.clone(),
+                    });
                 }
             }
         }

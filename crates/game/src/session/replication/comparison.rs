@@ -103,7 +103,8 @@ impl Replication {
         view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
-        let (ours, theirs) = (self.replicated.checksum(), self.replicated.checksum_of(digest));
+        let ours = self.replicated.checksum();
+        let theirs = self.replicated.checksum_of(digest);
         let differing = self.replicated.differing_from(digest);
         self.pull(id, [ours, theirs], differing, view, out)
     }
@@ -118,8 +119,9 @@ impl Replication {
         view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
-        let (relation, state, is_alone) =
-            (view.role.relation_to(id), self.replicated.state(), self.remotes.len() == 1);
+        let relation = view.role.relation_to(id);
+        let state = self.replicated.state();
+        let is_alone = self.remotes.len() == 1;
         if relation == Relation::Other {
             return None;
         }
@@ -132,7 +134,8 @@ impl Replication {
         if is_host
             && peer.record_lead(sections.iter().any(|&it| is_written_by_hosts_only(state, it)))
         {
-            (self.replicated, self.first_call) = (Replicated::default(), None);
+            self.replicated = Replicated::default();
+            self.first_call = None;
             peer.start_pull();
             return Some(StartedOver);
         }

@@ -194,7 +194,8 @@ mod tests {
 
     #[test]
     fn a_former_host_keeps_only_its_own_entries() {
-        let (me, other) = (PlayerId::from_random(1), PlayerId::from_random(2));
+        let me = PlayerId::from_random(1);
+        let other = PlayerId::from_random(2);
         let profiles = |players: &[PlayerId]| Changes {
             profiles: players.iter().copied().collect(),
             ..Changes::default()

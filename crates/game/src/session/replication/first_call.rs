@@ -70,7 +70,8 @@ mod tests {
 
     /// This player's start after these stages of one round.
     fn own_start<const N: usize>(stages: [Stage; N]) -> Option<u64> {
-        let (mut state, mut first) = (GameState::default(), None);
+        let mut state = GameState::default();
+        let mut first = None;
         let term = Term { number: 1, host: Replica { player: ME, incarnation: 0 } };
         for (step, stage) in (0..).zip(stages) {
             let round = RoundId { match_no: 1, round_no: 1 };

@@ -33,7 +33,8 @@ impl Replication {
         round: RoundId,
         own: Option<(Replica, (u32, u32))>,
     ) -> LiteMap<PlayerId, Tally> {
-        let (state, unproved) = (self.state(), &self.unproved);
+        let state = self.state();
+        let unproved = &self.unproved;
         let mut tallies = state.tallies(round);
         let reported =
             (unproved.round == Some(round)).then(|| unproved.counts.iter()).into_iter().flatten();

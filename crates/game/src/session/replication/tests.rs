@@ -37,7 +37,8 @@ fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own(
     for (me, writer, from, to) in
         [(0, 1, Some(1), Some(2)), (1, 1, None, Some(0)), (1, 2, None, None)]
     {
-        let (mut owners, mut out) = (Owners::new(me, 3), Outbox::default());
+        let mut owners = Owners::new(me, 3);
+        let mut out = Outbox::default();
         let [from, to] = [from, to].map(|index| index.map(|index| owners.room.link(index)));
         let (replication, view) = owners.replication();
         replication.merge(&renaming(writer), from, &view, &mut out);
@@ -77,8 +78,10 @@ fn only_a_member_gets_the_state() {
 
 #[test]
 fn a_guest_that_stays_ahead_of_its_host_starts_over() {
-    let (mut owners, out) = (Owners::new(1, 3), &mut Outbox::default());
-    let (link, hosts) = (owners.room.link(0), owners.replication.state().digest());
+    let mut owners = Owners::new(1, 3);
+    let out = &mut Outbox::default();
+    let link = owners.room.link(0);
+    let hosts = owners.replication.state().digest();
     owners.merge(&removal(2));
     let (replication, view) = owners.replication();
     for _ in 1..limits::DIGESTS_AHEAD {
@@ -91,8 +94,10 @@ fn a_guest_that_stays_ahead_of_its_host_starts_over() {
 
 #[test]
 fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
-    let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
-    let (host, mut writer) = (owners.room.link(0), writer(replica(1), 1));
+    let mut owners = Owners::new(1, 2);
+    let out = &mut Outbox::default();
+    let host = owners.room.link(0);
+    let mut writer = writer(replica(1), 1);
     writer.press(crate::Direction::Left);
     let (replication, view) = owners.replication();
     replication.merge(&writer.entries(), Some(host), &view, out);
@@ -103,7 +108,8 @@ fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
 
 #[test]
 fn a_guest_compares_its_state_with_a_new_host_at_once() {
-    let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
+    let mut owners = Owners::new(1, 2);
+    let out = &mut Outbox::default();
     owners.replication.follow(owners.room.now, owners.room.link(0), out);
     assert!(matches!(out.take_messages()[..], [(_, Message::Digest(_))]));
 }
@@ -122,7 +128,8 @@ fn a_link_is_congested_until_it_has_drained() {
 fn a_peer_that_knows_graded_shares_gets_them() {
     let settings = Settings::default().with_party(true).with_graded(true);
     let delta = calling(StageRecord { settings, ..record(1, Stage::Result) });
-    let (mut owners, link) = (Owners::new(0, 2), LinkId(1));
+    let mut owners = Owners::new(0, 2);
+    let link = LinkId(1);
     for feature in [Feature::Party, Feature::GradedShares] {
         owners.replication.record_feature(link, feature);
     }

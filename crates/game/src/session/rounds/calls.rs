@@ -40,7 +40,9 @@ impl Rounds {
 
     /// Calls the stage that a control asks for, if any. A click that comes too late changes nothing.
     pub(super) fn control(&mut self, control: &Control, facts: &Facts) -> Option<Event> {
-        let (state, presence, now) = (facts.state(), facts.presence(), facts.game_time());
+        let state = facts.state();
+        let presence = facts.presence();
+        let now = facts.game_time();
         let held = state.stage()?;
         let record = match (control, &held.stage) {
             (Control::Start, Stage::Lobby) | (Control::Next, Stage::Result) => {
@@ -102,7 +104,8 @@ impl Rounds {
             return None;
         }
         let record = facts.state().stage()?;
-        let (now, deadline) = (facts.game_time(), self.sealing.deadline(span, limits::TALLY));
+        let now = facts.game_time();
+        let deadline = self.sealing.deadline(span, limits::TALLY);
         if now < deadline && !stages::unsealed(facts.state(), facts.presence()).is_empty() {
             out.wake_at(facts.clock.local(deadline));
             return None;
@@ -126,7 +129,8 @@ impl Rounds {
         let presses = |record: &StageRecord| Scores::at(state, record).presses();
         let held = state.stage().filter(|held| held.round.match_no == record.round.match_no);
         record.presses = held.map_or(0, |held| {
-            let (now, late) = (presses(held), self.late_presses(state, record.round, facts.me()));
+            let now = presses(held);
+            let late = self.late_presses(state, record.round, facts.me());
             // Some of the presses may have been left out since.
             held.presses.min(now) + presses(&record).saturating_sub(now).saturating_sub(late)
         });

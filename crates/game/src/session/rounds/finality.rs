@@ -137,7 +137,8 @@ impl Finality {
     }
 
     fn look(&mut self, record: &StageRecord, facts: &Facts) -> Shown {
-        let (state, scores) = (facts.state(), Scores::of(facts.state()));
+        let state = facts.state();
+        let scores = Scores::of(facts.state());
         let rounds =
             (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
         let mut rounds = rounds.filter(|&round| record.has_result(round));

@@ -91,7 +91,8 @@ impl Gaps {
     /// As a guest: takes the host's list of complete counts.
     pub(super) fn record_complete(&mut self, mut counts: Vec<(RoundId, PlayerId)>) {
         counts.truncate(limits::MEMBERS);
-        (self.complete, self.has_guessed) = (counts, false);
+        self.complete = counts;
+        self.has_guessed = false;
     }
 
     /// As the host: that list, if it has an open count.

@@ -45,7 +45,8 @@ impl Rounds {
 
     /// The round that runs with a new countdown, if players of a meeting have had no countdown.
     pub(super) fn with_group_behind(&self, facts: &Facts) -> Option<StageRecord> {
-        let (meeting, state) = (self.meeting(facts)?, facts.state());
+        let meeting = self.meeting(facts)?;
+        let state = facts.state();
         // A guest that is catching up may still report that it plays the round already.
         let is_catching_up =
             |it| facts.peers.with_player(it).is_some_and(|it| facts.replication.is_catching_up(it));
@@ -61,7 +62,9 @@ impl Rounds {
         other: Option<&StageRecord>,
         facts: &Facts,
     ) -> Option<Event> {
-        let (state, now, meets) = (facts.state(), facts.game_time(), self.meeting(facts).is_some());
+        let state = facts.state();
+        let now = facts.game_time();
+        let meets = self.meeting(facts).is_some();
         let held = state.stage()?;
         let mut record = held.clone();
         if let Some(other) = other {
@@ -72,7 +75,8 @@ impl Rounds {
                 let is_playing = now < *starts_at + held.settings.round_length()
                     && roster.iter().any(|&it| stages::may_play(state, held.round, it));
                 if meets && is_playing && is_played_out(held) {
-                    (record.stage, record.next_at) = (other.stage.clone(), None);
+                    record.stage = other.stage.clone();
+                    record.next_at = None;
                 }
                 record = stages::with_players(state, &record, roster, *starts_at).unwrap_or(record);
             }

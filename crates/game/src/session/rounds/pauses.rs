@@ -46,7 +46,8 @@ impl Votes {
     /// Counts a vote. Returns whether it changes anything.
     fn count(&mut self, pause: RoundId, player: PlayerId, vote: Vote) -> bool {
         if self.pause != Some(pause) {
-            (self.pause, self.ready) = (Some(pause), Vec::new());
+            self.pause = Some(pause);
+            self.ready = Vec::new();
         }
         let before = self.ready.len();
         match vote {
@@ -147,7 +148,8 @@ impl Rounds {
     /// Wakes the session each second until the deadline, so that the page can count down. As the host, also ends the
     /// pause or changes its deadline when that is due.
     pub(super) fn poll_pause(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
-        let (record, game) = (facts.state().stage()?, facts.game_time());
+        let record = facts.state().stage()?;
+        let game = facts.game_time();
         if is_timed(record) && record.next_at.is_none() {
             self.votes.held = record.pause_id();
         }

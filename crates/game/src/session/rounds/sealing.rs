@@ -51,7 +51,8 @@ struct Revealed {
 impl Sealing {
     /// Resets the state, unless it already belongs to this round.
     fn of(&mut self, span: Span) -> &mut Self {
-        let (round, ends_at) = (Some(span.round), Some(span.ends_at));
+        let round = Some(span.round);
+        let ends_at = Some(span.ends_at);
         if (self.round, self.ends_at) != (round, ends_at) {
             *self = Self { round, ends_at, ..Self::default() };
         }
@@ -167,7 +168,8 @@ impl Rounds {
 
     /// Makes this player's count final.
     pub(super) fn close_count(&mut self, round: RoundId, facts: &Facts) -> Option<Event> {
-        let (state, me) = (facts.state(), facts.me());
+        let state = facts.state();
+        let me = facts.me();
         let is_open = state.roster().contains(&me) && !state.is_sealed(round, me);
         let own = self.writers.get_mut(round).filter(|own| is_open && !own.writer.is_closed())?;
         own.writer.close();

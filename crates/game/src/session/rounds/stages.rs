@@ -235,8 +235,14 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     let record = state.stage().filter(is_over)?;
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
     let scores = Scores::of(state);
-    let (teams, wins) = (proposed_teams(state, &scores), wins(record, &scores));
-    Some(StageRecord { round, teams, wins, next_at: None, stage: Stage::Lobby, ..record.clone() })
+    Some(StageRecord {
+        round,
+        teams: proposed_teams(state, &scores),
+        wins: wins(record, &scores),
+        next_at: None,
+        stage: Stage::Lobby,
+        ..record.clone()
+    })
 }
 
 /// The first round of a new match with the present players, who need not meet in its lobby again.

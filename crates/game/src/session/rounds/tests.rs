@@ -90,7 +90,8 @@ fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_anew(
 fn a_vote_is_reported_at_once_only_in_a_small_game() {
     for (more, event) in [(0, Event::Voted), (1, Event::VotedInCrowd)] {
         let owners = Owners::new(0, limits::PROMPT_REPORTS as u64 + more);
-        let (facts, out) = (owners.rounds_facts(), &mut Outbox::default());
+        let facts = owners.rounds_facts();
+        let out = &mut Outbox::default();
         let events =
             Rounds::new(owners.room.now).handle_control(&Control::Ready(true), &facts, out);
         assert_eq!(events, [event]);

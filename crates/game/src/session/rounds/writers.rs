@@ -117,7 +117,8 @@ mod tests {
 
     #[test]
     fn a_writer_outlasts_its_entries_in_the_state_for_a_time() {
-        let (mut writers, state) = (Writers::default(), GameState::default());
+        let mut writers = Writers::default();
+        let state = GameState::default();
         insert(&mut writers, 1);
         writers.expire(START + limits::OWN_ENTRIES - Duration::from_micros(1), &state, me());
         assert!(writers.get(round(1)).is_some());

@@ -77,7 +77,8 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
 #[test]
 fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
     let mut script = Script::host(1);
-    let (crowded, mut others) = (limits::CROWDED, (0..).map(PlayerId::from_random));
+    let crowded = limits::CROWDED;
+    let mut others = (0..).map(PlayerId::from_random);
     let steps = [(crowded, true), (crowded + 1, false), (crowded + PLAYERS, true)];
     for (newcomer, (remembered, closes)) in (1..).zip(steps) {
         let missing = remembered - 1 - script.session.state().remembered();
@@ -105,7 +106,8 @@ fn a_term_counts_as_lone_only_if_its_holder_had_no_guests() {
 #[test]
 fn a_session_knows_which_replica_is_on_which_link() {
     let script = Script::host(2);
-    let (link, session) = (script.link(1), &script.session);
+    let link = script.link(1);
+    let session = &script.session;
     assert_eq!(session.linked_replica(link), Some(super::replica(1)));
     assert_eq!([1, 2].map(|it| session.is_linked_with(super::replica(it))), [true, false]);
     assert!(!session.met_other_application());

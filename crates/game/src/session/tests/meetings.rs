@@ -14,7 +14,8 @@ use crate::session::rounds::{Event, Rounds};
 /// A host is at the result of `round`. So long `after` it has met another host, it hears that the other group still
 /// plays the first round. Returns the stage that the host calls.
 fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
-    let (mut owners, settings) = (Owners::new(0, 2), Settings::default().with_teams(true));
+    let mut owners = Owners::new(0, 2);
+    let settings = Settings::default().with_teams(true);
     let next_at = Some(FIRST_TIME);
     let result = StageRecord { round, settings, next_at, step: 0, ..record(1, Stage::Result) };
     owners.merge(&calling(result));

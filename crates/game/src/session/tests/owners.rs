@@ -35,17 +35,16 @@ impl Owners {
 
     pub(crate) fn rounds_facts(&self) -> rounds::Facts<'_> {
         let View { now, identity, role, clock, peers, membership } = self.room.view();
-        let (is_waking, has_server, replication) = (false, true, &self.replication);
         rounds::Facts {
             now,
             identity,
             role,
-            is_waking,
-            has_server,
+            is_waking: false,
+            has_server: true,
             clock,
             peers,
             membership,
-            replication,
+            replication: &self.replication,
         }
     }
 }

@@ -68,7 +68,8 @@ fn a_match_has_graded_shares_until_a_guest_comes_that_does_not_know_them() {
 fn a_guest_is_told_to_update_when_the_host_chooses_what_it_can_not_play() {
     let mut script = Script::host(2);
     let current = Hello { nonce: Hello::marked_nonce([0; 16]), ..hello(2, None) };
-    let (old, new) = (script.link(1), script.connect(Side::Answerer, &current));
+    let old = script.link(1);
+    let new = script.connect(Side::Answerer, &current);
     script.control(Control::Settings(Settings::default().with_rounds(5)));
     assert!(script.is_open(old) && has_stage(&script.sent(old)));
     script.clear();
@@ -101,8 +102,8 @@ fn a_host_that_does_not_know_graded_shares_gets_the_stage_without_them() {
 fn a_host_gets_no_stage_that_it_can_not_decode() {
     let mut script = Script::guest(1, 2);
     script.merge(&calling(StageRecord { settings: party(), step: 2, ..record(0, Stage::Lobby) }));
-    let (link, sections) = (script.link(0), Vec::from([Section::Stage]));
-    script.receive(link, Message::Pull { sections, everything: true });
+    let link = script.link(0);
+    script.receive(link, Message::Pull { sections: Vec::from([Section::Stage]), everything: true });
     let sent = script.sent(link);
     assert!(matches!(sent.last(), Some(Message::Push { last: true, .. })) && !has_stage(&sent));
 }

@@ -78,7 +78,8 @@ fn a_host_who_is_no_longer_busy_gets_a_deadline_again() {
 fn an_idle_crowd_hears_of_a_vote_within_a_second() {
     let mut script = Script::host(limits::PROMPT_REPORTS as u64 + 1);
     script.pass(limits::DIGEST_INTERVAL);
-    let (guest, checksum) = (script.link(2), script.replication().checksum());
+    let guest = script.link(2);
+    let checksum = script.replication().checksum();
     script.receive(guest, Message::Checksum(checksum));
     script.clear();
     ready(&mut script, 1);

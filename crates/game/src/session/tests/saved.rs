@@ -34,6 +34,7 @@ fn a_session_in_format_15_opens_whole() {
     let older = Saved::decode(older, game, ana).expect("every released format is read");
     let followed = older.presence.iter().copied().filter(|&it| it != ana).collect();
     let mut expected = older;
-    (expected.format, expected.followed) = (15, followed);
+    expected.format = 15;
+    expected.followed = followed;
     assert_eq!(Saved::decode(bytes, game, ana), Some(expected));
 }

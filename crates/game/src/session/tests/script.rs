@@ -104,8 +104,12 @@ impl Play for Script {
     }
 
     fn notice(&mut self, from: u64, notice: &Notice) {
-        let (link, bytes) = (self.link(from), wire::encode(notice));
-        self.input(Input::Received { link, channel: Channel::Control, bytes });
+        let link = self.link(from);
+        self.input(Input::Received {
+            link,
+            channel: Channel::Control,
+            bytes: wire::encode(notice),
+        });
     }
 
     fn control(&mut self, control: Control) {

@@ -9,7 +9,8 @@ use crate::{Changes, Direction, GameState, Writer};
 
 /// A state in which player 1 has pressed once.
 fn pressed() -> (GameState, Writer) {
-    let (mut state, mut writer) = (GameState::default(), writer(replica(1), 1));
+    let mut state = GameState::default();
+    let mut writer = writer(replica(1), 1);
     writer.press(Direction::Right);
     state.merge(&writer.entries());
     (state, writer)
@@ -31,7 +32,8 @@ fn a_result_takes_the_counts_without_a_seal_along_and_nothing_else_does() {
 
 #[test]
 fn the_rounds_of_an_earlier_match_are_not_asked_for() {
-    let ((theirs, _), mut ours) = (pressed(), GameState::default());
+    let (theirs, _) = pressed();
+    let mut ours = GameState::default();
     let round = RoundId { match_no: 2, round_no: 0 };
     ours.merge(&calling(StageRecord { round, ..record(0, Stage::Lobby) }));
     assert_eq!(ours.differing(&ours.digest(), &theirs.digest()), [Section::Stage]);
@@ -74,7 +76,8 @@ fn a_writer_knows_whether_a_state_has_its_entries() {
 
 #[test]
 fn the_state_of_a_game_shows_the_entries_of_its_room() {
-    let (mut state, founding) = (GameState::default(), founding(3));
+    let mut state = GameState::default();
+    let founding = founding(3);
     state.merge(&founding);
     state.merge(&removal(2));
     assert_eq!(state.member(player(1)), Some(founding.members[1]));

@@ -173,7 +173,8 @@ fn only_the_incumbent_doubts_the_removal_of_a_connected_player_in_a_catch_up() {
 #[test]
 fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
     let mut script = Script::host(2);
-    let (link, checksum) = (script.link(1), script.replication().checksum());
+    let link = script.link(1);
+    let checksum = script.replication().checksum();
     assert!(!script.replication().is_equal_to(link));
     script.receive(link, Message::Checksum(checksum));
     assert!(script.replication().is_equal_to(link));
@@ -183,8 +184,12 @@ fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
 fn a_lobby_that_a_lone_host_has_called_is_left_out() {
     let mut script = Script::host(2);
     script.replication().record_lone_term(term(0, 1));
-    let (link, round) = (catching_up(&mut script), RoundId { match_no: 2, round_no: 0 });
-    let delta = calling(StageRecord { round, term: term(0, 1), ..record(0, Stage::Lobby) });
+    let link = catching_up(&mut script);
+    let delta = calling(StageRecord {
+        round: RoundId { match_no: 2, round_no: 0 },
+        term: term(0, 1),
+        ..record(0, Stage::Lobby)
+    });
     script.receive(link, Message::Push { delta, last: true });
     assert_eq!(script.snapshot().match_no, 1);
 }
@@ -225,7 +230,8 @@ fn many_changes_are_saved_once_an_interval() {
 #[test]
 fn a_guest_that_starts_over_keeps_its_name_and_plays_at_the_times_of_its_host() {
     let mut script = Script::guest(1, 2).in_round();
-    let (host, mut hosts) = (script.link(0), script.session.state().clone());
+    let host = script.link(0);
+    let mut hosts = script.session.state().clone();
     let starts_at = script.session.game_time(script.now) + SECOND;
     let round = Stage::Round { starts_at, roster: [0, 1].map(player).into() };
     hosts.merge(&calling(StageRecord { step: 2, ..record(1, round) }));
@@ -246,8 +252,14 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
     script.pass(script.snapshot().round_length() - limits::HIDDEN_FINISH);
     press(&mut script);
     script.verifies = false;
-    let (link, stage) = (script.link(0), Some(StageRecord { step: 2, ..record(1, Stage::Result) }));
-    script.receive(link, Message::Delta(Delta { stage, ..renaming(0) }));
+    let link = script.link(0);
+    script.receive(
+        link,
+        Message::Delta(Delta {
+            stage: Some(StageRecord { step: 2, ..record(1, Stage::Result) }),
+            ..renaming(0)
+        }),
+    );
     script.receive(
         link,
         Message::Pull { sections: [Section::Counts(ROUND)].into(), everything: true },

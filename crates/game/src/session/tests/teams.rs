@@ -12,7 +12,8 @@ use crate::Control;
 
 #[test]
 fn proposed_teams_stand_until_a_player_chooses_the_other_team() {
-    let (mut script, proposed) = (Script::host(4), [Left, Right, Right, Right]);
+    let mut script = Script::host(4);
+    let proposed = [Left, Right, Right, Right];
     let teams = (0..).map(player).zip(proposed).collect();
     let settings = Settings::default().with_teams(true);
     script.merge(&calling(StageRecord { teams, settings, ..record(0, Stage::Lobby) }));

@@ -33,7 +33,8 @@ fn healed(mut world: World) -> World {
 
 fn assert_converges(history: &History) {
     let mut world = World::new(history.setup());
-    let (mut made, mut value) = (0, 0);
+    let mut made = 0;
+    let mut value = 0;
     for &action in history.actions() {
         assert!(world.apply(action));
         assert!(!Verdict::of(&world).is_wrong(), "after {action}");

@@ -9,7 +9,8 @@ const MICRO: Duration = Duration::from_micros(1);
 const OWN: SocketId = SocketId(1);
 
 fn signalling(seed: u64) -> Signalling {
-    let (room, me) = (RoomId::from_random(1), PlayerId::from_random(2));
+    let room = RoomId::from_random(1);
+    let me = PlayerId::from_random(2);
     Signalling::new(room, me, "a secret".into(), seed, START)
 }
 
@@ -20,7 +21,8 @@ fn receive(signalling: &mut Signalling, now: Instant, id: SocketId, kind: Kind) 
 /// The sockets that were opened, the host addresses by their index, and those that were closed, since
 /// the last call.
 fn changes(signalling: &mut Signalling) -> (Vec<(SocketId, Option<u8>)>, Vec<SocketId>) {
-    let (mut opened, mut closed) = (Vec::new(), Vec::new());
+    let mut opened = Vec::new();
+    let mut closed = Vec::new();
     for command in signalling.take_commands() {
         match command {
             Command::OpenSocket { socket, address: Address::Host { index, .. }, .. } => {
@@ -39,7 +41,8 @@ fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
     let mut signalling = signalling(7);
     assert_eq!(changes(&mut signalling), (Vec::from([(OWN, None)]), Vec::new()));
     assert!(!signalling.is_open() && !signalling.was_reached() && signalling.knows(OWN));
-    let (mut now, mut socket) = (START, OWN);
+    let mut now = START;
+    let mut socket = OWN;
     let (first, longest) = limits::BACKOFF;
     for failures in 1..8 {
         signalling.handle_closed(now, socket);
@@ -50,7 +53,8 @@ fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
         signalling.advance(at - MICRO);
         assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()));
         signalling.advance(at);
-        (now, socket) = (at, signalling.own().expect("it was opened"));
+        now = at;
+        socket = signalling.own().expect("it was opened");
         assert_eq!(changes(&mut signalling), (Vec::from([(socket, None)]), Vec::new()));
     }
     receive(&mut signalling, now, socket, Kind::Open);
@@ -63,7 +67,8 @@ fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
 fn a_server_that_accepts_each_socket_and_closes_it_is_asked_less_and_less_often() {
     let mut signalling = signalling(7);
     signalling.start_hosting(START);
-    let (mut now, mut sockets) = (START, 0);
+    let mut now = START;
+    let mut sockets = 0;
     while now < START + Duration::from_secs(60) {
         for (socket, _) in changes(&mut signalling).0 {
             receive(&mut signalling, now, socket, Kind::Open);
@@ -81,7 +86,8 @@ fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
     let mut signalling = signalling(7);
     receive(&mut signalling, START, OWN, Kind::Open);
     signalling.start_hosting(START);
-    let (mut now, mut socket) = (START, SocketId(2));
+    let mut now = START;
+    let mut socket = SocketId(2);
     for failures in 1..8 {
         changes(&mut signalling);
         // The player's own socket is well.

@@ -142,7 +142,8 @@ fn a_refusal_counts_for_those_who_can_not_go_on_without_its_sender() {
     let [earlier, later] = [PROTOCOL_VERSION - 1, PROTOCOL_VERSION + 1].map(version);
     let after =
         |line: &[_], ending, searcher| conclusion(line, DialEnd::Refused(ending), searcher, true);
-    let (newcomer, member) = (Searcher::Newcomer, Searcher::Member);
+    let newcomer = Searcher::Newcomer;
+    let member = Searcher::Member;
     for ending in [earlier, later, Ending::Uninvited] {
         assert_eq!(after(&[], ending, newcomer), Conclusion::End(ending));
         let others = [player(1), player(2)];
@@ -165,7 +166,8 @@ fn a_member_gives_up_only_for_a_later_version() {
 
 #[test]
 fn the_second_try_does_not_wait_for_a_dial_without_an_answer() {
-    let (me, start) = (PlayerId::from_random(1), Instant::default());
+    let me = PlayerId::from_random(1);
+    let start = Instant::default();
     let mut search = Discovery::of_living_host(me, start);
     search.begin_dials(DiscoveryStep::DialFurther, start);
     [1, 2].into_iter().for_each(|id| search.record_dial(LinkId(id)));

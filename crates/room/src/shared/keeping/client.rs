@@ -84,10 +84,17 @@ impl<D: State> Unsent<D> {
 
 impl<D: State> StoreClient<D> {
     pub(super) fn new(sealer: Sealer, pacing: Pacing, now: Instant) -> Self {
-        let (index, schedule, unsent) =
-            (PieceIndex::default(), Schedule::new(pacing, now), Unsent::default());
+        let schedule = Schedule::new(pacing, now);
         let contact = Contact::Awaited;
-        Self { sealer, index, schedule, unsent, request: None, contact, is_full: false }
+        Self {
+            sealer,
+            index: PieceIndex::default(),
+            schedule,
+            unsent: Unsent::default(),
+            request: None,
+            contact,
+            is_full: false,
+        }
     }
 
     /// Whether the store has confirmed all of the page's state.
@@ -163,7 +170,8 @@ impl<D: State> StoreClient<D> {
             Some(Write { id, plain, replaced, .. }) if is_done => {
                 replaced.into_iter().for_each(|id| self.index.remove(id));
                 self.index.insert(id, Content::Merged(plain));
-                (self.is_full, arrival.has_written) = (false, true);
+                self.is_full = false;
+                arrival.has_written = true;
             }
             Some(Write { changes: Unsent { delta: Some(delta), is_own }, .. }) => {
                 self.unsent.add(&delta, is_own);

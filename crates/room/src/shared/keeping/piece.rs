@@ -43,7 +43,8 @@ impl Sealer {
 
     pub(super) fn seal(&mut self, plain: &[u8]) -> Piece {
         self.sealed += 1;
-        let (number, place) = (self.sealed.to_be_bytes(), [u8::from(self.key.is_some())]);
+        let number = self.sealed.to_be_bytes();
+        let place = [u8::from(self.key.is_some())];
         let random = |what| hash(Purpose::Nonce, &[what, &self.seed.0, &place, &number]);
         let id = truncated(random(b"piece id"));
         let Some(key) = &self.key else { return Piece { id, bytes: plain.to_vec() } };

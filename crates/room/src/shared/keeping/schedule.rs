@@ -72,7 +72,8 @@ impl Schedule {
             self.retry = FIRST_RETRY;
         }
         if self.may == May::WriteAll && !has_more {
-            (self.due, self.may) = (now + IDLE_INTERVAL, May::WriteOwn);
+            self.due = now + IDLE_INTERVAL;
+            self.may = May::WriteOwn;
         }
     }
 

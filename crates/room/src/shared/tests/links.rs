@@ -40,7 +40,8 @@ fn greeted(secret: Option<u8>) -> (Script, LinkId, Statement) {
 #[test]
 fn the_invite_code_admits_a_peer_only_together_with_the_secret() {
     for (peers_secret, is_admitted) in [(Some(1), true), (Some(2), false), (None, false)] {
-        let ((mut script, link, _), (.., statement)) = (greeted(Some(1)), greeted(peers_secret));
+        let (mut script, link, _) = greeted(Some(1));
+        let (.., statement) = greeted(peers_secret);
         let signature = proof::ideal::sign(hello(1, None).key, statement);
         let invitation = script.room().membership.codes().prove(statement);
         script.receive(link, Message::Proof { signature, invitation });

@@ -43,7 +43,8 @@ fn each_reading_is_above_the_last_while_the_time_stands_still() {
 fn the_clock_does_not_fall_when_a_page_follows_a_younger_host() {
     let mut script = Script::room_of(2);
     script.timed_delta(script.link(1), script.read() + HOUR, &count(1, 1));
-    let (monday, saved) = (script.read(), script.unload());
+    let monday = script.read();
+    let saved = script.unload();
     let mut script =
         Script::new(Config { saved, incarnation: 1, ..config(0, Opening::Join) }, true);
     let link = script.connect(Side::Offerer, &hello(1, Some(term(2, 1))));
@@ -64,7 +65,9 @@ fn the_clock_does_not_fall_when_a_page_follows_a_younger_host() {
 #[test]
 fn the_clock_runs_on_from_the_reading_of_a_merged_change_and_the_host_passes_it_on() {
     let mut script = Script::room_of(3);
-    let (ben, cat, ahead) = (script.link(1), script.link(2), script.read() + HOUR);
+    let ben = script.link(1);
+    let cat = script.link(2);
+    let ahead = script.read() + HOUR;
     script.announce_readings(cat);
     script.timed_delta(ben, ahead, &Board::default());
     assert!(script.read() > ahead);
@@ -76,7 +79,8 @@ fn the_clock_runs_on_from_the_reading_of_a_merged_change_and_the_host_passes_it_
 #[test]
 fn a_change_carries_a_reading_only_to_a_peer_that_can_decode_it() {
     let mut script = Script::room_of(3);
-    let (old, new) = (script.link(1), script.link(2));
+    let old = script.link(1);
+    let new = script.link(2);
     script.announce_readings(new);
     let reading = [(); 3].map(|()| script.read())[2];
     script.write(&count(0, 1)).unwrap();

@@ -40,7 +40,8 @@ fn refuse(refusal: Refusal) -> Option<Response> {
 
 #[test]
 fn a_friends_change_is_not_on_a_server_that_is_down() {
-    let (mut script, mut server) = (Script::alone_in_kept_room(), MemoryStore::default());
+    let mut script = Script::alone_in_kept_room();
+    let mut server = MemoryStore::default();
     script.run_requests(|it| server.answer(it));
     assert_eq!(script.session.kept(), Kept::OnServer);
     let link = script.connect_guest(2);
@@ -86,7 +87,8 @@ fn an_error_is_withdrawn_once_the_server_has_all_and_not_before() {
 
 #[test]
 fn a_page_reads_and_writes_within_a_second_of_the_servers_return_even_if_one_more_request_fails() {
-    let (server, down) = (&mut MemoryStore::default(), &mut MemoryStore::default());
+    let server = &mut MemoryStore::default();
+    let down = &mut MemoryStore::default();
     down.is_down = true;
     let mut ana = Tab::new(1, server);
     ana.add("tea", down);

@@ -22,7 +22,8 @@ struct Visit {
 impl Visit {
     /// A page that has not heard from its stores yet.
     fn loading(number: u8, server: MemoryStore) -> Self {
-        let (mut script, keep) = (Script::host(1), Keep::Everywhere(Secret([7; 32])));
+        let mut script = Script::host(1);
+        let keep = Keep::Everywhere(Secret([7; 32]));
         script.session.parts_mut().0.keeping =
             Keeping::new(keep, &Secret([number; 32]), script.now);
         script.input(Input::Tick);
@@ -95,10 +96,12 @@ fn the_saved_session_has_the_state_unless_the_device_has_confirmed_it() {
 #[test]
 fn the_error_of_a_device_is_withdrawn_once_the_device_has_the_change() {
     let mut ana = visit();
-    (ana.device.is_down, ana.server.is_down) = (true, true);
+    ana.device.is_down = true;
+    ana.server.is_down = true;
     ana.write(&note(0, 3), 1);
     assert_eq!(ana.script.session.poll_error(), Some(Error::Storage));
-    (ana.device.is_down, ana.device.refusal) = (false, Some(Refusal::Failed));
+    ana.device.is_down = false;
+    ana.device.refusal = Some(Refusal::Failed);
     ana.pass(2);
     assert_eq!(ana.script.session.poll_recovery(), None, "it reads, but does not write");
     ana.device.refusal = None;
@@ -153,7 +156,8 @@ fn the_wait_after_a_failure_doubles_until_the_server_works_again() {
 
 #[test]
 fn a_friends_change_goes_to_the_server_only_if_the_friend_has_not_stored_it() {
-    let (mut ana, mut ben) = (visit(), Visit::new(2, MemoryStore::default()));
+    let mut ana = visit();
+    let mut ben = Visit::new(2, MemoryStore::default());
     ben.write(&note(0, 3), 1);
     ana.server = ben.server;
     ana.hear(2, &note(0, 3));
@@ -264,7 +268,8 @@ fn a_device_that_works_again_is_relied_on_even_while_further_changes_wait() {
 
 #[test]
 fn a_page_whose_change_was_stored_by_a_friend_reads_before_it_stores_a_friends_change() {
-    let (mut ana, mut ben) = (visit(), Visit::new(2, MemoryStore::default()));
+    let mut ana = visit();
+    let mut ben = Visit::new(2, MemoryStore::default());
     ana.server.is_down = true;
     ana.write(&note(0, 3), 1);
     ben.write(&note(0, 3), 1);

@@ -9,7 +9,8 @@ use crate::testing::{claim, profile, removal};
 
 /// The hello of a player of any number. The script's shell finds every signature valid.
 fn visitor(index: u64) -> Hello {
-    let (template, key) = (hello(1, None), proof::ideal::key(index));
+    let template = hello(1, None);
+    let key = proof::ideal::key(index);
     let signed_by = template.request.map(|it| proof::key::SignedBy { key, ..it });
     let profile = protocol::delta::StampedProfile { signed_by, ..template.profile.clone() };
     Hello { key, request: signed_by, profile, ..template }
@@ -202,8 +203,10 @@ fn a_forgotten_member_leaves_no_removal_behind() {
 
 #[test]
 fn a_standby_link_keeps_no_endless_list_of_forgotten_members() {
-    let (mut script, mut directory) = (Script::guest(1, 3), Directory::default());
-    let (link, mut roster) = (script.connect_guest(2), Roster::new(&directory));
+    let mut script = Script::guest(1, 3);
+    let mut directory = Directory::default();
+    let link = script.connect_guest(2);
+    let mut roster = Roster::new(&directory);
     roster.queue_players(&Vec::from_iter((9..).map(player).take(2 * MEMBERS + 1)));
     roster.flush(&directory, script.session.parts_mut().1, link);
     script.lose(0);

@@ -90,7 +90,8 @@ impl<T: State> Value for Plain<T> {
             if encoded.len() > limit.max(self.encoded().len()) {
                 return Err(Error::StateTooLarge);
             }
-            (self.state, self.most_bytes) = (state, encoded.len());
+            self.state = state;
+            self.most_bytes = encoded.len();
             self.encoded = Some(encoded.into());
         }
         Ok(Some(Cow::Borrowed(delta)))

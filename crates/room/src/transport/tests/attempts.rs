@@ -54,7 +54,8 @@ fn a_late_answer_does_not_shorten_the_first_attempt() {
 
 #[test]
 fn a_new_offer_of_the_peer_closes_the_connection_of_its_former_offer() {
-    let (now, shell) = (Instant::default(), &mut Shell::new(WebRtc::Available));
+    let now = Instant::default();
+    let shell = &mut Shell::new(WebRtc::Available);
     let mut direct = Direct::new(LINK, Side::Answerer, now);
     direct.take_description(now, 1, "first".into(), shell);
     direct.take_description(now + limits::ATTEMPT_INTERVAL, 2, "second".into(), shell);

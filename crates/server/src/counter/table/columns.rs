@@ -134,7 +134,8 @@ fn counts(headings: &Row<'_>, first: &Row<'_>, name: usize) -> Vec<usize> {
     // A counter's value is its count, but a page's value may be money.
     let own_values = if own_names(headings).contains(&name) { values(headings) } else { vec![] };
     let sure = [headed(headings, &["count"]), own_values, by_priority(headings, &COUNTS)].concat();
-    let (views, numbers) = (headings.find(means_views), first.find(is_count));
+    let views = headings.find(means_views);
+    let numbers = first.find(is_count);
     let mut others = by_priority(headings, &OTHER_COUNTS);
     if let Some(column) = sure.first() {
         vec![*column]

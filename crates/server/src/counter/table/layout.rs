@@ -86,13 +86,17 @@ impl<'a> Layout<'a> {
                 self.place = Place::Other { line: row.line, is_apart: true, read };
                 return other_table(row.line);
             }
-            _ => (self.place, self.headings) = (Place::Above, row.clone()),
+            _ => {
+                self.place = Place::Above;
+                self.headings = row.clone();
+            }
         }
         Kind::Skipped("headings".into())
     }
 
     fn take_above(&mut self, row: &Row<'a>) -> Result<Kind, String> {
-        let (names, counts) = (row.find(self.is_name), row.find(is_count));
+        let names = row.find(self.is_name);
+        let counts = row.find(is_count);
         let is_below_known = (1..row.line).contains(&self.known_from);
         let is_whole = !names.is_empty() && !counts.is_empty();
         let is_first = if row.line < self.known_from {

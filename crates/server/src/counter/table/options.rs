@@ -18,7 +18,9 @@ pub(crate) struct Options {
 
 impl Options {
     pub(crate) fn read(query: &str) -> Result<Self, Problem> {
-        let (mut choice, mut keep, mut is_dry_run) = (Choice::default(), Keep::default(), None);
+        let mut choice = Choice::default();
+        let mut keep = Keep::default();
+        let mut is_dry_run = None;
         for (name, value) in form_urlencoded::parse(query.as_bytes()) {
             match (&*name.replace('-', "_"), value.trim()) {
                 ("dry_run", value) => agree(&mut is_dry_run, is_on(value)?, "dry_run")?,

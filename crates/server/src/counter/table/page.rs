@@ -100,8 +100,8 @@ mod tests {
 
     #[test]
     fn the_element_and_a_table_name_a_page_alike() {
-        let (long, cut) =
-            (format!("/a{}", "茶".repeat(200)), format!("page-/a{}…2e560a11", "茶".repeat(164)));
+        let long = format!("/a{}", "茶".repeat(200));
+        let cut = format!("page-/a{}…2e560a11", "茶".repeat(164));
         let cases = [
             ("/", "", "page-/"),
             ("/index.html?a=b#c", "", "page-/"),

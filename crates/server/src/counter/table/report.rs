@@ -79,7 +79,8 @@ impl Report {
             return Err(format!("this row and line {} set and retire one counter", first()));
         }
         let Correction::Set(more) = new else { return Ok(()) };
-        let (before, sum) = (self.sums[number], self.sums[number] + more);
+        let before = self.sums[number];
+        let sum = self.sums[number] + more;
         if sum.abs() > LARGEST_VALUE {
             return Err(format!("the sum with line {} has more than 15 digits", first()));
         }

@@ -64,8 +64,10 @@ pub(super) fn delimiter(text: &str) -> u8 {
 pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
     let mut builder = ReaderBuilder::new();
     builder.has_headers(false).flexible(true).delimiter(delimiter);
-    let (mut reader, mut record) = (builder.from_reader(text.as_bytes()), StringRecord::new());
-    let (delimiter, mut is_gap) = (char::from(delimiter), false);
+    let mut reader = builder.from_reader(text.as_bytes());
+    let mut record = StringRecord::new();
+    let delimiter = char::from(delimiter);
+    let mut is_gap = false;
     let all = std::iter::from_fn(move || {
         let start = reader.position().clone();
         if !reader.read_record(&mut record).expect("a `str` has no error of I/O or encoding") {

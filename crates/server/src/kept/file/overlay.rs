@@ -33,7 +33,8 @@ struct Content {
 impl Overlay {
     /// The file as it was when it had `header`. `reads` learns of each read for as long as it exists.
     pub(super) fn open(path: &Path, header: Header, reads: &Arc<Progress>) -> io::Result<Self> {
-        let (file, Header { page, length }) = (File::open(path)?, header);
+        let file = File::open(path)?;
+        let Header { page, length } = header;
         let content = Mutex::new(Content { file, length, writes: vec![(0, page)] });
         Ok(Self { content, reads: Arc::downgrade(reads) })
     }
@@ -60,8 +61,8 @@ impl StorageBackend for Overlay {
         file.seek(SeekFrom::Start(offset + skipped as u64))?;
         file.chain(io::repeat(0)).read_exact(&mut out[skipped..])?;
         for (at, written) in writes {
-            let (to, from) =
-                (out.get_mut(distance(*at, offset)..), written.get(distance(offset, *at)..));
+            let to = out.get_mut(distance(*at, offset)..);
+            let from = written.get(distance(offset, *at)..);
             if let Some((to, from)) = to.zip(from) {
                 let common = to.len().min(from.len());
                 to[..common].copy_from_slice(&from[..common]);
@@ -97,7 +98,8 @@ pub(super) struct Header {
 
 impl Header {
     pub(super) fn read(path: &Path) -> Result<Self, redb::DatabaseError> {
-        let (file, mut page) = (FileBackend::new(File::open(path)?)?, vec![0; HEADER_BYTES]);
+        let file = FileBackend::new(File::open(path)?)?;
+        let mut page = vec![0; HEADER_BYTES];
         // redb locks the header's bytes while it writes them.
         file.lock_shared_range(Bound::Included(0), Bound::Excluded(HEADER_BYTES as u64))?;
         let length = file.read(0, &mut page).and_then(|()| file.len());

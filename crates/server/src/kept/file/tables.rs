@@ -98,10 +98,12 @@ pub(super) fn stored_bytes(transaction: &ReadTransaction) -> Result<u64, Fault> 
 pub(super) fn read_rooms(
     transaction: &ReadTransaction,
 ) -> Result<impl Iterator<Item = Result<Room, Fault>>, Fault> {
-    let (rooms, contents) = (transaction.open_table(ROOMS)?, transaction.open_table(PIECES)?);
+    let rooms = transaction.open_table(ROOMS)?;
+    let contents = transaction.open_table(PIECES)?;
     Ok(rooms.range::<RoomKey>(..)?.map(move |row| {
         let (key, index) = row?;
-        let (key, index) = (key.value(), Index::decode(index.value())?);
+        let key = key.value();
+        let index = Index::decode(index.value())?;
         let pieces = index.pieces.iter().map(|entry| piece(&contents, key, entry));
         Ok(Room { key, pieces: pieces.collect::<Result<_, _>>()? })
     }))
@@ -147,8 +149,14 @@ impl<'a> Tables<'a> {
         let numbers = transaction.open_table(NUMBERS)?;
         let bytes = numbers.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value());
         let served_s = numbers.get(SERVED_KEY)?.map_or(0, |served| served.value());
-        let (rooms, pieces) = (transaction.open_table(ROOMS)?, transaction.open_table(PIECES)?);
-        Ok(Self { numbers, rooms, pieces, bytes, served_s, is_changed: false })
+        Ok(Self {
+            numbers,
+            rooms: transaction.open_table(ROOMS)?,
+            pieces: transaction.open_table(PIECES)?,
+            bytes,
+            served_s,
+            is_changed: false,
+        })
     }
 
     /// What the rooms count towards the store's limit.
@@ -158,7 +166,8 @@ impl<'a> Tables<'a> {
 
     /// Records that the store has been served for another [`TICK`].
     pub(super) fn tick(&mut self) -> Result<(), Fault> {
-        (self.served_s, self.is_changed) = (self.served_s + TICK.as_secs(), true);
+        self.served_s += TICK.as_secs();
+        self.is_changed = true;
         self.numbers.insert(SERVED_KEY, self.served_s)?;
         Ok(())
     }
@@ -195,10 +204,12 @@ impl<'a> Tables<'a> {
         rules: &Rules,
         system_s: u64,
     ) -> Result<(u64, Option<Bound<RoomKey>>), Fault> {
-        let (mut expired, mut next) = (Vec::new(), None);
+        let mut expired = Vec::new();
+        let mut next = None;
         for row in self.rooms.range((start, Bound::Unbounded))?.take(SWEPT_ROOMS) {
             let (room, index) = row?;
-            let (room, index) = (room.value(), Index::decode(index.value())?);
+            let room = room.value();
+            let index = Index::decode(index.value())?;
             next = Some(Bound::Excluded(room));
             if rules.is_expired(&index, self.now(system_s)) {
                 expired.push((room, index));
@@ -264,7 +275,8 @@ mod tests {
 
     #[test]
     fn rooms_that_nobody_opens_expire_and_leave_nothing() {
-        let (database, rules) = (database(), Rules::new(LIMITS));
+        let database = database();
+        let rules = Rules::new(LIMITS);
         let serve = |requests: Vec<RoomRequest>, now_s| {
             let all = |tables: &mut Tables<'_>| {
                 let serve = |mut it| tables.serve(&mut it, &rules, Space::Bytes(u64::MAX), now_s);
@@ -273,10 +285,12 @@ mod tests {
             transact(&database, all).unwrap()
         };
         let sweep = |now_s| {
-            let (mut next, mut expired) = (Some(Bound::Unbounded), 0);
+            let mut next = Some(Bound::Unbounded);
+            let mut expired = 0;
             while let Some(start) = next {
                 let (step, _) = transact(&database, |it| it.sweep(start, &rules, now_s)).unwrap();
-                (expired, next) = (expired + step.0, step.1);
+                expired += step.0;
+                next = step.1;
             }
             expired
         };

@@ -145,13 +145,16 @@ impl Worker {
 
     /// Serves the jobs in one transaction; `None` after a fault.
     fn attempt(&mut self, jobs: &mut [Job], may_write: bool) -> Option<Answers> {
-        let (disk, system_s, mut is_lacking) = (self.disk.space(), system_s(), false);
+        let disk = self.disk.space();
+        let system_s = system_s();
+        let mut is_lacking = false;
         let (answers, has_grown) = self.transact(|tables, rules| {
             let at_first = tables.bytes();
             let mut answers = Vec::with_capacity(jobs.len());
             for Job { request, .. } in jobs {
                 let grown = tables.bytes().saturating_sub(at_first);
-                let (on_disk, allowed) = (disk.saturating_sub(grown), rules.space(tables.bytes()));
+                let on_disk = disk.saturating_sub(grown);
+                let allowed = rules.space(tables.bytes());
                 let space =
                     if may_write { Space::Bytes(on_disk.min(allowed)) } else { Space::ReadOnly };
                 let answer = tables.serve(request, rules, space, system_s)?;
@@ -173,7 +176,8 @@ impl Worker {
     /// Takes the next step of the search for expired rooms. After a fault, the search starts again soon, which also
     /// opens the store again while no request does.
     fn sweep(&mut self) {
-        let (start, system_s) = (self.sweep.start, system_s());
+        let start = self.sweep.start;
+        let system_s = system_s();
         let step = self.transact(|tables, rules| tables.sweep(start, rules, system_s));
         let (pause, start) = match step {
             Some((expired, next)) => {
@@ -211,7 +215,8 @@ impl Worker {
     fn note(&mut self, fault: &Fault) {
         self.store.database = None;
         self.statistics.set_ready(false);
-        let (at, text) = (Instant::now(), fault.explain());
+        let at = Instant::now();
+        let text = fault.explain();
         if self.trouble.as_ref().is_none_or(|last| last.text != text) {
             error!(store = %self.store.path.display(), error = text, "the store of rooms has failed");
         }

@@ -101,7 +101,8 @@ impl Archive {
 
     /// Adds the pieces that a room lacks or has lost, and renews the room. Returns `false` if it would be too large.
     async fn add_room(&self, room: &Room, now: Time) -> Result<bool, Fault> {
-        let (mut reader, mut uploaded) = (Reader::new(&self.stream, room.key), Vec::<Entry>::new());
+        let mut reader = Reader::new(&self.stream, room.key);
+        let mut uploaded = Vec::<Entry>::new();
         for _ in 0..ATTEMPTS {
             let Version { mut index, sequence, .. } = reader.read_all().await?;
             let Some(new) = index.lacking(&room.pieces) else { return Ok(false) };

@@ -31,7 +31,8 @@ impl<'a> Exchange<'a> {
 
     /// Returns the answer, once its change is in the stream.
     pub(super) async fn run(&mut self) -> Result<Answer, Fault> {
-        let (node, room) = (self.node, self.request.room);
+        let node = self.node;
+        let room = self.request.room;
         let _turn =
             if self.request.wants_change() { Some(node.turn(&room).lock().await) } else { None };
         let bytes = node.statistics.bytes.get();
@@ -69,7 +70,8 @@ impl<'a> Exchange<'a> {
 
     /// Returns `None` if the request must be planned again.
     async fn attempt(&mut self, space: Space) -> Result<Option<Answer>, Fault> {
-        let (node, before) = (self.node, self.reader.index().await?);
+        let node = self.node;
+        let before = self.reader.index().await?;
         if before.is_damaged && space != Space::ReadOnly {
             return self.reader.mend(&before).await.map(|()| None);
         }

@@ -75,7 +75,8 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
                 if shape.replicas.is_none() && config.num_replicas > 1 =>
             {
                 // One copy may be larger than each of three.
-                (config.num_replicas, config.max_bytes) = (1, 0);
+                config.num_replicas = 1;
+                config.max_bytes = 0;
             }
             ErrorCode::STREAM_MAX_BYTES_REQUIRED if config.max_bytes == 0 => {
                 // Rooms fill seven eighths of a stream. NATS multiplies the limit, which must not overflow there.
@@ -111,9 +112,11 @@ pub(super) async fn has_listeners(
     count: usize,
     within: Duration,
 ) -> Result<bool, Fault> {
-    let (client, inbox) = (&stream.client, stream.client.new_inbox());
+    let client = &stream.client;
+    let inbox = stream.client.new_inbox();
     let answers = client.subscribe(inbox.clone()).await.map_err(|_| Fault::Disconnected)?;
-    let (subject, mut headers) = (format!("{}.probe", stream.prefix), HeaderMap::new());
+    let subject = format!("{}.probe", stream.prefix);
+    let mut headers = HeaderMap::new();
     headers.insert(NATS_EXPECTED_STREAM, "no.stream");
     let sent = client.publish_with_reply_and_headers(subject, inbox, headers, Vec::new().into());
     sent.await.map_err(|_| Fault::Disconnected)?;

@@ -51,8 +51,9 @@ impl<'a> Sweeper<'a> {
     }
 
     pub(super) async fn sweep(&mut self, now: Time) -> Result<(), Fault> {
-        let (stream, earlier, mut removed) =
-            (&self.node.stream, mem::take(&mut self.unlisted), 0_u64);
+        let stream = &self.node.stream;
+        let earlier = mem::take(&mut self.unlisted);
+        let mut removed = 0_u64;
         for shard in 0..=u8::MAX {
             for (room, chunks) in stream.list(shard).await? {
                 for chunk in self.sweep_room(room, chunks.into_iter().collect(), now).await? {

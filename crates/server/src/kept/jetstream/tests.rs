@@ -37,8 +37,8 @@ async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_th
         }
         let index = Index { renewed: at(0), pieces: vec![listed] };
         assert!(node.stream.replace_index(&room, 0, &index).await.unwrap().is_some());
-        let (mut sweeper, ahead) =
-            (sweep::Sweeper::new(node), Time { system_s: u64::MAX, served_s: 0 });
+        let mut sweeper = sweep::Sweeper::new(node);
+        let ahead = Time { system_s: u64::MAX, served_s: 0 };
         for (now, expected) in
             [(ahead, [true, true]), (ahead, [true, false]), (at(12 * DAY_S), [false, false])]
         {
@@ -54,7 +54,8 @@ async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_th
 #[tokio::test]
 async fn the_streams_clock_runs_no_faster_with_more_nodes_or_after_a_jump() {
     with_node(async |node| {
-        let (mut watches, start) = ([(); 3].map(|()| Watch::new(node, SHAPE)), Instant::now());
+        let mut watches = [(); 3].map(|()| Watch::new(node, SHAPE));
+        let start = Instant::now();
         for (passed, ticks) in [(0, 0), (0, 0), (1, 1), (1, 1), (2, 2), (50_000, 3)] {
             for watch in &mut watches {
                 watch.keep_time(start + passed * TICK).await.unwrap();

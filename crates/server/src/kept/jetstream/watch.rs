@@ -67,13 +67,15 @@ impl<'a> Watch<'a> {
         let asked_at = statistics.bytes.get();
         let info = setup::open_or_create(stream, self.shape).await?;
         // The answer may lack what this node has added since it asked.
-        let (estimate, told) = (statistics.bytes.get(), info.state.bytes);
+        let estimate = statistics.bytes.get();
+        let told = info.state.bytes;
         let added = estimate.saturating_sub(asked_at);
         statistics.bytes.set(estimate.clamp(told, told.saturating_add(added)));
         let config = self.adjust(info.config).await?;
         self.keep_time(Instant::now()).await?;
         if !statistics.is_ready() && !self.has_rival {
-            let (replicas, max_bytes) = (config.num_replicas, config.max_bytes);
+            let replicas = config.num_replicas;
+            let max_bytes = config.max_bytes;
             info!(stream = stream.name, replicas, max_bytes, "rooms are kept in JetStream");
             // NATS may have come back with more space.
             statistics.set_full(false);

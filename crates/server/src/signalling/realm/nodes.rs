@@ -74,8 +74,13 @@ impl Realm {
         outgoing: mpsc::Sender<Outbound>,
         parcels: mpsc::Sender<ParcelOutgoing>,
     ) {
-        let (claiming, statistics) = (BTreeMap::new(), NodeStatistics::default());
-        self.lock().nodes = Some(Nodes { cluster, claiming, outgoing, parcels, statistics });
+        self.lock().nodes = Some(Nodes {
+            cluster,
+            claiming: BTreeMap::new(),
+            outgoing,
+            parcels,
+            statistics: NodeStatistics::default(),
+        });
     }
 
     /// Reports that the bus between the nodes has connected or disconnected.

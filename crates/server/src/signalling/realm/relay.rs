@@ -154,8 +154,10 @@ mod tests {
 
     #[test]
     fn any_frame_renews_the_lease_and_a_pause_is_no_silence() {
-        let (game, player) = (GameId::from_random(1), PlayerId::from_random(1));
-        let (lease, source) = (Duration::from_secs(6), IpAddr::from(Ipv4Addr::LOCALHOST).into());
+        let game = GameId::from_random(1);
+        let player = PlayerId::from_random(1);
+        let lease = Duration::from_secs(6);
+        let source = IpAddr::from(Ipv4Addr::LOCALHOST).into();
         let record = |channel| Frame::Record { channel, peer: player, record: b"x" }.encode();
         let slow = Rate { burst_bytes: 1, bytes_per_second: 10 };
         let slow = RelayConfig { client_rate: slow, ..RelayConfig::default() };

@@ -36,7 +36,8 @@ impl Folder {
 #[tokio::test]
 async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
     let Some(bus) = Bus::start("", "") else { return };
-    let (folder, nats) = (Folder::new(), stream(&bus));
+    let folder = Folder::new();
+    let nats = stream(&bus);
     let pieces = [piece(1, 300_000), piece(2, 0), piece(3, 7)];
     let single = folder.start(&[]).await;
     assert_eq!(single.put(1, pieces[0].clone(), &[]).await, None);
@@ -153,7 +154,8 @@ async fn the_stores_and_the_back_up_of_version_0_1_5_open_and_restore() {
         assert!(answer.body == fixture("response") && !decoded(&answer).pieces.is_empty());
     };
     let open_and_restore = async |name| {
-        let (folder, mut bytes) = (Folder::new(), Vec::new());
+        let folder = Folder::new();
+        let mut bytes = Vec::new();
         GzDecoder::new(&*fixture(name)).read_to_end(&mut bytes).expect("it is gzip");
         fs::write(folder.path("old"), &bytes).expect("it is writable");
         folder.succeeds(&format!("restore {FILE} old")).await;
@@ -175,7 +177,9 @@ mod slow {
     #[tokio::test]
     async fn a_damaged_stream_gives_an_error_until_it_is_restored_or_swept() {
         let Some(bus) = Bus::start("", "") else { return };
-        let (folder, nats, node) = (Folder::new(), stream(&bus), bus.node(&[]).await);
+        let folder = Folder::new();
+        let nats = stream(&bus);
+        let node = bus.node(&[]).await;
         assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
         node.kill().await;
         let nightly = format!("back-up {nats} --replace copy");

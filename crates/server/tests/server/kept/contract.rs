@@ -45,7 +45,8 @@ pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
     assert_eq!(node.put(1, piece(1, 20_000), &[]).await, None);
     assert_eq!(node.put(1, piece(2, 10_000), &[]).await, None);
     let grow = Request { known: ids(&[1, 9]), add: Some(piece(3, 10_001)), delete: ids(&[2]) };
-    let (pieces, gone) = (vec![piece(2, 10_000)], ids(&[9]));
+    let pieces = vec![piece(2, 10_000)];
+    let gone = ids(&[9]);
     assert_eq!(
         node.ask(1, &grow).await,
         Response { pieces, gone, refusal: Some(Refusal::RoomFull) }
@@ -142,7 +143,8 @@ pub(super) async fn pages_that_compact_at_once_lose_nothing(a: &Node, b: &Node) 
     };
     // A newcomer gets everything that was confirmed before it asked, whichever pieces hold it by then.
     let read = async |node| loop {
-        let (before, mut newcomer) = (confirmed.borrow().clone(), Page::default());
+        let before = confirmed.borrow().clone();
+        let mut newcomer = Page::default();
         newcomer.exchange(node, None, Vec::new()).await;
         assert!(
             newcomer.numbers.is_superset(&before),

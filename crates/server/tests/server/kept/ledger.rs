@@ -65,7 +65,8 @@ impl Writer<'_> {
     /// Adds a new change, and compacts a room of several pieces. Returns `None` after a refusal.
     async fn write(&mut self, ledger: &Ledger) -> Option<()> {
         let room = usize::from(self.room);
-        let (id, expected) = (Uuid::new_v4().into_bytes(), ledger.confirmed.borrow()[room].clone());
+        let id = Uuid::new_v4().into_bytes();
+        let expected = ledger.confirmed.borrow()[room].clone();
         let known: Vec<_> = self.pieces.keys().copied().collect();
         let (delete, joined) =
             if known.len() > 4 { (known.clone(), self.changes()) } else { Default::default() };

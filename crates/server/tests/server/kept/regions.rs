@@ -14,7 +14,8 @@ use crate::support::free_address;
 
 /// The hub and a leaf, whose configuration may be changed.
 fn start(change: impl Fn(String, &TempDir) -> String) -> Option<(Nats, Nats, TempDir)> {
-    let (folder, line) = (tempfile::tempdir().expect("a temporary folder"), free_address());
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let line = free_address();
     let start = |name, text| {
         let file = folder.path().join(name);
         std::fs::write(&file, text).expect("it is writable");

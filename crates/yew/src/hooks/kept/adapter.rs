@@ -78,9 +78,20 @@ impl StoreAdapter {
                 this.upgrade().inspect(|this| this.hear(&message));
             });
             let token = record.as_ref().filter(|_| is_member).map(|it| it.token.clone());
-            let (device, writes) = (Device::Untried.into(), Writes::Allowed { last_ms: 0 }.into());
-            let (record, cache, exchange) = (record.into(), Cell::default(), RefCell::default());
-            Self { room, record, token, device, writes, access, cache, exchange, tabs, tell }
+            let device = Device::Untried.into();
+            let writes = Writes::Allowed { last_ms: 0 }.into();
+            Self {
+                room,
+                record: record.into(),
+                token,
+                device,
+                writes,
+                access,
+                cache: Cell::default(),
+                exchange: RefCell::default(),
+                tabs,
+                tell,
+            }
         });
         adapter.hold();
         adapter
@@ -94,7 +105,8 @@ impl StoreAdapter {
         // What this page has written while the message was on its way may have come after the deletion.
         let writes = self.writes.replace(Writes::Forbidden);
         if matches!(writes, Writes::Allowed { last_ms } if last_ms >= forgotten_ms) {
-            let (room, tell) = (self.room, Rc::clone(&self.tell));
+            let room = self.room;
+            let tell = Rc::clone(&self.tell);
             web::spawn(async move {
                 if database::forget(room).await.is_err() {
                     tell(News::Failure(Error::Storage));
@@ -207,7 +219,8 @@ impl StoreAdapter {
         let mut record = self.record.borrow_mut();
         let Some(record) = record.as_mut() else { return };
         record.name = name.clone().unwrap_or_else(|| record.name.clone());
-        let (this, own) = (Rc::clone(self), record.clone());
+        let this = Rc::clone(self);
+        let own = record.clone();
         web::spawn(async move {
             let mut update = |stored: Option<Record>| match stored {
                 Some(stored) => Some(Record { name: name.clone()?, ..stored }),

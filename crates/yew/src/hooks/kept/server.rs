@@ -42,11 +42,13 @@ pub(super) struct Exchange {
 
 impl Exchange {
     pub(super) fn start(request: &Request, access: &[u8; 32]) -> Result<Self, JsValue> {
-        let (signalling, body) = (net::signalling_server()?, request.encode(access));
+        let signalling = net::signalling_server()?;
+        let body = request.encode(access);
         let base =
             signalling.strip_prefix("ws").map_or(signalling.clone(), |it| format!("http{it}"));
         let url = Url::new_with_base(&format!(".{ROUTE}"), &base)?.href();
-        let (options, abort) = (Object::new(), AbortController::new()?);
+        let options = Object::new();
+        let abort = AbortController::new()?;
         for (name, value) in [
             ("method", "POST".into()),
             ("body", Uint8Array::from(&body[..]).into()),
@@ -94,7 +96,8 @@ impl Exchange {
 
     async fn download(&self, response: &JsValue) -> Option<Vec<u8>> {
         let call = |on: &JsValue, name| property(on, name).dyn_ref::<Function>()?.call0(on).ok();
-        let (reader, mut bytes) = (call(&property(response, "body"), "getReader")?, Vec::new());
+        let reader = call(&property(response, "body"), "getReader")?;
+        let mut bytes = Vec::new();
         self.has_begun.set(true);
         while bytes.len() <= ANSWER_BYTES {
             self.silent_since.set(clock::now());

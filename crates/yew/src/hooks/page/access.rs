@@ -99,7 +99,8 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<
 
     fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
         let engine = self.engine.borrow();
-        let (session, me) = (engine.session(), self.me().player);
+        let session = engine.session();
+        let me = self.me().player;
         let view = session.room().view();
         let tabs = view.presence().players().iter().copied().chain([me]);
         let mut ids = tabs.filter(|&tab| session.person_of(tab) == member);

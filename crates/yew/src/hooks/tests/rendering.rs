@@ -49,7 +49,8 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
 
 #[wasm_bindgen_test]
 async fn a_status_that_the_provider_meets_between_two_frames_does_not_stay() {
-    let (key, mut child) = (RoomKey::random(), Html::default());
+    let key = RoomKey::random();
+    let mut child = Html::default();
     let room = |member_name: &'static str, child: &Html| {
         html! { <Room<Shopping> application="list" room_key={key} {member_name}>{ child.clone() }</Room<Shopping>> }
     };

@@ -38,7 +38,8 @@ async fn a_new_key_as_a_property_makes_its_room_at_once_and_leaves_the_address_a
 #[wasm_bindgen_test]
 async fn one_address_leads_to_two_rooms_of_two_applications() {
     set_address("#");
-    let (list, chat) = (enter("list", None).await, enter("chat", None).await);
+    let list = enter("list", None).await;
+    let chat = enter("chat", None).await;
     assert!(has_created(&list) && has_created(&chat));
     assert_eq!(list.room().key(), chat.room().key());
     assert_ne!(list.room().invitation().game, chat.room().invitation().game);

@@ -121,7 +121,8 @@ impl ParkedPlayer {
         };
         let (room, rest) = rest.split_once(' ')?;
         let (at_ms, packed) = rest.split_once(' ')?;
-        let (room, at_ms) = (room.parse().ok()?, at_ms.parse().ok()?);
+        let room = room.parse().ok()?;
+        let at_ms = at_ms.parse().ok()?;
         let identity = Identity::from_text(packed.lines().next()?)?;
         Some(Self { identity, tab, packed: packed.to_owned(), key, room, at_ms })
     }
@@ -197,7 +198,8 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn a_further_player_replaces_only_the_oldest() {
-        let (room, mut players) = (empty_room(), Vec::new());
+        let room = empty_room();
+        let mut players = Vec::new();
         for minutes in (1..).take(MOST_PARKED) {
             players.push(enter(room));
             park_earlier(&format!("{PARKED}.{minutes}"), room, minutes * 60_000);

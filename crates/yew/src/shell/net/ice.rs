@@ -116,7 +116,8 @@ fn apply(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), 
 /// Applies the policy and each URL that the browser accepts. A browser refuses a whole configuration for one bad URL,
 /// and for a member such as `bundlePolicy`, which can't change once the connection exists.
 fn apply_in_parts(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), JsValue> {
-    let (accepted, servers) = (Object::new(), Array::new());
+    let accepted = Object::new();
+    let servers = Array::new();
     Reflect::set(&accepted, &POLICY.into(), &property(configuration, POLICY))?;
     Reflect::set(&accepted, &SERVERS.into(), &servers)?;
     apply(connection, &accepted)?;

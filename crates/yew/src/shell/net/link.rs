@@ -244,7 +244,8 @@ impl Shared {
 
     /// Makes this side's description when the ICE configuration is known. Until then the link uses the server's relay.
     fn describe(self: Rc<Self>, kind: Kind) {
-        let (connection, is_restart) = (self.connection.clone(), self.up.get());
+        let connection = self.connection.clone();
+        let is_restart = self.up.get();
         let configured = async move {
             // A connection that is up has its policy already.
             ice::configure(&connection).await.or_else(|error| is_restart.then_some(()).ok_or(error))
@@ -254,7 +255,8 @@ impl Shared {
 
     /// Makes this side's description, sets it and reports it.
     fn describe_now(self: &Rc<Self>, kind: Kind) {
-        let (connection, ahead) = (self.connection.clone(), self.offer.take());
+        let connection = self.connection.clone();
+        let ahead = self.offer.take();
         let described = async move {
             let made = match (kind, ahead) {
                 (Kind::Offer, Some(offer)) => offer,
@@ -330,7 +332,8 @@ impl ClosingLink {
         let connection = link.connection.clone();
         let closed = Rc::new(Cell::new(false));
         let close = {
-            let (connection, closed) = (connection.clone(), Rc::clone(&closed));
+            let connection = connection.clone();
+            let closed = Rc::clone(&closed);
             move || {
                 closed.set(true);
                 call::close(&connection);

@@ -44,7 +44,8 @@ pub(super) fn open(url: &str) {
         let answer = Rc::clone(&answer);
         move |event| answer.set(Some(event.clone()))
     });
-    let (beating, mut beats) = (socket.clone(), 0..HEARTBEATS);
+    let beating = socket.clone();
+    let mut beats = 0..HEARTBEATS;
     let heartbeats = Interval::new(HEARTBEAT_MS, move || {
         let heartbeat = signal::encode(&Envelope::bare(Kind::Heartbeat));
         let is_open = beating.ready_state() == WebSocket::OPEN;

@@ -165,7 +165,8 @@ pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));
     let token = js_sys::encode_uri_component(token);
     // A server that supports neither leases nor the relay ignores both parameters.
-    let (lease, relay) = (SIGNAL_LEASE.as_secs(), relay::PARAMETER);
+    let lease = SIGNAL_LEASE.as_secs();
+    let relay = relay::PARAMETER;
     Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
 }
 

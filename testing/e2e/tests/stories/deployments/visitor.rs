@@ -123,7 +123,8 @@ impl Visitor {
             site.insert(new.clone(), file);
             Ok(new)
         };
-        let (wasm, loader) = (rename("_bg.wasm")?, rename(".js")?);
+        let wasm = rename("_bg.wasm")?;
+        let loader = rename(".js")?;
         site.insert(plugin.clone(), Answer::File(PLUGIN.into()));
         site.insert(HOME.into(), Answer::Page(StatusCode::OK, html));
         if self.limits == Limits::Long {

@@ -131,8 +131,8 @@ fn of_three_nodes_another_serves_the_change_that_a_killed_one_took() -> Result<(
         let store = format!("--store_dir={}", testbed.path("nats").display());
         let nats = testbed.keep(Nats::start("nats-server", &["--jetstream".into(), store])?);
         let first = start_node(testbed, &nats).await?;
-        let (second, third) =
-            (start_node(testbed, &nats).await?, start_node(testbed, &nats).await?);
+        let second = start_node(testbed, &nats).await?;
+        let third = start_node(testbed, &nats).await?;
         let ana = start(testbed, "Ana").await?;
         let link = ana.open(first.address()).await?;
         add_and_crash(&ana, "marmalade").await?;

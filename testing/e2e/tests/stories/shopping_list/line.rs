@@ -55,7 +55,8 @@ async fn run(list: &ShoppingList, script: &str) -> Result<()> {
 #[test]
 fn a_failed_request_leaves_no_warning_and_a_lost_one_holds_nothing_back() -> Result<()> {
     story(async |testbed| {
-        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
         ana.browser().add_preload_script(INTERCEPT).await?;
         let link = ana.open(server.address()).await?;
         let fail = "window.next = async function fail() { window.next = fail; return new Response('', { status: 500 }) }";
@@ -122,7 +123,8 @@ fn a_large_list_is_downloaded_once_however_long_that_takes() -> Result<()> {
         ben.add("oil").await?;
         let added = Instant::now();
         ben.wait_for_status(ON_SERVER).await?;
-        let (again, time) = (line.loaded() - first, added.elapsed());
+        let again = line.loaded() - first;
+        let time = added.elapsed();
         ensure!(again < 10_000, "the next visit has loaded {again} bytes");
         print_measurement(&format!(
             "a known list of 900 kB loads {again} bytes, and stores an item in {time:.1?}"

@@ -18,7 +18,8 @@ fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
     story(async |testbed| {
         let server = serve(testbed).await?;
         let phone = testbed.player_with_profile(Engine::Chromium, "Ana", Device::Phone).await?;
-        let (ana, ben) = (ShoppingList(phone), start(testbed, "Ben").await?);
+        let ana = ShoppingList(phone);
+        let ben = start(testbed, "Ben").await?;
         let link = ana.open(server.address()).await?;
         ana.wait_for_text("Nothing to buy").await?;
         ana.wait_for_status(ON_SERVER).await?;
@@ -65,7 +66,8 @@ fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
 fn a_page_at_a_nested_route_finds_the_routes_of_the_server() -> Result<()> {
     story(async |testbed| {
         let server = serve(testbed).await?;
-        let (ana, ben) = (start(testbed, "Ana").await?, start(testbed, "Ben").await?);
+        let ana = start(testbed, "Ana").await?;
+        let ben = start(testbed, "Ben").await?;
         ben.browser().add_preload_script(RECORD_PATHS).await?;
         let link = ana.open(&format!("{}poll/7", server.address())).await?;
         ana.add("tea").await?;
@@ -80,7 +82,8 @@ fn a_page_at_a_nested_route_finds_the_routes_of_the_server() -> Result<()> {
 #[test]
 fn a_tab_whose_member_another_tab_has_taken_enters_again() -> Result<()> {
     story(async |testbed| {
-        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
         let ben = start(testbed, "Ben").await?;

@@ -96,7 +96,8 @@ fn in_a_subfolder_a_deployment_reaches_the_next_visit_and_then_opens_offline() -
 fn a_shared_link_survives_a_messenger_and_new_lists_leave_the_old_one() -> Result<()> {
     story(async |testbed| {
         let server = serve(testbed).await?;
-        let (ana, ben) = (start(testbed, "Ana").await?, start(testbed, "Ben").await?);
+        let ana = start(testbed, "Ana").await?;
+        let ben = start(testbed, "Ben").await?;
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
         ana.browser().allow_copying().await?;

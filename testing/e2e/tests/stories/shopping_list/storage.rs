@@ -37,7 +37,8 @@ async fn go_on(testbed: &Testbed, ana: &ShoppingList) -> Result<()> {
 #[test]
 fn the_room_goes_on_where_storage_is_forbidden() -> Result<()> {
     story(async |testbed| {
-        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
         ana.browser().add_preload_script(FORBID_STORAGE).await?;
         ana.open(server.address()).await?;
         go_on(testbed, &ana).await
@@ -47,7 +48,8 @@ fn the_room_goes_on_where_storage_is_forbidden() -> Result<()> {
 #[test]
 fn the_room_goes_on_where_storage_is_full() -> Result<()> {
     story(async |testbed| {
-        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
         // Chromium goes on granting the space that it has promised to an open database.
         ana.browser().open(&format!("{}healthz", server.address())).await?;
         ana.browser().ignore_console("favicon.ico");
@@ -110,7 +112,8 @@ const HOLD_DATABASE: &str = "indexedDB.open('seesaw rooms').onsuccess = ({ targe
 #[test]
 fn the_room_goes_on_while_another_tab_blocks_the_storage() -> Result<()> {
     story(async |testbed| {
-        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
         ana.wait_for_status(ON_SERVER).await?;

@@ -88,7 +88,9 @@ fn a_released_page_edits_the_list_of_a_page_of_today() -> Result<()> {
 fn the_database_of_each_build_opens_whole_with_the_other() -> Result<()> {
     story(async |testbed| {
         let site = Site::serve(testbed, EXAMPLE, RELEASED, &[]).await?;
-        let (mut link, mut items, mut members) = (site.address.clone(), Vec::new(), Vec::new());
+        let mut link = site.address.clone();
+        let mut items = Vec::new();
+        let mut members = Vec::new();
         for (build, item) in [(RELEASED, "tea"), (TODAY, "jam"), (RELEASED, "oil")] {
             let ana = visit(testbed, &site, ("Ana", build), &link).await?;
             link = ana.browser().address().await?;

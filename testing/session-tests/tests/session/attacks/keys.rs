@@ -179,7 +179,8 @@ fn to_show_an_old_proof_again() {
     let mut clients = Clients::connected(2);
     let link = clients.link(1, 0).expect("connected");
     let (hello, proof) = sent(&clients, 1, link);
-    let (hello, proof) = (hello.expect("sent"), proof.expect("sent"));
+    let hello = hello.expect("sent");
+    let proof = proof.expect("sent");
     clients.control(1, Control::Leave);
     clients.pass(SECOND);
     clients.forget(0);

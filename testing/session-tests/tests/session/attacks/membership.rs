@@ -55,7 +55,8 @@ fn a_member_removes_a_player_in_the_name_of_the_host() {
     let mut clients = playing();
     clients.control(1, Control::Leave);
     let member = returning_guest(&mut clients);
-    let (term, victim) = (term(&clients), player(1));
+    let term = term(&clients);
+    let victim = player(1);
     let own = entries::sign(player(2), Removal::statement(victim, term)).expect("it has a key");
     let of_other_player = entries::removal(player(7), term).signed_by;
     for signed_by in [own, of_other_player] {

@@ -59,8 +59,13 @@ fn the_server_says_that_every_address_is_taken() {
     let mut clients = playing();
     for client in 0..3 {
         for socket in 1..4 {
-            let (socket, envelope) = (SocketId(socket), Envelope::bare(Kind::IdTaken));
-            clients.input(client, Input::Signalled { socket, envelope });
+            clients.input(
+                client,
+                Input::Signalled {
+                    socket: SocketId(socket),
+                    envelope: Envelope::bare(Kind::IdTaken),
+                },
+            );
         }
     }
     assert_plays_on(&mut clients);

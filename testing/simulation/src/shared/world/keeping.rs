@@ -25,7 +25,8 @@ impl<T: Modelled> World<T> {
         let Some(stores) = &mut self.stores else { return };
         match leg {
             Leg::There { request, is_awaited } => {
-                let (deletes, losses) = (!request.delete.is_empty(), stores.losses);
+                let deletes = !request.delete.is_empty();
+                let losses = stores.losses;
                 let response = stores.answer(env, (tab, store), request);
                 env.note(|| format!("{tab} ⇒ {store:?}, answered: {}", response.is_some()));
                 if store == Store::Device && response.is_none() {

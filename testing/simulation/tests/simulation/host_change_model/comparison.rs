@@ -61,7 +61,8 @@ mod tests {
 
     #[test]
     fn sessions_do_only_what_the_model_allows() {
-        let (seen, allowed) = (seen(), allowed());
+        let seen = seen();
+        let allowed = allowed();
         println!("{seen}; {allowed}");
         assert!(seen.compared() > AT_LEAST_COMPARED, "too little was compared: {seen}");
         if let Some((transition, sighting)) = seen.not_in(&allowed).next() {

@@ -108,13 +108,15 @@ impl Allowed {
 
 impl fmt::Display for Allowed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (views, transitions) = (self.views.len(), self.transitions.len());
+        let views = self.views.len();
+        let transitions = self.transitions.len();
         write!(f, "model: {views} views, {transitions} transitions")
     }
 }
 
 fn term_change(game: &Game, world: &World, next: &World, me: PlayerIndex) -> TermChange {
-    let (known, term) = (world.tabs[me].host_term, next.tabs[me].host_term);
+    let known = world.tabs[me].host_term;
+    let term = next.tabs[me].host_term;
     if known == term {
         return TermChange::Unchanged;
     }

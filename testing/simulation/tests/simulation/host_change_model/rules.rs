@@ -127,7 +127,8 @@ impl Game {
         via: Via,
         is_lone: bool,
     ) {
-        let (known, was_host) = (world.tabs[me].host_term, world.is_host(me));
+        let known = world.tabs[me].host_term;
+        let was_host = world.is_host(me);
         let verdict = judge(self.case(world, me, peer, term, via, is_lone));
         if matches!(verdict, Verdict::Note | Verdict::Succeed | Verdict::Follow) {
             if self.is_lower(term, known) {
@@ -224,7 +225,9 @@ impl Game {
         let presence = world.established(me).with(me);
         let term = Term { number: world.tabs[me].host_term.number + 1, host: world.replica(me) };
         let tab = &mut world.tabs[me];
-        (tab.host_term, tab.role, tab.presence) = (term, Role::Host, presence);
+        tab.host_term = term;
+        tab.role = Role::Host;
+        tab.presence = presence;
         tab.former = None;
         for peer in presence.without(me).iter() {
             world.send(me, peer, Message::Claim(term));

@@ -100,7 +100,8 @@ impl Seen {
 
 impl fmt::Display for Seen {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (views, transitions) = (self.views.len(), self.transitions.len());
+        let views = self.views.len();
+        let transitions = self.transitions.len();
         let Self { compared, left_out, .. } = self;
         write!(f, "sessions: {views} views, {transitions} transitions in {compared} inputs, ")?;
         write!(f, "{left_out} inputs left out")

@@ -191,7 +191,8 @@ impl Game {
             Fault::Crash(me) => leave(world, me, Life::Gone, HostAddress::Stale(me)),
             Fault::Hide(me) => leave(world, me, Life::Hidden, HostAddress::Free),
             Fault::Outage => {
-                (world.server_up, world.addresses) = (false, [HostAddress::Free; HOST_ADDRESSES]);
+                world.server_up = false;
+                world.addresses = [HostAddress::Free; HOST_ADDRESSES];
             }
             Fault::EarlyTimeout(me) => self.lose_patience(world, me),
             Fault::Sleep(me) => {
@@ -280,7 +281,8 @@ fn better_address(world: &World, me: PlayerIndex) -> Option<usize> {
 
 /// Whether a digest would change anything. A guest and its host send each other one every second.
 fn has_news(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
-    let (tab, other) = (&world.tabs[me], &world.tabs[peer]);
+    let tab = &world.tabs[me];
+    let other = &world.tabs[peer];
     let sends_digests = match tab.role {
         Role::Guest(host_link) => host_link == peer,
         Role::Host => world.established(me).contains(peer),

@@ -193,7 +193,8 @@ impl World {
         world.tabs[0].role = Role::Host;
         for (me, peer) in world.pairs() {
             // Each player has dialled those that were there before.
-            let (progress, offered) = (Progress::Established(0), me > peer);
+            let progress = Progress::Established(0);
+            let offered = me > peer;
             world.ends[me][peer] = End { progress, offered, inbox: Vec::new() };
         }
         world

@@ -82,7 +82,8 @@ fn use_item(syntax: Syntax<'_>, item: &Item, path: &str) -> Vec<String> {
 
 /// A function whose `body` has a value `it` of the type at `path`.
 fn with_value(path: &str, parameters: &Parameters, body: &str) -> String {
-    let (declared, applied) = (parameters.declared(), parameters.applied());
+    let declared = parameters.declared();
+    let applied = parameters.applied();
     format!("fn uses{declared}(it: {path}{applied}){} {{ {body} }}", parameters.where_clause())
 }
 
@@ -130,7 +131,8 @@ fn destructure(
 fn use_enum(syntax: Syntax<'_>, item: &Item, path: &str, enum_: &Enum) -> Vec<String> {
     let parameters = syntax.parameters(&enum_.generics);
     let self_type = &format!("{path}{}", parameters.applied());
-    let (mut uses, mut arms) = (Vec::new(), String::new());
+    let mut uses = Vec::new();
+    let mut arms = String::new();
     for item in enum_.variants.iter().map(|id| &syntax.library.index[id]) {
         let (Some(name), ItemEnum::Variant(variant)) = (&item.name, &item.inner) else { continue };
         let fields = match &variant.kind {
@@ -185,8 +187,8 @@ fn use_impl(syntax: Syntax<'_>, block: &Impl) -> Vec<String> {
             && is_public(syntax, type_)
         {
             // A `PhantomData` converts only into itself, so this holds only if the two types are equal.
-            let (found, released) =
-                (format!("<{self_type} as {bound}>::{name}"), syntax.type_(type_));
+            let found = format!("<{self_type} as {bound}>::{name}");
+            let released = syntax.type_(type_);
             uses.push(require(
                 &parameters,
                 format!("PhantomData<{found}>: Into<PhantomData<{released}>>"),
@@ -224,7 +226,8 @@ fn require(parameters: &Parameters, predicate: String) -> String {
     }
     let mut needed = parameters.clone();
     needed.predicates.push(predicate);
-    let (declared, turbofish) = (parameters.declared(), parameters.turbofish());
+    let declared = parameters.declared();
+    let turbofish = parameters.turbofish();
     let needs = format!("fn needs{declared}(){} {{}}", needed.where_clause());
     format!("{needs} fn uses{declared}(){} {{ needs{turbofish}() }}", parameters.where_clause())
 }
@@ -300,7 +303,8 @@ fn use_trait(syntax: Syntax<'_>, path: &str, trait_: &Trait) -> Vec<String> {
     parameters.arguments.push("Any".to_owned());
     parameters.predicates.push(format!("Any: {bound}"));
     uses.push(require(&parameters, format!("Any: {supertraits}")));
-    let (syntax, owner) = (Syntax { self_type: "Any", ..syntax }, format!("Any as {bound}"));
+    let syntax = Syntax { self_type: "Any", ..syntax };
+    let owner = format!("Any as {bound}");
     uses.extend(items.iter().filter_map(|item| use_member(syntax, &parameters, &owner, item)));
     uses
 }
@@ -346,12 +350,14 @@ fn implement(
                     format!("{}: {}", if name == "self" { name } else { "_" }, syntax.type_(type_))
                 });
                 let output = syntax.output(function.sig.output.as_ref());
-                let (declared, clause) = (own.declared(), own.where_clause());
+                let declared = own.declared();
+                let clause = own.where_clause();
                 body += &format!("fn {name}{declared}({inputs}){output}{clause} {{ loop {{}} }} ");
             }
             _ => {}
         }
     }
-    let (declared, clause) = (parameters.declared(), parameters.where_clause());
+    let declared = parameters.declared();
+    let clause = parameters.where_clause();
     format!("struct New<T>(T); impl{declared} {bound} for New<({types})>{clause} {{ {body}}}")
 }
