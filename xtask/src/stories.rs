@@ -131,9 +131,9 @@ impl Stories {
     /// A story fails.
     pub(crate) fn run(mut self, list: &Path) -> Result<()> {
         for (story, reason) in &self.left_out {
-            left_out::append(list, story, reason)?;
+            skip::append(list, story, reason)?;
         }
-        self.command.env(left_out::LIST, list);
+        self.command.env(skip::LIST, list);
         run_openly(self.command)
     }
 }

@@ -73,7 +73,7 @@ impl<'a> Suite<'a> {
         self.record(name, started, result)
     }
 
-    /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](left_out) of those that
+    /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](skip) of those that
     /// are left out, and each of them gets a row of its own.
     pub(crate) fn tests(&mut self, name: &str, work: impl FnOnce(&Path) -> Result<()>) {
         let mut listed = String::new();
@@ -83,7 +83,7 @@ impl<'a> Suite<'a> {
             listed = fs_err::read_to_string(list.path())?;
             result
         });
-        for (name, reason) in left_out::entries(&listed).collect::<BTreeSet<_>>() {
+        for (name, reason) in skip::entries(&listed).collect::<BTreeSet<_>>() {
             let outcome = Outcome::Skipped(Skip(reason.to_owned()));
             self.rows.push(Row { name: name.to_owned(), outcome });
         }
@@ -200,8 +200,8 @@ mod tests {
         let workspace = Workspace::load().unwrap();
         let mut suite = Suite::new(&workspace);
         suite.tests("unit", |list| {
-            left_out::append(list, "nodes::join", "no\nNATS")?;
-            Ok(left_out::append(list, "nodes::join", "no NATS")?)
+            skip::append(list, "nodes::join", "no\nNATS")?;
+            Ok(skip::append(list, "nodes::join", "no NATS")?)
         });
         let summary = suite.summary();
         assert_eq!(summary.split_once('\n').unwrap().1, "- nodes::join  skipped: no NATS");

@@ -118,8 +118,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         }
     }
     // A run in the background tells the run that started it.
-    if let Some(list) = env::var_os(left_out::LIST) {
-        suite.left_out().try_for_each(|(name, why)| left_out::append(list.as_ref(), name, why))?;
+    if let Some(list) = env::var_os(skip::LIST) {
+        suite.left_out().try_for_each(|(name, why)| skip::append(list.as_ref(), name, why))?;
     }
     if options.strict { suite.finish_strictly() } else { suite.finish() }?;
     if options.parts.is_empty() && !all {
@@ -179,7 +179,7 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
         if !all {
             tests.args(["--", "--skip", SLOW]);
         }
-        tests.env("PATH", counterparts::path()?).env(left_out::LIST, list);
+        tests.env("PATH", counterparts::path()?).env(skip::LIST, list);
         run_openly(tests)
     });
     if let Some(background) = background {

@@ -92,7 +92,7 @@ impl Belief<'_> {
             let length = stage.settings.round_length();
             pace::playing_time(stage, round, now).map(|time| time + length)
         });
-        let Some(most) = time.map(pace::most_presses) else {
+        let Some(most) = time.map(pace::max_presses) else {
             *delta = RoundDelta::new(round);
             return;
         };

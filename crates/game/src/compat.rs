@@ -12,6 +12,10 @@ pub use self::output::{Event, Output};
 use crate::action::Action;
 use crate::session::Session;
 
+/// The former name of [`max_presses`](crate::max_presses).
+pub use crate::pace::max_presses as most_presses;
+pub use room::Deafness;
+
 /// The interface with one type for all inputs. A new shell uses an [`Engine`](room::engine::Engine) instead.
 impl Session {
     /// Takes in what happened at `now`. Times must not fall from one call to the next.

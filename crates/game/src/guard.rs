@@ -197,7 +197,7 @@ impl Guard<'_> {
             let away = (self.away)(count.replica.player);
             time += away.min(stage.settings.round_length());
         }
-        if presses > pace::most_presses(time) {
+        if presses > pace::max_presses(time) {
             return Err(RefusalReason::TooFast);
         }
         Ok(())

@@ -79,14 +79,14 @@ mod writer;
 
 pub use action::{Action, Control, Direction};
 pub use changes::{Changes, MergeOutcome};
-pub use compat::{Event, Input, Output};
+pub use compat::{Deafness, Event, Input, Output, most_presses};
 pub use event::GameEvent;
-pub use pace::most_presses;
+pub use pace::max_presses;
 #[doc(hidden)]
 pub use room::claims;
 pub use room::{
-    Clock, ClockJump, Command, Config, Deafness, Keys, Leadership, LeadershipRole, LinkId,
-    LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
+    Clock, ClockJump, Command, Config, Keys, Leadership, LeadershipRole, LinkId, LinkStatistics,
+    Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };
 pub use session::Session;
 pub use snapshot::{

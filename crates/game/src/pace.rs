@@ -12,11 +12,11 @@ use crate::state::GameState;
 
 /// The most presses that one player can make in `time`, with a burst.
 #[must_use]
-pub fn most_presses(time: Duration) -> u64 {
+pub fn max_presses(time: Duration) -> u64 {
     steady_presses(time).saturating_add(u64::from(PRESS_BURST))
 }
 
-/// As [`most_presses`], without the burst.
+/// As [`max_presses`], without the burst.
 pub(crate) fn steady_presses(time: Duration) -> u64 {
     let millis = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
     millis.saturating_mul(u64::from(PRESSES_PER_SECOND)) / 1_000

@@ -50,7 +50,7 @@ impl Writer {
     /// time, which costs 2,400 hashes for 15 seconds.
     #[must_use]
     pub fn new(round: RoundId, replica: Replica, secret: &Secret, length: Duration) -> Self {
-        let most_presses = u32::try_from(pace::most_presses(length)).unwrap_or(u32::MAX);
+        let most_presses = u32::try_from(pace::max_presses(length)).unwrap_or(u32::MAX);
         let chains =
             ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, most_presses));
         let roots = chains.each_ref().map(Chain::root);
@@ -110,7 +110,7 @@ impl Writer {
         let in_all = u64::from(positive) + u64::from(negative);
         // After a crash, the state may lack presses of the player's earlier page. That page can have used up its own
         // time, so this page has only the time since it was loaded, and the margin that the earlier page has left.
-        in_all + needed <= pace::most_presses(played.saturating_sub(PACE_MARGIN))
+        in_all + needed <= pace::max_presses(played.saturating_sub(PACE_MARGIN))
             && on_this_page + needed <= pace::steady_presses(page_age + PACE_MARGIN)
     }
 

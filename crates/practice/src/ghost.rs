@@ -131,7 +131,7 @@ impl Ghost {
         for &Press { tick, .. } in &self.presses {
             let at = u64::from(tick) * TICK_MS;
             presses += 1;
-            let most = game::most_presses(Duration::from_millis(at));
+            let most = game::max_presses(Duration::from_millis(at));
             if tick < before || at >= end || presses > most {
                 return Err(GhostError::Impossible);
             }

@@ -141,7 +141,7 @@ impl Clock {
         Ok(())
     }
 
-    /// Drops the sample that tells least: usually the oldest. But after either page was deaf, a whole window of slow
+    /// Drops the sample that tells least: usually the oldest. But after either page was stalled, a whole window of slow
     /// pongs arrives at once, and must not replace the quick ones.
     fn drop_worst(&mut self, now: Instant) {
         let doubt = |it: &Sample| it.round_trip + now.saturating_since(it.sent) / AGEING;

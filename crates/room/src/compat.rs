@@ -10,6 +10,9 @@ use protocol::peer::Channel;
 use crate::input::{Input, LinkId};
 use crate::transport::{Output, Report, Transport};
 
+/// The former name of [`StallDetector`](crate::StallDetector).
+pub use crate::stall::StallDetector as Deafness;
+
 /// The first byte of [`Input::path_changed`]. No message of a peer begins with it.
 const PATH_NOTICE: u8 = 0x7f;
 

@@ -223,10 +223,10 @@ impl Connections {
         self.signalling.handle_closed(now, socket);
     }
 
-    /// Extends all time-outs by a span in which this page was deaf.
-    pub(crate) fn excuse(&mut self, span: Duration) {
-        self.signalling.excuse(span);
-        self.links.iter_mut().for_each(|(_, link)| link.excuse(span));
+    /// Extends all time-outs by a span in which this page was stalled.
+    pub(crate) fn extend_deadlines(&mut self, span: Duration) {
+        self.signalling.extend_deadlines(span);
+        self.links.iter_mut().for_each(|(_, link)| link.extend_deadlines(span));
     }
 
     /// The session was woken late, so the page has slept.

@@ -70,7 +70,6 @@ mod compat;
 mod conditions;
 mod config;
 mod connections;
-mod deafness;
 mod election;
 #[doc(hidden)]
 pub mod engine;
@@ -92,6 +91,7 @@ mod role;
 mod room;
 mod session;
 pub mod shared;
+mod stall;
 mod state;
 mod statistics;
 mod status;
@@ -117,8 +117,8 @@ pub use status::{Connection, Ending};
 #[doc(hidden)]
 pub use {
     clock::{Clock, ClockJump},
+    compat::Deafness,
     conditions::Conditions,
-    deafness::Deafness,
     identity::Identity,
     keys::Keys,
     membership::{Membership, Presence},
@@ -127,6 +127,7 @@ pub use {
     persistence::Saved,
     role::{Relation, Role},
     room::{Application, Change, Received, Room, Step, View},
+    stall::StallDetector,
     state::{RoomKeys, RoomState},
     statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics},
     token_bucket::TokenBucket,

@@ -107,14 +107,14 @@ pub const CONFIRMING_PINGS: usize = 8;
 /// The time between these pings.
 pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 
-/// A page whose tick is later than this counts as [deaf](crate::Deafness). Browsers call a task long from 50 ms on.
+/// A page whose tick is later than this counts as [stalled](crate::StallDetector). Browsers call a task long from 50 ms on.
 pub const LATE_TICK: Duration = Duration::from_millis(50);
 
-/// A page that has had no input at all for longer than this was not deaf, but has slept. Its time-outs are not
+/// A page that has had no input at all for longer than this was not stalled, but has slept. Its time-outs are not
 /// extended, because its peers have given it up by then.
 pub const LONGEST_STALL: Duration = RELAYED_TIMEOUT;
 
-/// For how long a deaf page lets its peers' allowances grow beyond their bursts. What its user does keeps
+/// For how long a stalled page lets its peers' allowances grow beyond their bursts. What its user does keeps
 /// the links open, and all that the peers have sent meanwhile arrives at once.
 pub const BACKLOG: Duration = Duration::from_secs(60);
 

@@ -35,7 +35,7 @@ pub(crate) use presence::Turnover;
 pub(crate) use removals::OwnRemoval;
 
 /// What the membership reads of the rest of the session.
-pub(crate) struct Facts<'a> {
+pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) role: Role,
     pub(crate) conditions: &'a Conditions,
@@ -103,8 +103,8 @@ impl Membership {
 
     /// Whether a new session hosts without looking for a host: its player makes the room, or returns to a
     /// room in which it was alone.
-    pub(crate) fn is_alone_at_start(&self, opening: Opening, facts: &Facts) -> bool {
-        let state = facts.state;
+    pub(crate) fn is_alone_at_start(&self, opening: Opening, context: &Context) -> bool {
+        let state = context.state;
         // A player is not returning if it never got into the room, or was reloaded before it learned the members.
         let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
         let is_returning = state.is_member(self.me) && knows_host;
@@ -112,7 +112,7 @@ impl Membership {
         let is_founder = opening == Opening::Create && !self.has_old_state;
         // The player who replaced the invitation may be there.
         let has_new_invitation =
-            facts.conditions.invite_codes.is_some_and(|codes| codes != self.codes);
+            context.conditions.invite_codes.is_some_and(|codes| codes != self.codes);
         (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_invitation
     }
 
@@ -161,14 +161,14 @@ impl Membership {
 /// The host's part.
 impl Membership {
     /// This player claims a term. Returns its first delta: the term, and its own membership if it has none yet.
-    pub(crate) fn begin_hosting(&mut self, term: Term, facts: &Facts) -> Delta {
-        let Facts { now, state, .. } = *facts;
+    pub(crate) fn begin_hosting(&mut self, term: Term, context: &Context) -> Delta {
+        let Context { now, state, .. } = *context;
         let former = state.host_term().map(|term| term.host.player);
         let connected = self.presence.players().iter().copied().filter(|&it| Some(it) != former);
         self.awaited = Awaited::new(connected.collect(), now);
         self.removals.clear();
         // A host that returns by an old invitation does not make it valid again.
-        self.codes = facts.conditions.invite_codes.unwrap_or(self.codes);
+        self.codes = context.conditions.invite_codes.unwrap_or(self.codes);
         let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
         if !state.is_member(self.me) {
             delta.members.push(Member {
@@ -192,9 +192,9 @@ impl Membership {
         self.awaited.record_loss(player);
     }
 
-    /// Extends the wait for lost players by a span in which this page was deaf.
-    pub(crate) fn excuse(&mut self, span: Duration) {
-        self.awaited.excuse(span);
+    /// Extends the wait for lost players by a span in which this page was stalled.
+    pub(crate) fn extend_deadlines(&mut self, span: Duration) {
+        self.awaited.extend_deadlines(span);
     }
 
     /// The players for whom this host waits because they may be about to find it, and until when. Its application

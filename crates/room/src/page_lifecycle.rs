@@ -4,9 +4,9 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use crate::deafness::Deafness;
 use crate::input::Input;
 use crate::limits;
+use crate::stall::StallDetector;
 
 /// The state of the page, as far as the session knows it.
 #[derive(Clone, Debug)]
@@ -14,7 +14,7 @@ pub(crate) struct PageLifecycle {
     called_at: Instant,
     /// When the last timer or message came.
     listened_at: Instant,
-    deafness: Deafness,
+    stall_detector: StallDetector,
     woke_at: Option<Instant>,
 }
 
@@ -24,7 +24,7 @@ pub(crate) struct Waking {
     /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
     pub(crate) was_stopped: bool,
     /// For how long the page could not listen.
-    pub(crate) deaf_for: Duration,
+    pub(crate) stalled_for: Duration,
     /// The call comes long after the time that the session had asked for, so the page has slept.
     pub(crate) is_late: bool,
     /// The page has slept, or has said that it was hidden or offline.
@@ -33,7 +33,12 @@ pub(crate) struct Waking {
 
 impl PageLifecycle {
     pub(crate) fn new(now: Instant) -> Self {
-        Self { called_at: now, listened_at: now, deafness: Deafness::default(), woke_at: None }
+        Self {
+            called_at: now,
+            listened_at: now,
+            stall_detector: StallDetector::default(),
+            woke_at: None,
+        }
     }
 
     /// The shell calls the session, which had asked to be woken at `wake`. There is no `input` if the page's user acts.
@@ -54,14 +59,15 @@ impl PageLifecycle {
         if listens {
             self.listened_at = now;
         }
-        let deaf_for = self.deafness.record(now, wake.map(|at| at.max(called_at)), listens);
+        let stalled_for =
+            self.stall_detector.record(now, wake.map(|at| at.max(called_at)), listens);
         let is_late = wake.is_some_and(is_long_ago);
-        Waking { was_stopped, deaf_for, is_late, was_away: is_late || is_resumed }
+        Waking { was_stopped, stalled_for, is_late, was_away: is_late || is_resumed }
     }
 
     /// When to wake a session whose next work is due at `wake`.
     pub(crate) fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
-        self.deafness.next_wake(wake)
+        self.stall_detector.next_wake(wake)
     }
 
     /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.

@@ -39,7 +39,7 @@ pub(crate) use liveness::{Liveness, PingPace};
 pub use peer::Peer;
 pub(crate) use receiving::Read;
 pub use verification::Checks;
-pub(crate) use verification::Facts;
+pub(crate) use verification::Context;
 
 /// The other ends of all links. A link is *established* once it has a [`Peer`].
 #[derive(Clone, Debug, Default)]

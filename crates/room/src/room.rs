@@ -123,7 +123,8 @@ impl Room {
         room.sign_own_claim(app.state());
         room.membership.sign_request(&mut room.outbox);
         room.set_profile(app, config.profile);
-        if room.with_membership(app, |it, facts, _| it.is_alone_at_start(config.opening, facts)) {
+        if room.with_membership(app, |it, context, _| it.is_alone_at_start(config.opening, context))
+        {
             room.elect(app, election::Input::Alone);
         }
         room.settle(app);
@@ -235,13 +236,13 @@ impl Room {
         }
     }
 
-    /// If the page was deaf or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
+    /// If the page was stalled or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
     /// still too. There is no `input` if the page's user acts.
     fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
         let waking = self.page.record_call(now, self.outbox.next_wake(), input);
-        if !waking.deaf_for.is_zero() {
-            self.excuse(app, waking.deaf_for);
+        if !waking.stalled_for.is_zero() {
+            self.extend_deadlines(app, waking.stalled_for);
         }
         if waking.was_stopped {
             self.peers.forgive_silence(now);
@@ -256,11 +257,11 @@ impl Room {
     }
 
     /// Extends every wait for a peer or the server by a span in which this page could not listen.
-    fn excuse(&mut self, app: &mut dyn Application, span: Duration) {
-        self.connections.excuse(span);
-        self.peers.excuse(self.now, span);
-        self.membership.excuse(span);
-        self.election.excuse(span);
+    fn extend_deadlines(&mut self, app: &mut dyn Application, span: Duration) {
+        self.connections.extend_deadlines(span);
+        self.peers.extend_deadlines(self.now, span);
+        self.membership.extend_deadlines(span);
+        self.election.extend_deadlines(span);
         app.handle_change(self, Change::WasDeaf(span));
     }
 
@@ -327,8 +328,8 @@ impl Room {
     fn advance_links(&mut self, app: &mut dyn Application, conditions: &Conditions) {
         let mut position = 0;
         while let Some(link) = self.peers.id_at(position) {
-            let pace =
-                self.with_election(app.state(), conditions, |it, facts, _| it.pace(link, facts));
+            let pace = self
+                .with_election(app.state(), conditions, |it, context, _| it.pace(link, context));
             self.peers.advance(self.now, link, pace, &mut self.outbox);
             app.advance(self, Step::Link(link));
             position += 1;
@@ -363,30 +364,30 @@ impl Room {
     }
 }
 
-/// Helpers that call an owner with the facts that it may read, and with the outbox.
+/// Helpers that call an owner with the context that it may read, and with the outbox.
 impl Room {
     fn with_membership<T>(
         &mut self,
         app: &dyn Application,
-        act: impl FnOnce(&mut Membership, &membership::Facts, &mut Outbox) -> T,
+        act: impl FnOnce(&mut Membership, &membership::Context, &mut Outbox) -> T,
     ) -> T {
-        let facts = membership::Facts {
+        let context = membership::Context {
             now: self.now,
             role: self.election.role(),
             conditions: &app.conditions(),
             state: app.state(),
             peers: &self.peers,
         };
-        act(&mut self.membership, &facts, &mut self.outbox)
+        act(&mut self.membership, &context, &mut self.outbox)
     }
 
     pub(crate) fn with_election<T>(
         &mut self,
         state: &RoomState,
         conditions: &Conditions,
-        act: impl FnOnce(&mut Election, &election::Facts, &mut Outbox) -> T,
+        act: impl FnOnce(&mut Election, &election::Context, &mut Outbox) -> T,
     ) -> T {
-        let facts = election::Facts {
+        let context = election::Context {
             now: self.now,
             room: self.identity.room,
             me: self.identity.me,
@@ -399,6 +400,6 @@ impl Room {
             peers: &self.peers,
             membership: &self.membership,
         };
-        act(&mut self.election, &facts, &mut self.outbox)
+        act(&mut self.election, &context, &mut self.outbox)
     }
 }

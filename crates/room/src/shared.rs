@@ -1,4 +1,4 @@
-//! An [`Application`] that keeps a state equal on all pages of a room, and carries passing messages between them.
+//! An [`Application`] that keeps a state equal on all pages of a room, and carries ephemeral messages between them.
 //!
 //! A guest sends its changes to the host, and the host forwards them to the other guests. When two pages become host
 //! and guest, they first send each other what the other lacks. So nothing is lost with a link or a host, as long as one
@@ -14,13 +14,14 @@
 // | `stream.rs` | the state's way over one link, in parts |
 // | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | the way of the `RoomState` over one link |
-// | `passing.rs` | the passing messages that wait for one link |
+// | `passing.rs` | the ephemeral messages that wait for one link |
 // | `people.rs` | which members are tabs of one person |
 // | `pace.rs` | how often one link may carry a frame |
 // | `frame.rs` | the wire format |
 // | `start.rs` | what a new session takes over |
 // | `session.rs` | what a page's user and its shell can do |
 
+mod compat;
 mod directory;
 mod error;
 mod frame;
@@ -57,6 +58,7 @@ use crate::role::Relation;
 use crate::room::{Application, Change, Received, Room, Step};
 use crate::state::RoomState;
 use crate::status::Ending;
+pub use compat::PassingMessage;
 use directory::Directory;
 pub use error::Error;
 use error::Reports;
@@ -81,12 +83,12 @@ use value::Author;
 pub use value::{Direction, Edit, Edited, Plain, Value};
 pub use value::{Shareable, State};
 
-/// A type of passing messages. Every type with these traits is one. The format is that of a [`State`].
-pub trait PassingMessage: Serialize + DeserializeOwned {}
+/// A type of ephemeral messages. Every type with these traits is one. The format is that of a [`State`].
+pub trait EphemeralMessage: Serialize + DeserializeOwned {}
 
-impl<M: Serialize + DeserializeOwned> PassingMessage for M {}
+impl<M: Serialize + DeserializeOwned> EphemeralMessage for M {}
 
-/// Replicates a lattice of the type `T`, and carries passing messages of the type `M`. [`Session::shared`] starts one.
+/// Replicates a lattice of the type `T`, and carries ephemeral messages of the type `M`. [`Session::shared`] starts one.
 /// Only `seesaw-yew` needs the parameter `V`, with which it shows the lattice as a struct that is edited in place.
 ///
 /// [`Session::shared`]: crate::Session::shared
@@ -131,7 +133,7 @@ enum Source {
     Store(Store),
 }
 
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     /// A delta has raised the state. Queues it for every link and store but its source.
     fn spread(&mut self, now: Instant, delta: &T, from: Source) {
         self.version += 1;
@@ -183,7 +185,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Queues a passing message for the host, or as the host for all guests but its sender.
+    /// Queues an ephemeral message for the host, or as the host for all guests but its sender.
     fn pass(&mut self, room: &Room, message: &Passing<'_>, from: Option<LinkId>) {
         for (&id, link) in self.links.iter_mut() {
             if Some(id) != from && room.role().relation_to(id) != Relation::Other {
@@ -303,7 +305,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
     }
 }
 
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T, M, V> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<T, M, V> {
     fn state(&self) -> &RoomState {
         &self.room
     }

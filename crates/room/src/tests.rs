@@ -194,17 +194,17 @@ const NO_CONDITIONS: &Conditions = &Conditions {
 static TERMS: Terms = Terms::new(crate::limits::TERMS, Instant::from_micros(0));
 
 impl Owners {
-    pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Facts<'_>) {
+    pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Context<'_>) {
         let Self { now, role, peers, state, membership, .. } = self;
         (
             membership,
-            membership::Facts { now: *now, role: *role, conditions: NO_CONDITIONS, state, peers },
+            membership::Context { now: *now, role: *role, conditions: NO_CONDITIONS, state, peers },
         )
     }
 
-    pub(crate) fn election_facts(&self) -> election::Facts<'_> {
+    pub(crate) fn election_context(&self) -> election::Context<'_> {
         let Self { now, identity, clock, connections, peers, membership, state, .. } = self;
-        election::Facts {
+        election::Context {
             now: *now,
             room: identity.room,
             me: identity.me,

@@ -19,7 +19,7 @@
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
 //! | `hearing.rs` | whether the peer is heard, and on which path |
-//! | `clock.rs` | the time of all these, which stands still while the page is deaf |
+//! | `clock.rs` | the time of all these, which stands still while the page is stalled |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].
 

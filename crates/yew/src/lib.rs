@@ -38,18 +38,20 @@
 //! | [`use_origin`] | whether this page has created the room, or has found nobody in it |
 //! | [`use_people`], [`use_members`] | who is connected: each person, or each tab |
 //! | [`use_connection`] | whether this page is connected, or why not |
-//! | [`use_messages`] | passing messages, which are not stored and may be lost |
+//! | [`use_messages`] | ephemeral messages, which are not stored and may be lost |
 //!
 //! The state is a struct with [`#[derive(Shared)]`](crdt::Shared), whose fields are [registers](crdt::Register),
 //! [counters](crdt::Counter), [sets](crdt::Set), [maps](crdt::Map) and [lists](crdt::List). Any member can write any
 //! part of it. Show the errors of [`on_error`](RoomProps::on_error) to your users. `docs/ROOMS.md` in the repository has
 //! a tutorial, and the crate's README has the limits.
 
+mod compat;
 #[cfg(feature = "hooks")]
 mod hooks;
 #[doc(hidden)]
 pub mod shell;
 
+pub use compat::PassingMessage;
 #[cfg(feature = "hooks")]
 pub use hooks::{
     FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps,
@@ -59,5 +61,7 @@ pub use hooks::{
 pub use protocol::id::{PlayerId, Replica};
 pub use protocol::invitation::Invitation;
 pub use protocol::kept::Refusal;
-pub use room::shared::{Error, IntoDelta, Kept, Origin, PassingMessage, Shareable, State, limits};
+pub use room::shared::{
+    EphemeralMessage, Error, IntoDelta, Kept, Origin, Shareable, State, limits,
+};
 pub use room::{Connection, Ending, crdt};

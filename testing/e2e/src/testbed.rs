@@ -81,7 +81,7 @@ pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()
         return story(async |testbed| run(testbed, &internet).await);
     }
     if let Some(reason) = Internet::obstacle() {
-        left_out::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
+        skip::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
         return Ok(());
     }
     let test = thread::current().name().context("a test has a thread with its name")?.to_owned();

@@ -1,6 +1,6 @@
 //! Rooms with a [shared state](room::shared), on the same network and under the same faults as games.
 //!
-//! Users change the state and send passing messages, whether they are connected or not. A ledger records what they did.
+//! Users change the state and send ephemeral messages, whether they are connected or not. A ledger records what they did.
 //! No page may ever hold more than that. Once the faults are over, all pages must follow one host and hold the same
 //! state. A change that returned `Ok` shows on its own page, and in the end on all, unless a later change has replaced
 //! it or a crash can have destroyed it.

@@ -34,8 +34,8 @@ const EDITS: [Edit; 12] = [
         name: "Seal",
         file: "game/src/session/rounds.rs",
         place: "let knows_time =",
-        text: "if $on && facts.game_time() >= span.starts_at {
-            return self.close_count(span.round, facts).or_else(|| self.reveal(None, facts));
+        text: "if $on && context.game_time() >= span.starts_at {
+            return self.close_count(span.round, context).or_else(|| self.reveal(None, context));
         } $0",
     },
     Edit {

@@ -46,7 +46,7 @@ impl Background {
         let mut test = with_lowest_priority().context("no program lowers the priority")?;
         test.arg(program).arg("test").args(parts.iter().map(|part| part.name()));
         let left_out = NamedTempFile::new()?;
-        test.args(all.then_some("--all")).env(left_out::LIST, left_out.path());
+        test.args(all.then_some("--all")).env(skip::LIST, left_out.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
         println!("Meanwhile: {}, with the output in {}", TestPart::names(parts), log.display());
         Ok(Self { child: test.spawn().context("can't start the second process")?, log, left_out })

@@ -124,7 +124,7 @@ impl Input {
         room::Input::path_changed(link, is_relayed).into()
     }
 
-    /// Whether this is a timer or a message, which a [deaf](crate::Deafness) page does not get.
+    /// Whether this is a timer or a message, which a [stalled](room::StallDetector) page does not get.
     #[must_use]
     pub const fn shows_listening(&self) -> bool {
         matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })

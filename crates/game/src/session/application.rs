@@ -90,7 +90,9 @@ impl Application for Game {
                     replication.flush_at_once(&view, out);
                 }
             }
-            Change::WasDeaf(span) => self.with_rounds(room, |it, facts, _| it.excuse(span, facts)),
+            Change::WasDeaf(span) => {
+                self.with_rounds(room, |it, context, _| it.extend_deadlines(span, context))
+            }
             Change::Signed(statement, signed_by) => {
                 self.play(room, |it, _, _| it.sign(statement, signed_by));
             }
@@ -178,7 +180,7 @@ impl Game {
     /// As the host: compares states with a guest that has arrived. If a newcomer makes the game crowded, closes the
     /// door. That keeps places free for the players whom the host invites anew.
     fn admit(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
-        self.with_rounds(room, |it, facts, _| it.record_arrival(link, facts));
+        self.with_rounds(room, |it, context, _| it.record_arrival(link, context));
         let (view, out) = room.split();
         let holds_pause = self.rounds.holds_pause(self.replication.state());
         self.replication.expect_news(link, was_member, holds_pause, &view);

@@ -37,7 +37,7 @@ impl Game {
     pub(super) fn act(&mut self, room: &mut Room, action: Action) {
         match action {
             Action::Press { direction, at } => {
-                self.play(room, |rounds, facts, _| rounds.press(direction, at, facts));
+                self.play(room, |rounds, context, _| rounds.press(direction, at, context));
             }
             Action::Control(control) => self.handle_control(room, control),
             Action::Busy(is_busy) => self.set_busy(is_busy),
@@ -86,7 +86,7 @@ impl Game {
             | Control::EndMatch
             | Control::CloseDoor(_)
             | Control::Settings(_) => {
-                self.play(room, |it, facts, out| it.handle_control(&control, facts, out));
+                self.play(room, |it, context, out| it.handle_control(&control, context, out));
             }
         }
     }
@@ -94,28 +94,28 @@ impl Game {
 
 /// The rounds.
 impl Game {
-    /// Calls the rounds with the facts that they may read, and with the outbox.
+    /// Calls the rounds with the context that they may read, and with the outbox.
     pub(super) fn with_rounds<T>(
         &mut self,
         room: &mut Room,
-        act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> T,
+        act: impl FnOnce(&mut Rounds, &rounds::Context, &mut Outbox) -> T,
     ) -> T {
-        let (facts, out) = rounds::Facts::of(room, &self.replication);
-        act(&mut self.rounds, &facts, out)
+        let (context, out) = rounds::Context::of(room, &self.replication);
+        act(&mut self.rounds, &context, out)
     }
 
     /// Lets the rounds act, and routes their events.
     pub(super) fn play<E: IntoIterator<Item = rounds::Event>>(
         &mut self,
         room: &mut Room,
-        act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> E,
+        act: impl FnOnce(&mut Rounds, &rounds::Context, &mut Outbox) -> E,
     ) {
         self.with_rounds(room, act).into_iter().for_each(|event| self.route_rounds(room, event));
     }
 
     /// Lets the rounds do all that is due.
     pub(super) fn advance_rounds(&mut self, room: &mut Room) {
-        self.with_rounds(room, |it, facts, _| it.expire(facts));
+        self.with_rounds(room, |it, context, _| it.expire(context));
         while let Some(event) = self.with_rounds(room, Rounds::poll) {
             self.route_rounds(room, event);
         }
@@ -123,13 +123,14 @@ impl Game {
 
     /// Reveals this player's hidden presses of all rounds but one.
     pub(super) fn reveal(&mut self, room: &mut Room, except: Option<RoundId>) {
-        while let Some(event) = self.with_rounds(room, |it, facts, _| it.reveal(except, facts)) {
+        while let Some(event) = self.with_rounds(room, |it, context, _| it.reveal(except, context))
+        {
             self.route_rounds(room, event);
         }
     }
 
     pub(super) fn call_again(&mut self, room: &mut Room) {
-        self.play(room, |it, facts, _| it.call_again(facts));
+        self.play(room, |it, context, _| it.call_again(context));
     }
 
     /// As the host: tells a guest that the scores are final, if they are.

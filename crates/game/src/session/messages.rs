@@ -53,13 +53,13 @@ impl Game {
             }
             Message::Presence { pause, players } => self.rounds.receive_votes(*pause, players),
             Message::Vote { pause, vote } => {
-                self.play(room, |it, facts, _| it.receive_vote(link, *pause, *vote, facts));
+                self.play(room, |it, context, _| it.receive_vote(link, *pause, *vote, context));
             }
             Message::Gesture(gesture) => {
-                self.play(room, |it, facts, _| it.receive_gesture(link, *gesture, facts));
+                self.play(room, |it, context, _| it.receive_gesture(link, *gesture, context));
             }
             Message::Gestures(gestures) => {
-                self.play(room, |it, facts, _| it.receive_gestures(gestures, facts));
+                self.play(room, |it, context, _| it.receive_gestures(gestures, context));
             }
             // The room handles all others.
             _ => {}
@@ -78,8 +78,8 @@ impl Game {
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
-                self.with_rounds(room, |it, facts, _| {
-                    it.receive_seal_hash(link, round, hash, facts);
+                self.with_rounds(room, |it, context, _| {
+                    it.receive_seal_hash(link, round, hash, context);
                 });
             }
             (Notice::FinalScores { hash, .. }, Relation::Host) => {
@@ -159,7 +159,7 @@ impl Game {
             .then(|| delta.stage.as_ref().min(self.replication.state().stage()).cloned());
         let is_refuted = room.merge_received(self, origin.link, delta).is_err();
         if let Some(other) = lesser_stage {
-            self.play(room, |it, facts, _| it.join_groups(other.as_ref(), facts));
+            self.play(room, |it, context, _| it.join_groups(other.as_ref(), context));
         }
         if must_call_again {
             self.call_again(room);

@@ -47,7 +47,7 @@ use sealing::Sealing;
 use writers::{OwnRound, Writers};
 
 /// What the rounds read of the rest of the session.
-pub(super) struct Facts<'a> {
+pub(super) struct Context<'a> {
     pub(super) now: Instant,
     pub(super) identity: &'a Identity,
     pub(super) role: Role,
@@ -61,8 +61,8 @@ pub(super) struct Facts<'a> {
     pub(super) replication: &'a Replication,
 }
 
-impl<'a> Facts<'a> {
-    /// The facts of a room and a replica, and the room's outbox.
+impl<'a> Context<'a> {
+    /// The context of a room and a replica, and the room's outbox.
     pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
         let is_waking = room.is_waking();
         let has_server = room.has_server();
@@ -157,17 +157,22 @@ impl Rounds {
 
     /// A key was pressed. It counts if the round ran at the time stamp of the key event, and the player is within the
     /// limit on the [pace](crate::pace).
-    pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
-        let state = facts.state();
-        let me = facts.me();
+    pub(super) fn press(
+        &mut self,
+        key: Direction,
+        at: Instant,
+        context: &Context,
+    ) -> Option<Event> {
+        let state = context.state();
+        let me = context.me();
         let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
-            self.warm_up(key, facts);
+            self.warm_up(key, context);
             return None;
         };
-        let span = facts.replication.own_span()?;
+        let span = context.replication.own_span()?;
         // A time stamp from the future is a fault of the shell, and gains nothing.
-        let pressed_at = at.min(facts.now);
-        let at = facts.clock.shared(pressed_at);
+        let pressed_at = at.min(context.now);
+        let at = context.clock.shared(pressed_at);
         let since_start = at.saturating_since(span.starts_at);
         let is_early = since_start < party::late_start(record.settings, span.round.round_no)
             && stages::leads_alone(record, &Scores::of(state), me);
@@ -178,7 +183,7 @@ impl Rounds {
             return None;
         }
         let OwnRound { writer, rhythm, fouls, .. } = self.writers.get_mut(span.round)?;
-        let lights = Lights::of(facts.identity.room, record.settings, span.round);
+        let lights = Lights::of(context.identity.room, record.settings, span.round);
         if lights.is_some_and(|lights| !fouls.judge(lights, since_start)) {
             return None;
         }
@@ -198,61 +203,62 @@ impl Rounds {
 
     /// The next event that is due. The session handles it and polls again until it gets `None`. That loop ends, because
     /// a newly called stage has its deadlines in the future.
-    pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
-        let span = facts.state().round_span();
-        let event = self.reveal(span.map(|span| span.round), facts);
-        let event = event.or_else(|| self.amend_rules(facts));
-        let event = event.or_else(|| self.finality.poll(facts, out)).or_else(|| match span {
-            Some(span) => self.poll_round(span, facts, out),
-            None => self.poll_pause(facts, out),
+    pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
+        let span = context.state().round_span();
+        let event = self.reveal(span.map(|span| span.round), context);
+        let event = event.or_else(|| self.amend_rules(context));
+        let event = event.or_else(|| self.finality.poll(context, out)).or_else(|| match span {
+            Some(span) => self.poll_round(span, context, out),
+            None => self.poll_pause(context, out),
         });
         self.offered.take_if(|_| event.is_none());
         event
     }
 
     /// Commits this replica to its count, seals it, and as the host calls the result, when it is time.
-    fn poll_round(&mut self, span: Span, facts: &Facts, out: &mut Outbox) -> Option<Event> {
-        if let Some(event) = self.amend_round(span, facts).or_else(|| self.commit(span, facts, out))
+    fn poll_round(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
+        if let Some(event) =
+            self.amend_round(span, context).or_else(|| self.commit(span, context, out))
         {
             return Some(event);
         }
-        let own = facts.replication.own_span().unwrap_or(span);
+        let own = context.replication.own_span().unwrap_or(span);
         let times = [own.starts_at, own.ends_at, span.ends_at + limits::SEAL_GRACE];
-        let times = times.into_iter().chain(self.next_party_change(own, facts));
+        let times = times.into_iter().chain(self.next_party_change(own, context));
         times
-            .map(|at| facts.clock.local(at))
-            .filter(|&at| at > facts.now)
+            .map(|at| context.clock.local(at))
+            .filter(|&at| at > context.now)
             .for_each(|at| out.wake_at(at));
         // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
-        let knows_time = facts.role.host_link().is_none() || facts.clock.samples() > 0;
-        if !knows_time || facts.game_time() < span.ends_at + limits::SEAL_GRACE {
+        let knows_time = context.role.host_link().is_none() || context.clock.samples() > 0;
+        if !knows_time || context.game_time() < span.ends_at + limits::SEAL_GRACE {
             return None;
         }
-        self.finality.record_roster(span.round, facts.state().roster());
-        self.poll_sealing(span, facts, out).or_else(|| self.close_round(span, facts, out))
+        self.finality.record_roster(span.round, context.state().roster());
+        self.poll_sealing(span, context, out).or_else(|| self.close_round(span, context, out))
     }
 
     /// Commits this replica to the hash chains with which it proves its count of a round.
-    fn commit(&mut self, span: Span, facts: &Facts, out: &mut Outbox) -> Option<Event> {
-        if !facts.state().roster().contains(&facts.me()) || self.offered == Some(span.round) {
+    fn commit(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
+        if !context.state().roster().contains(&context.me()) || self.offered == Some(span.round) {
             return None;
         }
         if self.writers.get(span.round).is_none() {
             let length = span.ends_at.saturating_since(span.starts_at);
             let make =
-                || Writer::new(span.round, facts.identity.me, &facts.identity.secret, length);
-            let statement = self.writers.insert_with(facts.now, make)?.unsigned()?;
+                || Writer::new(span.round, context.identity.me, &context.identity.secret, length);
+            let statement = self.writers.insert_with(context.now, make)?.unsigned()?;
             out.command(Command::Sign { statement });
         }
-        self.writer(span.round).filter(|writer| !writer.is_known_to(facts.state()))?;
+        self.writer(span.round).filter(|writer| !writer.is_known_to(context.state()))?;
         Some(Event::Wrote(*self.offered.insert(span.round)))
     }
 
     /// When the Party rules next change whose presses count. The page shows that at once.
-    fn next_party_change(&self, span: Span, facts: &Facts) -> Option<GameTime> {
-        let settings = facts.state().stage().map(|it| it.settings).filter(|it| it.party())?;
-        let since_start = facts.game_time().saturating_since(span.starts_at);
-        let lights = Lights::of(facts.identity.room, settings, span.round);
+    fn next_party_change(&self, span: Span, context: &Context) -> Option<GameTime> {
+        let settings = context.state().stage().map(|it| it.settings).filter(|it| it.party())?;
+        let since_start = context.game_time().saturating_since(span.starts_at);
+        let lights = Lights::of(context.identity.room, settings, span.round);
         let waits = [
             party::late_start(settings, span.round.round_no).checked_sub(since_start),
             lights.map(|lights| lights.at(since_start).left),
@@ -265,10 +271,10 @@ impl Rounds {
         )
     }
 
-    /// Extends the waits for the others' counts by a span in which this page was deaf.
-    pub(super) fn excuse(&mut self, span: Duration, facts: &Facts) {
-        self.sealing.excuse(span, facts);
-        self.finality.excuse(span);
+    /// Extends the waits for the others' counts by a span in which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, span: Duration, context: &Context) {
+        self.sealing.extend_deadlines(span, context);
+        self.finality.extend_deadlines(span);
     }
 
     /// Gives a signature to the commitment that waits for it.
@@ -277,8 +283,8 @@ impl Rounds {
     }
 
     /// Forgets this replica's own entries of rounds that have long been missing from the state.
-    pub(super) fn expire(&mut self, facts: &Facts) {
-        self.writers.expire(facts.now, facts.state(), facts.identity.me);
+    pub(super) fn expire(&mut self, context: &Context) {
+        self.writers.expire(context.now, context.state(), context.identity.me);
     }
 
     pub(super) const fn finality(&self) -> &Finality {

@@ -2,7 +2,6 @@
 //! that the test plays, so each rule is seen by itself. Among real sessions, as in `session-tests` and the simulation,
 //! another rule often makes up for a broken one.
 
-mod deafness;
 mod features;
 mod hosts;
 mod meetings;
@@ -15,6 +14,7 @@ mod results;
 mod rounds;
 mod saved;
 mod script;
+mod stall;
 mod state;
 mod synchronisation;
 mod teams;

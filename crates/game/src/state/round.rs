@@ -62,7 +62,7 @@ impl Proofs {
     }
 
     /// The most presses that the replica can have by its commitment and its seal.
-    fn most_presses(&self) -> u64 {
+    fn max_presses(&self) -> u64 {
         self.commitments[0].most_presses.saturating_sub(self.unused.count).into()
     }
 }
@@ -119,7 +119,7 @@ impl Round {
         let (positive, negative) = self.count(replica);
         let presses = u64::from(positive) + u64::from(negative);
         let contradicts =
-            |proofs: &Proofs| proofs.has_two_commitments() || presses > proofs.most_presses();
+            |proofs: &Proofs| proofs.has_two_commitments() || presses > proofs.max_presses();
         self.proofs.get(&replica).is_some_and(contradicts)
     }
 

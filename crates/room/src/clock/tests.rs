@@ -183,7 +183,7 @@ fn a_guest_follows_a_host_whose_clock_stood_still_while_it_was_silent() {
 }
 
 #[test]
-fn the_late_pongs_of_a_deaf_host_do_not_move_the_clock() {
+fn the_late_pongs_of_a_stalled_host_do_not_move_the_clock() {
     let at = |millis: u64| Instant::from_micros(millis * 1_000);
     let shared = |millis: u64| RoomTime::from_micros(millis * 1_000);
     let mut clock = Clock::default();

@@ -193,8 +193,8 @@ impl Link {
         now >= self.started_at + limits::LINK_TIMEOUT
     }
 
-    /// Extends the time-out by a span in which this page was deaf. The start of the peer's silence moves as far.
-    pub(super) fn excuse(&mut self, span: Duration) {
+    /// Extends the time-out by a span in which this page was stalled. The start of the peer's silence moves as far.
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.started_at = self.started_at + span;
         self.restarted_for = self.restarted_for.map(|since| since + span);
     }

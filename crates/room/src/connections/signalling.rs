@@ -174,9 +174,9 @@ impl Signalling {
         }
     }
 
-    /// Extends the wait for each heartbeat by a span in which this page was deaf.
-    pub(crate) fn excuse(&mut self, span: Duration) {
-        self.sockets_mut().for_each(|socket| socket.excuse(span));
+    /// Extends the wait for each heartbeat by a span in which this page was stalled.
+    pub(crate) fn extend_deadlines(&mut self, span: Duration) {
+        self.sockets_mut().for_each(|socket| socket.extend_deadlines(span));
     }
 
     /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.

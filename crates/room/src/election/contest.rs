@@ -12,7 +12,7 @@ use protocol::id::PlayerId;
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
-use super::facts::Facts;
+use super::context::Context;
 use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -48,13 +48,16 @@ impl Contests {
     }
 
     /// Ends the contests whose rivals follow this host or are gone, and takes the claims whose pause is over.
-    pub(super) fn advance(&mut self, facts: &Facts, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
+    pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
         self.0.retain(|contest| {
-            facts.peers.iter().any(|(_, it)| it.player() == contest.rival && !it.follows(facts.me))
+            context
+                .peers
+                .iter()
+                .any(|(_, it)| it.player() == contest.rival && !it.follows(context.me))
         });
         let mut due = Vec::new();
         for contest in self.0.iter_mut().filter(|it| it.waiting.is_some()) {
-            if contest.pause_until > facts.now {
+            if contest.pause_until > context.now {
                 out.wake_at(contest.pause_until);
             } else {
                 due.extend(contest.waiting.take());
@@ -81,9 +84,9 @@ mod tests {
             if is_outbid_again {
                 contests.record(player(1), owners.now);
             }
-            let facts = owners.election_facts();
+            let context = owners.election_context();
             let out = &mut Outbox::default();
-            let due = [(); 2].map(|()| contests.advance(&facts, out).len());
+            let due = [(); 2].map(|()| contests.advance(&context, out).len());
             assert_eq!(due, [usize::from(!is_outbid_again), 0]);
         }
     }

@@ -181,7 +181,7 @@ impl Discovery {
         self.line.first() == Some(&me)
     }
 
-    pub(super) fn excuse(&mut self, span: Duration) {
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.patience_until = self.patience_until + span;
     }
 

@@ -7,7 +7,7 @@ use protocol::peer::Message;
 use protocol::time::Instant;
 
 use super::contest::Contests;
-use super::facts::Facts;
+use super::context::Context;
 use crate::limits;
 use crate::outbox::Outbox;
 
@@ -36,9 +36,9 @@ impl Hosting {
     }
 
     /// Asks a connected player to host.
-    pub(super) fn ask(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
-        if let Some(link) = facts.peers.with_player(player)
-            && !facts.state.is_display(player)
+    pub(super) fn ask(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
+        if let Some(link) = context.peers.with_player(player)
+            && !context.state.is_display(player)
         {
             self.asked = Some(player);
             out.send(link, Message::HandOver);
@@ -47,26 +47,28 @@ impl Hosting {
 
     /// Returns the successor if it is relayed and a beacon is due. An only guest needs no beacons, because nobody could
     /// confirm its [suspicion](super::suspicion).
-    pub(super) fn take_beacon(&mut self, facts: &Facts, out: &mut Outbox) -> Option<PlayerId> {
-        let successor = facts.presence().successor(facts.me.player)?;
-        let link = facts.peers.with_player(successor)?;
-        if !facts.peers.is_relayed(link) || facts.presence().players().len() <= 2 {
+    pub(super) fn take_beacon(&mut self, context: &Context, out: &mut Outbox) -> Option<PlayerId> {
+        let successor = context.presence().successor(context.me.player)?;
+        let link = context.peers.with_player(successor)?;
+        if !context.peers.is_relayed(link) || context.presence().players().len() <= 2 {
             return None;
         }
-        let pending = self.beacon_at.filter(|&at| at > facts.now);
-        out.wake_at(*self.beacon_at.insert(pending.unwrap_or(facts.now + limits::BEACON_INTERVAL)));
+        let pending = self.beacon_at.filter(|&at| at > context.now);
+        out.wake_at(
+            *self.beacon_at.insert(pending.unwrap_or(context.now + limits::BEACON_INTERVAL)),
+        );
         pending.is_none().then_some(successor)
     }
 
     /// Unless the application is urgent, asks a better host to take over: the former host if it was away only briefly,
     /// or any player if this host is a display, which has no buttons. The request is repeated, because a new arrival
     /// ignores it.
-    pub(super) fn advance(&mut self, facts: &Facts, out: &mut Outbox) {
-        let now = facts.now;
+    pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) {
+        let now = context.now;
         let returned = self
             .former
-            .filter(|former| facts.peers.iter().any(|(_, it)| former.is_back(it.replica(), now)));
-        if facts.conditions.is_urgent {
+            .filter(|former| context.peers.iter().any(|(_, it)| former.is_back(it.replica(), now)));
+        if context.conditions.is_urgent {
             // The former host gets its place back once the urgency is over, however long that takes.
             let until = now + limits::HAND_BACK_TIME;
             self.former = returned
@@ -74,15 +76,15 @@ impl Hosting {
                 .or(self.former);
             return;
         }
-        let is_display = |player| facts.state.is_display(player);
-        let mut players = facts.presence().players().iter().copied();
-        let anybody = players.find(|&player| is_display(facts.me.player) && !is_display(player));
+        let is_display = |player| context.state.is_display(player);
+        let mut players = context.presence().players().iter().copied();
+        let anybody = players.find(|&player| is_display(context.me.player) && !is_display(player));
         let returned = returned.map(|it| it.replica.player).filter(|&player| !is_display(player));
         let Some(heir) = returned.or(anybody) else { return };
         let ask_at = self.ask_at.filter(|&at| at > now);
         out.wake_at(*self.ask_at.insert(ask_at.unwrap_or(now + limits::HAND_BACK_INTERVAL)));
         if ask_at.is_none() {
-            self.ask(heir, facts, out);
+            self.ask(heir, context, out);
         }
     }
 }

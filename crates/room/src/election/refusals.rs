@@ -2,7 +2,7 @@
 
 use protocol::peer::Refusal;
 
-use super::facts::Facts;
+use super::context::Context;
 use crate::input::LinkId;
 use crate::role::Role;
 use crate::status::Ending;
@@ -21,21 +21,21 @@ pub(super) fn ending(
     id: LinkId,
     role: Role,
     is_incumbent: bool,
-    facts: &Facts,
+    context: &Context,
 ) -> Option<Ending> {
-    let (link, peer) = facts.connections.get(id).zip(facts.peers.get(id))?;
+    let (link, peer) = context.connections.get(id).zip(context.peers.get(id))?;
     let has_authority = match role {
         Role::Guest(host_link) => host_link == id,
         _ if peer.has_answered() => false,
         Role::Neither => {
-            let host = facts.state.host_term().map(|term| term.host.player);
+            let host = context.state.host_term().map(|term| term.host.player);
             link.is_offerer() && link.address().player().is_none_or(|it| Some(it) == host)
         }
         Role::Host => match refusal {
-            Refusal::Removed if facts.membership.has_followed(peer.player()) => true,
+            Refusal::Removed if context.membership.has_followed(peer.player()) => true,
             _ if !peer.said_it_hosts() => false,
             Refusal::Removed => !is_incumbent,
-            Refusal::Uninvited => !facts.peers.has_any_besides(peer.player()),
+            Refusal::Uninvited => !context.peers.has_any_besides(peer.player()),
             _ => false,
         },
     };

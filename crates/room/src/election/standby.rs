@@ -6,7 +6,7 @@ use core::time::Duration;
 use protocol::id::{Address, PlayerId};
 use protocol::time::Instant;
 
-use super::facts::Facts;
+use super::context::Context;
 use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -21,13 +21,13 @@ impl Standby {
     pub(super) fn advance(
         &mut self,
         host_link: LinkId,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> (Vec<LinkId>, Option<Address>) {
         let mut unused = Vec::new();
-        if facts.peers.has_refusals(host_link)
-            && facts.conditions.is_urgent
-            && facts
+        if context.peers.has_refusals(host_link)
+            && context.conditions.is_urgent
+            && context
                 .connections
                 .iter()
                 .any(|(id, it)| id != host_link && it.is_offerer() && !it.is_attempt())
@@ -35,12 +35,12 @@ impl Standby {
             // The host has lied. It would name another successor as soon as the present one leaves it.
             return (unused, None);
         }
-        let host = facts.peers.get(host_link).map(Peer::player);
-        let successor = host.and_then(|host| facts.presence().successor(host));
-        let successor = successor.filter(|&player| player != facts.me.player);
+        let host = context.peers.get(host_link).map(Peer::player);
+        let successor = host.and_then(|host| context.presence().successor(host));
+        let successor = successor.filter(|&player| player != context.me.player);
         let mut is_linked = false;
-        for (id, link) in facts.connections.iter() {
-            let peer = facts.peers.get(id);
+        for (id, link) in context.connections.iter() {
+            let peer = context.peers.get(id);
             let player = peer.map(Peer::player).or(link.address().player());
             if player == host {
                 // A second link to the host is closed once both sides know which one stays.
@@ -48,14 +48,14 @@ impl Standby {
                 is_linked = true;
                 // Until it answers, the successor may refuse the link, and would be dialled again and again.
                 self.0.take_if(|_| peer.is_some_and(Peer::has_answered));
-            } else if link.is_offerer() && link.is_older_than_an_attempt(facts.now) {
+            } else if link.is_offerer() && link.is_older_than_an_attempt(context.now) {
                 unused.push(id);
             }
         }
-        let may_dial = !is_linked && facts.connections.has_server();
+        let may_dial = !is_linked && context.connections.has_server();
         let dialled =
-            successor.filter(|&player| may_dial && self.take_dial(player, facts.now, out));
-        (unused, dialled.map(|player| Address::Player { game: facts.room, player }))
+            successor.filter(|&player| may_dial && self.take_dial(player, context.now, out));
+        (unused, dialled.map(|player| Address::Player { game: context.room, player }))
     }
 
     /// Whether `player` may be dialled now; if so, records the attempt. The backoff grows, as there may be no path.

@@ -32,7 +32,7 @@ use protocol::peer::Message;
 use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
-use super::facts::Facts;
+use super::context::Context;
 use super::io::Event;
 use crate::connections::Link;
 use crate::input::LinkId;
@@ -65,19 +65,19 @@ pub(super) enum Finding {
 
 impl Suspicion {
     /// How often a guest pings a link's peer. While the host is silent, the guest tests its other links more often.
-    pub(super) fn pace(&self, link: LinkId, host_link: LinkId, facts: &Facts) -> PingPace {
-        let host = facts.peers.get(host_link).map(Peer::liveness);
-        let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= facts.now);
+    pub(super) fn pace(&self, link: LinkId, host_link: LinkId, context: &Context) -> PingPace {
+        let host = context.peers.get(host_link).map(Peer::liveness);
+        let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= context.now);
         if link != host_link {
             let is_silent = host.is_some_and(|host| is_past(host.suspicious_from()))
-                && !facts.peers.is_relayed(link);
+                && !context.peers.is_relayed(link);
             PingPace::WhenQuiet(if is_silent { limits::PING_RETRY } else { limits::STANDBY_QUIET })
-        } else if !facts.knows_time() {
+        } else if !context.knows_time() {
             PingPace::ClockBurst
-        } else if !facts.conditions.is_urgent && self.asked_by.is_none() {
+        } else if !context.conditions.is_urgent && self.asked_by.is_none() {
             PingPace::Clock
-        } else if is_successor(facts) {
-            let is_only_guest = facts.presence().players().len() <= 2;
+        } else if is_successor(context) {
+            let is_only_guest = context.presence().players().len() <= 2;
             PingPace::Watch(if is_only_guest {
                 limits::LONE_WATCH_QUIET
             } else {
@@ -105,18 +105,18 @@ impl Suspicion {
     pub(super) fn advance(
         &mut self,
         host_link: LinkId,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
-        let host = facts.peers.get(host_link)?.liveness();
-        let term = facts.state.host_term()?;
+        let host = context.peers.get(host_link)?.liveness();
+        let term = context.state.host_term()?;
         if host.silent_since().is_none() {
             self.asked_by = None;
-        } else if is_successor(facts) {
-            return self.ask(term, host_link, host, facts, out);
+        } else if is_successor(context) {
+            return self.ask(term, host_link, host, context, out);
         } else if self.asked_by.is_some()
-            && is_due(host.confirmed_from(), facts.now, out)
-            && let Some(link) = self.asked_by.take().filter(|&it| facts.peers.get(it).is_some())
+            && is_due(host.confirmed_from(), context.now, out)
+            && let Some(link) = self.asked_by.take().filter(|&it| context.peers.get(it).is_some())
         {
             out.send_live(link, &Message::Suspect(term));
         }
@@ -129,7 +129,7 @@ impl Suspicion {
         term: Term,
         host_link: LinkId,
         host: &Liveness,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
         let (due, interval) = if host.is_relayed() {
@@ -138,16 +138,16 @@ impl Suspicion {
             (host.overdue_from(), limits::WATCH_RETRY)
         };
         let due = due.map(|at| at.max(self.next_question));
-        if !is_watched(host_link, facts) || !is_due(due, facts.now, out) {
+        if !is_watched(host_link, context) || !is_due(due, context.now, out) {
             return None;
         }
-        self.next_question = facts.now + interval;
+        self.next_question = context.now + interval;
         out.wake_at(self.next_question);
-        let is_certain = self.is_certain(host, facts.now);
+        let is_certain = self.is_certain(host, context.now);
         if host.is_relayed() && !is_certain {
             return Some(Event::Echo);
         }
-        for (link, peer) in facts.peers.iter() {
+        for (link, peer) in context.peers.iter() {
             if link != host_link && (is_certain || !peer.liveness().is_relayed()) {
                 out.send_live(link, &Message::Suspect(term));
             }
@@ -179,26 +179,26 @@ impl Suspicion {
         link: LinkId,
         term: Term,
         host_link: LinkId,
-        facts: &Facts,
+        context: &Context,
     ) -> Option<Finding> {
-        if facts.state.host_term() != Some(term) || host_link == link {
+        if context.state.host_term() != Some(term) || host_link == link {
             return None;
         }
-        let host = facts.peers.get(host_link)?.liveness();
-        if is_successor(facts) {
-            let may_stall = host.is_relayed() || facts.peers.is_relayed(link);
+        let host = context.peers.get(host_link)?.liveness();
+        if is_successor(context) {
+            let may_stall = host.is_relayed() || context.peers.is_relayed(link);
             let is_lost = if may_stall {
-                self.is_certain(host, facts.now)
+                self.is_certain(host, context.now)
             } else {
-                host.suspicious_from()? <= facts.now
+                host.suspicious_from()? <= context.now
             };
             return is_lost.then_some(Finding::HostLost);
         }
         self.asked_by = Some(link);
         // If each question led to a ping, another guest could make this one flood the host.
-        let is_due = self.probed_at.is_none_or(|at| at + limits::WATCH_QUIET <= facts.now);
+        let is_due = self.probed_at.is_none_or(|at| at + limits::WATCH_QUIET <= context.now);
         (host.silent_since().is_none() && is_due).then(|| {
-            self.probed_at = Some(facts.now);
+            self.probed_at = Some(context.now);
             Finding::Doubt
         })
     }
@@ -206,30 +206,30 @@ impl Suspicion {
 
 /// The deferred claims that are now due: the successor's claim as soon as a [watched](is_watched) host is silent or has
 /// lied, and any member's claim once the host is lost.
-pub(super) fn due_claims(role: Role, facts: &Facts, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
+pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
     let (host, has_lied) = match role {
-        Role::Guest(link) if is_watched(link, facts) => {
-            (facts.peers.get(link), facts.peers.has_refusals(link))
+        Role::Guest(link) if is_watched(link, context) => {
+            (context.peers.get(link), context.peers.has_refusals(link))
         }
         Role::Guest(_) | Role::Host => return Vec::new(),
         Role::Neither => (None, false),
     };
     let trusted = if has_lied { None } else { host };
-    let Some(due) = trusted.map_or(Some(facts.now), |it| it.liveness().suspicious_from()) else {
+    let Some(due) = trusted.map_or(Some(context.now), |it| it.liveness().suspicious_from()) else {
         return Vec::new();
     };
     let mut claims = Vec::new();
-    for (link, peer) in facts.peers.iter().filter(|(_, peer)| peer.claims_to_host()) {
+    for (link, peer) in context.peers.iter().filter(|(_, peer)| peer.claims_to_host()) {
         // A host that has lied may have named another successor since this player made its standby link.
         let is_next = |host: &Peer| {
-            facts.presence().successor(host.player()) == Some(peer.player())
-                || (has_lied && facts.connections.get(link).is_some_and(Link::is_offerer))
+            context.presence().successor(host.player()) == Some(peer.player())
+                || (has_lied && context.connections.get(link).is_some_and(Link::is_offerer))
         };
-        let claim = peer.claim().filter(|claim| Some(claim.term) > facts.state.host_term());
+        let claim = peer.claim().filter(|claim| Some(claim.term) > context.state.host_term());
         if let Some(claim) = claim
-            && facts.state.is_member(peer.player())
+            && context.state.is_member(peer.player())
             && host.is_none_or(is_next)
-            && is_due(Some(due), facts.now, out)
+            && is_due(Some(due), context.now, out)
         {
             claims.push((link, claim));
         }
@@ -239,8 +239,8 @@ pub(super) fn due_claims(role: Role, facts: &Facts, out: &mut Outbox) -> Vec<(Li
 
 /// Whether the time-out of the link to the host is too long to wait for: while the application is urgent, and on
 /// the relay.
-fn is_watched(host_link: LinkId, facts: &Facts) -> bool {
-    facts.conditions.is_urgent || facts.peers.is_relayed(host_link)
+fn is_watched(host_link: LinkId, context: &Context) -> bool {
+    context.conditions.is_urgent || context.peers.is_relayed(host_link)
 }
 
 /// Whether a time has come. If it is still to come, the session is woken then.
@@ -253,7 +253,7 @@ fn is_due(at: Option<Instant>, now: Instant, out: &mut Outbox) -> bool {
 }
 
 /// Whether this guest takes over if the host is lost.
-fn is_successor(facts: &Facts) -> bool {
-    let host = facts.state.host_term().map(|term| term.host.player);
-    host.and_then(|host| facts.presence().successor(host)) == Some(facts.me.player)
+fn is_successor(context: &Context) -> bool {
+    let host = context.state.host_term().map(|term| term.host.player);
+    host.and_then(|host| context.presence().successor(host)) == Some(context.me.player)
 }

@@ -73,7 +73,7 @@ fn a_claim_is_one_of_members_if_its_sender_and_its_holder_are() {
     let are_members = |(sender, holder)| {
         let sender = owners.peers.get(owners.link(sender)).unwrap();
         owners
-            .election_facts()
+            .election_context()
             .case(sender, Some(claim(term(2, holder))), Via::Claim, Position::Host)
             .are_members
     };
@@ -86,13 +86,13 @@ fn a_term_is_over_once_its_holder_is_removed_or_has_loaded_its_page_again() {
     owners.state.merge(&removal(1));
     owners.connect(2, &Hello { incarnation: 1, ..hello(2, None) }, true);
     owners.identity.me.incarnation = 1;
-    let facts = owners.election_facts();
-    assert_eq!([0, 1, 2, 3].map(|host| facts.is_over(term(2, host))), [true, true, true, false]);
-    assert!(!facts.is_over(Term { number: 2, host: Replica { incarnation: 1, ..replica(3) } }));
+    let context = owners.election_context();
+    assert_eq!([0, 1, 2, 3].map(|host| context.is_over(term(2, host))), [true, true, true, false]);
+    assert!(!context.is_over(Term { number: 2, host: Replica { incarnation: 1, ..replica(3) } }));
 }
 
 fn step(election: &mut Election, owners: &Owners, input: Input) -> Vec<Event> {
-    election.step(input, &owners.election_facts(), &mut Outbox::default())
+    election.step(input, &owners.election_context(), &mut Outbox::default())
 }
 
 /// A guest of player 0 among three players, which has just lost its host. Also returns the events of the loss.
@@ -183,9 +183,9 @@ fn a_second_link_to_the_host_is_no_rival_and_takes_the_place_of_the_first() {
     let first = owners.link(0);
     let second = owners.connect(0, &hello(0, Some(term(1, 0))), true);
     let mut election = Election::new(limits::TERMS, owners.now);
-    let facts = owners.election_facts();
-    election.become_guest(first, &facts);
-    assert_eq!(election.position(second, player(0), &facts), Position::GuestOnOtherLink);
-    election.close(first, &facts);
+    let context = owners.election_context();
+    election.become_guest(first, &context);
+    assert_eq!(election.position(second, player(0), &context), Position::GuestOnOtherLink);
+    election.close(first, &context);
     assert_eq!(election.role(), Role::Guest(second));
 }

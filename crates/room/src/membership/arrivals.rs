@@ -8,7 +8,7 @@ use protocol::limits::PLAYERS;
 use protocol::membership::Member;
 use protocol::peer::{Hello, Message};
 
-use super::{Facts, Membership};
+use super::{Context, Membership};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::output::RefusalReason;
@@ -43,22 +43,22 @@ impl Membership {
         id: LinkId,
         hello: &Hello,
         is_invited: bool,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Result<Arrival, RefusalReason> {
         let player = hello.replica().player;
-        if facts.state.is_removed(player) {
+        if context.state.is_removed(player) {
             if peers::hosts(hello) {
-                let removals = facts.state.removal(player).copied().into_iter().collect();
+                let removals = context.state.removal(player).copied().into_iter().collect();
                 out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
             }
             return Err(RefusalReason::Removed);
         }
-        let was_member = facts.state.is_member(player);
+        let was_member = context.state.is_member(player);
         let is_known = was_member || is_invited;
         let is_outdated =
-            facts.conditions.required_feature.is_some_and(|it| !hello.features().contains(it));
-        let reception = match facts.role {
+            context.conditions.required_feature.is_some_and(|it| !hello.features().contains(it));
+        let reception = match context.role {
             Role::Host if is_outdated => Reception::Refused(RefusalReason::Outdated),
             Role::Neither if !is_known => Reception::Stranger,
             Role::Host | Role::Guest(_) | Role::Neither => Reception::Accepted { is_known },
@@ -68,16 +68,20 @@ impl Membership {
     }
 
     /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
-    pub(crate) fn enrol(&self, peer: &Peer, facts: &Facts) -> Result<Option<Delta>, RefusalReason> {
+    pub(crate) fn enrol(
+        &self,
+        peer: &Peer,
+        context: &Context,
+    ) -> Result<Option<Delta>, RefusalReason> {
         let player = peer.player();
-        let state = facts.state;
+        let state = context.state;
         if state.is_member(player) {
             Ok(None)
         } else if state.is_removed(player) {
             Err(RefusalReason::Removed)
         } else if !peer.is_invited(self.codes.present()) {
             Err(RefusalReason::Uninvited)
-        } else if facts.conditions.is_closed {
+        } else if context.conditions.is_closed {
             Err(RefusalReason::Closed)
         } else if self.presence.players().len() >= PLAYERS || state.is_full() {
             Err(RefusalReason::Full)

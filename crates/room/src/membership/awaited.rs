@@ -36,7 +36,7 @@ impl Awaited {
         *self = Self::new(core::mem::take(&mut self.lost), now);
     }
 
-    pub(super) fn excuse(&mut self, span: Duration) {
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.until = self.until + span;
     }
 

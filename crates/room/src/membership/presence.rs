@@ -8,7 +8,7 @@ use protocol::id::PlayerId;
 use protocol::peer::Present;
 use protocol::time::Instant;
 
-use super::{Facts, Membership};
+use super::{Context, Membership};
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::Event;
@@ -110,31 +110,36 @@ impl Membership {
     }
 
     /// As the host: counts who is connected. Returns `None` if that has not changed.
-    pub(crate) fn count_presence(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Turnover> {
-        if !facts.role.is_host() {
+    pub(crate) fn count_presence(
+        &mut self,
+        context: &Context,
+        out: &mut Outbox,
+    ) -> Option<Turnover> {
+        if !context.role.is_host() {
             return None;
         }
-        let is_connected = |&it: &PlayerId| it == self.me || facts.peers.with_player(it).is_some();
-        let (mut players, displays): (Vec<_>, Vec<_>) = (facts.state.members().into_iter())
+        let is_connected =
+            |&it: &PlayerId| it == self.me || context.peers.with_player(it).is_some();
+        let (mut players, displays): (Vec<_>, Vec<_>) = (context.state.members().into_iter())
             .filter(is_connected)
-            .partition(|&player| !facts.state.is_display(player));
+            .partition(|&player| !context.state.is_display(player));
         // The list is also the line of succession, so displays come last.
         players.extend(displays);
         if players == self.presence.players {
             return None;
         }
         if self.presence.is_alone(self.me) {
-            self.awaited.wait_for_lost(facts.now);
+            self.awaited.wait_for_lost(context.now);
             // If this host reloaded from a save in which it was alone, it would not look for its successor.
             out.saving.save_at_once();
         }
-        Some(self.set_presence(players, facts, out))
+        Some(self.set_presence(players, context, out))
     }
 
     /// As the host: who is connected, and how well.
-    pub(crate) fn report(&self, facts: &Facts) -> Vec<Present> {
+    pub(crate) fn report(&self, context: &Context) -> Vec<Present> {
         let present = |&player: &PlayerId| {
-            let round_trip_ms = self.round_trip(player, facts.role, facts.peers).map(in_millis);
+            let round_trip_ms = self.round_trip(player, context.role, context.peers).map(in_millis);
             Present { player, round_trip_ms, ready: false }
         };
         self.presence.players.iter().map(present).collect()
@@ -144,11 +149,11 @@ impl Membership {
     pub(crate) fn receive_report(
         &mut self,
         report: &[Present],
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Turnover {
         self.presence.report = report.to_vec();
-        self.set_presence(report.iter().map(|present| present.player).collect(), facts, out)
+        self.set_presence(report.iter().map(|present| present.player).collect(), context, out)
     }
 
     /// The last round trip between a player and the host: of this player's own link, or as the host has reported it.
@@ -182,7 +187,7 @@ impl Membership {
     fn set_presence(
         &mut self,
         players: Vec<PlayerId>,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Turnover {
         let before = core::mem::replace(&mut self.presence.players, players);
@@ -198,13 +203,13 @@ impl Membership {
         }
         for &player in &came {
             if !self.presence.take_back(player)
-                && let Some(name) = facts.state.announced_name(player)
+                && let Some(name) = context.state.announced_name(player)
             {
                 out.event(Event::Joined { name });
             }
         }
-        let members = left.iter().filter(|&&player| facts.state.is_member(player));
-        self.presence.departures.extend(members.map(|&it| (it, facts.now + limits::RELOAD_TIME)));
+        let members = left.iter().filter(|&&player| context.state.is_member(player));
+        self.presence.departures.extend(members.map(|&it| (it, context.now + limits::RELOAD_TIME)));
         Turnover { came, left }
     }
 }

@@ -10,7 +10,7 @@ use protocol::membership::Member;
 use protocol::peer::Hello;
 use protocol::stage::Claim;
 
-use super::{Facts, Membership};
+use super::{Context, Membership};
 use crate::identity::Identity;
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -90,12 +90,12 @@ impl Membership {
         &mut self,
         statement: Statement,
         signed_by: SignedBy,
-        facts: &Facts,
+        context: &Context,
     ) -> Option<Delta> {
         if Member::statement(self.me) == statement {
             self.request = Some(signed_by);
             // The player who made the room entered itself as a member before its request was signed.
-            let own = facts.state.member(self.me).filter(|own| own.request.is_none())?;
+            let own = context.state.member(self.me).filter(|own| own.request.is_none())?;
             let members = Vec::from([Member { request: self.request, ..own }]);
             Some(Delta { members, ..Delta::default() })
         } else if self.profile.statement(self.me) == statement {
@@ -103,7 +103,7 @@ impl Membership {
             Some(self.profile_delta())
         } else {
             let removal = self.sign_removal(statement, signed_by)?;
-            facts.role.is_host().then_some(removal)
+            context.role.is_host().then_some(removal)
         }
     }
 }

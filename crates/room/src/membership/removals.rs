@@ -8,7 +8,7 @@ use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::membership::Removal;
 
-use super::{Facts, Membership};
+use super::{Context, Membership};
 use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -26,11 +26,11 @@ pub(crate) enum OwnRemoval {
 
 impl Membership {
     /// As the host: asks the shell to sign the removal of a player.
-    pub(crate) fn order_removal(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
-        if facts.role.is_host()
+    pub(crate) fn order_removal(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
+        if context.role.is_host()
             && player != self.me
-            && facts.state.is_member(player)
-            && let Some(term) = facts.state.host_term()
+            && context.state.is_member(player)
+            && let Some(term) = context.state.host_term()
         {
             self.removals.push((player, term));
             out.command(Command::Sign { statement: Removal::statement(player, term) });
@@ -75,14 +75,14 @@ impl Membership {
         &self,
         id: LinkId,
         delta: &Delta,
-        facts: &Facts,
+        context: &Context,
     ) -> Option<OwnRemoval> {
         let signer = delta.removals.iter().find(|it| it.player == self.me)?.term.host.player;
-        if facts.peers.get(id)?.has_answered() {
+        if context.peers.get(id)?.has_answered() {
             return None;
         }
         let is_believed =
-            facts.role.is_host() && self.has_followed(signer) && facts.state.is_member(signer);
+            context.role.is_host() && self.has_followed(signer) && context.state.is_member(signer);
         Some(if is_believed { OwnRemoval::Believed } else { OwnRemoval::Ignored })
     }
 

@@ -12,12 +12,12 @@ fn a_newcomer_needs_the_invite_code_and_an_open_room_and_a_member_neither() {
     owners.state.merge(&removal(2));
     let links = [(1, false), (2, true), (3, false), (4, true)]
         .map(|(it, is_invited)| owners.connect(it, &hello(it, None), is_invited));
-    let (membership, facts) = owners.membership();
+    let (membership, context) = owners.membership();
     let seats = |is_closed| {
-        let facts =
-            Facts { conditions: &Conditions { is_closed, ..Conditions::default() }, ..facts };
+        let context =
+            Context { conditions: &Conditions { is_closed, ..Conditions::default() }, ..context };
         links.map(|link| {
-            let entry = membership.enrol(facts.peers.get(link).unwrap(), &facts);
+            let entry = membership.enrol(context.peers.get(link).unwrap(), &context);
             entry.map(|entry| entry.map(|delta| delta.members[0].seat))
         })
     };
@@ -34,19 +34,19 @@ fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
         let mut owners = Owners::new(0, 2);
         let mut out = Outbox::default();
         owners.peers.remove(owners.link(1));
-        let (membership, facts) = owners.membership();
+        let (membership, context) = owners.membership();
         assert!(
-            membership.count_presence(&facts, &mut out).is_some()
-                && membership.count_presence(&facts, &mut out).is_none()
+            membership.count_presence(&context, &mut out).is_some()
+                && membership.count_presence(&context, &mut out).is_none()
         );
         if comes_back {
             owners.connect(1, &hello(1, None), true);
         }
-        let (membership, facts) = owners.membership();
-        assert_eq!(membership.count_presence(&facts, &mut out).is_some(), comes_back);
-        membership.advance(facts.now + limits::RELOAD_TIME - MICRO, facts.state, &mut out);
+        let (membership, context) = owners.membership();
+        assert_eq!(membership.count_presence(&context, &mut out).is_some(), comes_back);
+        membership.advance(context.now + limits::RELOAD_TIME - MICRO, context.state, &mut out);
         assert_eq!(out.take_all(), []);
-        membership.advance(facts.now + limits::RELOAD_TIME, facts.state, &mut out);
+        membership.advance(context.now + limits::RELOAD_TIME, context.state, &mut out);
         assert_eq!(matches!(out.take_all()[..], [Output::Event(Event::Left { .. })]), !comes_back);
     }
 }
@@ -57,10 +57,10 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
     let statement = protocol::membership::Removal::statement(player(1), signed.removals[0].term);
     for role in [Role::Host, Role::Neither] {
         let mut owners = Owners { role, ..Owners::new(0, 2) };
-        let (membership, facts) = owners.membership();
-        assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &facts), None);
-        membership.order_removal(player(1), &facts, &mut Outbox::default());
-        let written = membership.sign(statement, signed.removals[0].signed_by, &facts);
+        let (membership, context) = owners.membership();
+        assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &context), None);
+        membership.order_removal(player(1), &context, &mut Outbox::default());
+        let written = membership.sign(statement, signed.removals[0].signed_by, &context);
         assert_eq!(written.as_ref(), role.is_host().then_some(&signed));
     }
 }
@@ -79,9 +79,9 @@ fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
 #[test]
 fn every_goodbye_is_remembered() {
     let mut owners = Owners::new(0, 3);
-    let (membership, facts) = owners.membership();
+    let (membership, context) = owners.membership();
     for index in [1, 2] {
-        membership.record_goodbye(player(index), facts.state);
+        membership.record_goodbye(player(index), context.state);
     }
     assert!(membership.presence.has_left(player(1)) && membership.presence.has_left(player(2)));
 }
@@ -103,8 +103,8 @@ fn a_player_without_a_host_shows_no_round_trips() {
     let time = limits::FIRST_TIME;
     owners.peers.answer_ping(link, 0, Some(40), time, &mut Outbox::default());
     for role in [Role::Host, Role::Neither] {
-        let (membership, facts) = owners.membership();
-        let round_trip = membership.round_trip(player(1), role, facts.peers);
+        let (membership, context) = owners.membership();
+        let round_trip = membership.round_trip(player(1), role, context.peers);
         assert_eq!(round_trip.is_some(), role.is_host());
     }
 }
@@ -112,9 +112,9 @@ fn a_player_without_a_host_shows_no_round_trips() {
 #[test]
 fn a_new_host_is_recorded_however_many_forgotten_hosts_came_before() {
     let mut owners = Owners::new(1, 3);
-    let (membership, facts) = owners.membership();
+    let (membership, context) = owners.membership();
     for host in [0].into_iter().chain(10..10 + 2 * limits::MEMBERS as u64).chain([2]) {
-        membership.record_host(player(host), facts.state);
+        membership.record_host(player(host), context.state);
     }
     assert!(membership.has_followed(player(0)) && membership.has_followed(player(2)));
     assert!(membership.followed().len() <= limits::MEMBERS);
@@ -125,11 +125,11 @@ fn an_order_to_remove_a_player_ends_with_its_signature_or_its_term() {
     let signed_by = removal(1).removals[0].signed_by;
     let statement = protocol::membership::Removal::statement(player(1), term(1, 0));
     let mut owners = Owners::new(0, 2);
-    let (membership, facts) = owners.membership();
-    membership.order_removal(player(1), &facts, &mut Outbox::default());
-    let written = [(); 2].map(|()| membership.sign(statement, signed_by, &facts));
+    let (membership, context) = owners.membership();
+    membership.order_removal(player(1), &context, &mut Outbox::default());
+    let written = [(); 2].map(|()| membership.sign(statement, signed_by, &context));
     assert_eq!(written, [Some(removal(1)), None]);
-    membership.order_removal(player(1), &facts, &mut Outbox::default());
-    membership.begin_hosting(term(3, 0), &facts);
-    assert_eq!(membership.sign(statement, signed_by, &facts), None);
+    membership.order_removal(player(1), &context, &mut Outbox::default());
+    membership.begin_hosting(term(3, 0), &context);
+    assert_eq!(membership.sign(statement, signed_by, &context), None);
 }

@@ -47,8 +47,8 @@ impl Allowance {
         }
     }
 
-    /// Makes room for what the peer may have sent while this page was deaf.
-    pub(super) fn excuse(&mut self, now: Instant, span: Duration) {
+    /// Makes room for what the peer may have sent while this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
         let Self {
             messages,
             pings,

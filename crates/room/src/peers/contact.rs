@@ -108,13 +108,13 @@ impl Contact {
         }
     }
 
-    /// Extends the time-out and the allowances by a span in which this page was deaf.
-    pub(super) fn excuse(&mut self, now: Instant, span: Duration) {
-        self.allowance.excuse(now, span);
+    /// Extends the time-out and the allowances by a span in which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
+        self.allowance.extend_deadlines(now, span);
         match &mut self.progress {
             Progress::Negotiating(_) => {}
-            Progress::Greeting(greeting) => greeting.excuse(span),
-            Progress::Established(peer) => peer.liveness.excuse(span),
+            Progress::Greeting(greeting) => greeting.extend_deadlines(span),
+            Progress::Established(peer) => peer.liveness.extend_deadlines(span),
         }
     }
 

@@ -44,8 +44,8 @@ impl Greeting {
         self.since
     }
 
-    /// Extends the time for the handshake by a span in which this page was deaf.
-    pub(super) fn excuse(&mut self, span: Duration) {
+    /// Extends the time for the handshake by a span in which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.since = self.since + span;
     }
 

@@ -85,9 +85,9 @@ impl Peers {
         }
     }
 
-    /// Extends all time-outs and allowances by a span in which this page was deaf.
-    pub(crate) fn excuse(&mut self, now: Instant, span: Duration) {
-        self.contacts.iter_mut().for_each(|(_, contact)| contact.excuse(now, span));
+    /// Extends all time-outs and allowances by a span in which this page was stalled.
+    pub(crate) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
+        self.contacts.iter_mut().for_each(|(_, contact)| contact.extend_deadlines(now, span));
     }
 
     /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.

@@ -132,8 +132,8 @@ impl Liveness {
         self.pinged_at = None;
     }
 
-    /// Leaves a span in which this page was deaf out of the peer's silence.
-    pub(super) fn excuse(&mut self, span: Duration) {
+    /// Leaves a span in which this page was stalled out of the peer's silence.
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
 

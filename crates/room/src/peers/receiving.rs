@@ -16,7 +16,7 @@ use protocol::wire::{self, Decoded};
 
 use super::contact::Contact;
 use super::unverified::Unverified;
-use super::verification::{self, Facts};
+use super::verification::{self, Context};
 use super::{Peer, Peers};
 use crate::connections::Connections;
 use crate::input::LinkId;
@@ -61,10 +61,10 @@ impl Peers {
         id: LinkId,
         channel: Channel,
         bytes: &'a [u8],
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Result<Option<Read<'a>>, RefusalReason> {
-        let now = facts.now;
+        let now = context.now;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         let player = contact.peer_mut().map(|peer| {
             peer.liveness.record_message(now);
@@ -84,14 +84,14 @@ impl Peers {
         if let Some(data) = application::data(bytes).filter(|_| player.is_some()) {
             return Ok(Some(Read::Data(data)));
         }
-        let mut message = match wire::decode(bytes, facts.host_link == Some(id))? {
+        let mut message = match wire::decode(bytes, context.host_link == Some(id))? {
             Decoded::Message(message) => message,
             // An extension of a later version may use either channel.
             Decoded::Notices(known)
                 if player.is_some() && (channel == Channel::Control || known.is_empty()) =>
             {
-                let is_from_host =
-                    facts.host_link == Some(id) || contact.peer().is_some_and(Peer::claims_to_host);
+                let is_from_host = context.host_link == Some(id)
+                    || contact.peer().is_some_and(Peer::claims_to_host);
                 if !is_from_host && !known.is_empty() && !contact.allowance.admit_notice(now) {
                     return Err(RefusalReason::Flood);
                 }
@@ -107,9 +107,9 @@ impl Peers {
         } else if !is_in_place(&message, channel, player.is_some()) {
             return Err(RefusalReason::OutOfPlace);
         }
-        let (checks, cost) = verification::checks(facts, contact.greeting(), &message)?;
+        let (checks, cost) = verification::checks(context, contact.greeting(), &message)?;
         // A host forwards a guest's proofs, so it accepts only half as many as the other guests accept from the host.
-        let cost = if facts.guests > 1 { 2 * cost } else { cost };
+        let cost = if context.guests > 1 { 2 * cost } else { cost };
         // Before a peer has proved who it is, it sends one message with signatures.
         if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
             return Err(RefusalReason::Flood);

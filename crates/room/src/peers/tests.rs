@@ -24,7 +24,7 @@ fn read(
     channel: Channel,
     message: &Message,
 ) -> Result<Option<Message>, RefusalReason> {
-    let facts = Facts {
+    let context = Context {
         now: owners.now,
         room: ROOM,
         state: &owners.state,
@@ -33,7 +33,7 @@ fn read(
         host_link: None,
     };
     let bytes = peer::encode(message).expect("it is small");
-    let read = owners.peers.read(LINK, channel, &bytes, &facts, &mut Outbox::default())?;
+    let read = owners.peers.read(LINK, channel, &bytes, &context, &mut Outbox::default())?;
     Ok(read
         .map(|read| if let Read::Message(message) = read { message } else { panic!("{read:?}") }))
 }

@@ -17,7 +17,7 @@ use crate::output::RefusalReason;
 use crate::state::RoomState;
 
 /// What a message is checked against.
-pub(crate) struct Facts<'a> {
+pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) room: RoomId,
     pub(crate) state: &'a RoomState,
@@ -31,11 +31,11 @@ pub(crate) struct Facts<'a> {
 /// The signatures that a message carries, and the cost of checking the message, counted in signatures. Signed messages
 /// come on the control channel only.
 pub(super) fn checks(
-    facts: &Facts,
+    context: &Context,
     greeting: Option<&Greeting>,
     message: &Message,
 ) -> Result<(Vec<Check>, usize), RefusalReason> {
-    let mut checks = Checks { room: facts.room, held: facts.state, list: Vec::new(), work: 0 };
+    let mut checks = Checks { room: context.room, held: context.state, list: Vec::new(), work: 0 };
     match message {
         Message::Proof { signature, .. } => {
             let awaited = greeting.and_then(Greeting::awaited_proof);
@@ -47,7 +47,7 @@ pub(super) fn checks(
         Message::Digest(digest) => checks.add_claim(digest.claim)?,
         Message::Delta(delta) | Message::Push { delta, .. } => {
             checks.add_delta(delta)?;
-            (facts.add_checks)(delta, &mut checks)?;
+            (context.add_checks)(delta, &mut checks)?;
         }
         // The signatures of a hello are checked with the proof that follows it.
         Message::Hello(_)

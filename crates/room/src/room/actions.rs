@@ -32,7 +32,7 @@ impl Room {
 
     /// As the host: removes a player, who cannot return.
     pub fn remove(&mut self, app: &dyn Application, player: PlayerId) {
-        self.with_membership(app, |it, facts, out| it.order_removal(player, facts, out));
+        self.with_membership(app, |it, context, out| it.order_removal(player, context, out));
     }
 
     /// As the host: makes a new invite code, so that old invitations admit nobody new. The application must then
@@ -114,7 +114,7 @@ impl Room {
 
     /// As the host: tells a guest who is connected. The room does so by itself whenever the list changes.
     pub fn send_presence(&mut self, app: &dyn Application, link: LinkId) {
-        let players = self.with_membership(app, |it, facts, _| it.report(facts));
+        let players = self.with_membership(app, |it, context, _| it.report(context));
         app.send_presence(self, link, players);
     }
 
@@ -148,8 +148,8 @@ impl Room {
 
     /// Whether this player stays the host whatever the peer of a link says, because it has a group that works.
     pub fn is_incumbent_against(&mut self, app: &dyn Application, link: LinkId) -> bool {
-        self.with_election(app.state(), &app.conditions(), |it, facts, _| {
-            it.is_incumbent_against(link, facts)
+        self.with_election(app.state(), &app.conditions(), |it, context, _| {
+            it.is_incumbent_against(link, context)
         })
     }
 

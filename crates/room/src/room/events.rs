@@ -93,9 +93,9 @@ impl Room {
 impl Room {
     pub(crate) fn elect(&mut self, app: &mut dyn Application, input: election::Input) {
         let conditions = app.conditions();
-        for event in self
-            .with_election(app.state(), &conditions, |it, facts, out| it.step(input, facts, out))
-        {
+        for event in self.with_election(app.state(), &conditions, |it, context, out| {
+            it.step(input, context, out)
+        }) {
             self.route_election(app, event);
         }
     }
@@ -147,7 +147,7 @@ impl Room {
     fn begin_hosting(&mut self, app: &mut dyn Application, term: Term) {
         self.clock.restart_if_used_up(self.now);
         self.connections.set_hosting(self.now, true);
-        let first = self.with_membership(app, |it, facts, _| it.begin_hosting(term, facts));
+        let first = self.with_membership(app, |it, context, _| it.begin_hosting(term, context));
         app.handle_change(self, Change::BecameHost(term));
         self.merge(app, &first);
         self.sign_own_claim(app.state());
@@ -188,8 +188,9 @@ impl Room {
 impl Room {
     /// As the host: makes a link's peer a member. Returns whether it already was one, or `None` if it is refused.
     pub(super) fn enrol(&mut self, app: &mut dyn Application, link: LinkId) -> Option<bool> {
-        let entry = self
-            .with_membership(app, |it, facts, _| Some(it.enrol(facts.peers.get(link)?, facts)))?;
+        let entry = self.with_membership(app, |it, context, _| {
+            Some(it.enrol(context.peers.get(link)?, context))
+        })?;
         let entry = self.or_refuse(app, link, entry)?;
         if let Some(delta) = &entry {
             self.merge(app, delta);
@@ -225,7 +226,7 @@ impl Room {
             let claim = Some(Claim { term, signed_by: Some(signed_by) });
             self.merge(app, &Delta { claim, ..Delta::default() });
         } else if let Some(delta) =
-            self.with_membership(app, |it, facts, _| it.sign(statement, signed_by, facts))
+            self.with_membership(app, |it, context, _| it.sign(statement, signed_by, context))
         {
             self.merge(app, &delta);
             self.dismiss_removed(app, &delta);

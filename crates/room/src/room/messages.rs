@@ -72,7 +72,7 @@ impl Room {
     }
 
     fn read(&mut self, app: &mut dyn Application, link: LinkId, channel: Channel, bytes: &[u8]) {
-        let facts = peers::Facts {
+        let context = peers::Context {
             now: self.now,
             room: self.identity.room,
             state: app.state(),
@@ -80,7 +80,7 @@ impl Room {
             guests: self.membership.presence().guests(self.role()),
             host_link: self.role().host_link(),
         };
-        match self.peers.read(link, channel, bytes, &facts, &mut self.outbox) {
+        match self.peers.read(link, channel, bytes, &context, &mut self.outbox) {
             Ok(Some(Read::Message(ref mut message))) => self.dispatch(app, link, message),
             Ok(Some(Read::Notices(notices))) => {
                 notices.into_iter().for_each(|it| self.route_notice(app, link, it));
@@ -93,7 +93,7 @@ impl Room {
 
     fn dispatch(&mut self, app: &mut dyn Application, link: LinkId, message: &mut Message) {
         if let Message::Delta(delta) = message {
-            match self.with_membership(app, |it, facts, _| it.own_removal(link, delta, facts)) {
+            match self.with_membership(app, |it, context, _| it.own_removal(link, delta, context)) {
                 Some(OwnRemoval::Believed) => return self.end(app, Ending::Removed),
                 Some(OwnRemoval::Ignored) => return,
                 None => {}
@@ -146,8 +146,9 @@ impl Room {
                 app.receive(self, link, Received::Message(message))?;
             }
             Message::Presence { ref players, .. } => {
-                let Turnover { came, left } = self
-                    .with_membership(app, |it, facts, out| it.receive_report(players, facts, out));
+                let Turnover { came, left } = self.with_membership(app, |it, context, out| {
+                    it.receive_report(players, context, out)
+                });
                 app.handle_change(self, Change::Presence { came: &came, left: &left });
                 app.receive(self, link, Received::Message(message))?;
             }
@@ -208,8 +209,8 @@ impl Room {
     /// Establishes the link or refuses the peer, once both sides have proved themselves.
     pub(super) fn conclude_handshake(&mut self, app: &mut dyn Application, link: LinkId) {
         let Some((hello, is_invited)) = self.peers.take_outcome(link) else { return };
-        let arrival = self.with_membership(app, |it, facts, out| {
-            it.receive(link, &hello, is_invited, facts, out)
+        let arrival = self.with_membership(app, |it, context, out| {
+            it.receive(link, &hello, is_invited, context, out)
         });
         let Some(arrival) = self.or_refuse(app, link, arrival) else { return };
         let key = self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);

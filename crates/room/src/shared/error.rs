@@ -7,7 +7,7 @@ use protocol::kept::Refusal;
 
 use super::limits;
 
-/// Why a change or a passing message was refused, or what else the application must know. A refused change has changed
+/// Why a change or an ephemeral message was refused, or what else the application must know. A refused change has changed
 /// nothing. The room goes on after every error but [`Ended`](Self::Ended).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]

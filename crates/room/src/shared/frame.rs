@@ -42,7 +42,7 @@ pub(super) enum Frame<'a> {
     People(Vec<(PlayerId, PlayerId)>),
 }
 
-/// An encoded passing message.
+/// An encoded ephemeral message.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Passing<'a> {
     pub(super) sender: PlayerId,

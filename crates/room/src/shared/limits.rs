@@ -1,4 +1,4 @@
-//! The limits of a [`Shared`](super::Shared) state and of passing messages. Sizes are those of the encoded values.
+//! The limits of a [`Shared`](super::Shared) state and of ephemeral messages. Sizes are those of the encoded values.
 
 use core::time::Duration;
 
@@ -9,13 +9,13 @@ pub const STATE_BYTES: usize = 1 << 20;
 /// were each allowed can be too large together.
 pub const MERGED_BYTES: usize = 4 * STATE_BYTES;
 
-/// The size of one passing message.
+/// The size of one ephemeral message.
 pub const MESSAGE_BYTES: usize = 1 << 10;
 
-/// How many passing messages of one sender wait for one link. A further one replaces the oldest.
+/// How many ephemeral messages of one sender wait for one link. A further one replaces the oldest.
 pub const WAITING_MESSAGES: usize = 4;
 
-/// How many passing messages wait until the shell takes them. A further one replaces the oldest.
+/// How many ephemeral messages wait until the shell takes them. A further one replaces the oldest.
 pub const INBOX: usize = 1_024;
 
 /// The bytes of the state in one frame. The receiver acknowledges each time that it has got so many.
@@ -25,11 +25,11 @@ pub(super) const PART_BYTES: usize = 16_000;
 /// overfill the buffers of the transport and the relay.
 pub(super) const WINDOW_BYTES: usize = 4 * PART_BYTES;
 
-/// The mean time between two frames with state on one link. With their acknowledgements, passing messages and pings,
+/// The mean time between two frames with state on one link. With their acknowledgements, ephemeral messages and pings,
 /// they must stay below [`MESSAGES`](crate::limits::MESSAGES).
 pub(super) const STATE_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The mean time between two frames with passing messages on one link.
+/// The mean time between two frames with ephemeral messages on one link.
 pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
 
 /// In a crowded room, both intervals are this long for each connected player. A host so sends at most 1,000 frames of

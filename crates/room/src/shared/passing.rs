@@ -1,4 +1,4 @@
-//! The passing messages that wait for one link.
+//! The ephemeral messages that wait for one link.
 
 use alloc::vec::Vec;
 

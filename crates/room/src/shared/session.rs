@@ -11,7 +11,7 @@ use super::error::Error;
 use super::frame::{self, Passing};
 use super::keeping::{Arrival, Kept, Store, StoreRequest};
 use super::value::{Author, Direction, Edit, State, Value};
-use super::{PassingMessage, Shared, Source, limits};
+use super::{EphemeralMessage, Shared, Source, limits};
 use crate::session::Session;
 
 /// What a change may return: a delta, or the result of a method such as `increment_delta`.
@@ -56,7 +56,7 @@ impl<V: Value> Draft<V> {
 }
 
 /// A plain lattice.
-impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
+impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
     /// The shared state, as this page knows it.
     #[must_use]
     pub const fn state(&self) -> &T {
@@ -94,7 +94,7 @@ impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
 }
 
 /// Either kind of state.
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
     /// A number that rises whenever the state changes.
     #[must_use]
     pub const fn version(&self) -> u64 {
@@ -122,7 +122,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
         self.act(now, |shared, room| shared.pass(room, &message, None)).ok_or(Error::Ended)
     }
 
-    /// Takes the oldest passing message that has arrived, with its sender.
+    /// Takes the oldest ephemeral message that has arrived, with its sender.
     pub fn poll_message(&mut self) -> Option<(PlayerId, M)> {
         self.parts_mut().0.inbox.pop_front()
     }
@@ -135,7 +135,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
 
 /// Edits and their authors, for `seesaw-yew`.
 #[doc(hidden)]
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
     /// The state as the application sees it.
     #[must_use]
     pub fn value(&self) -> &V::State {
@@ -224,7 +224,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
 
 /// The stores of a kept room, for `seesaw-yew`.
 #[doc(hidden)]
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
     /// Which store has all that this page shows.
     #[must_use]
     pub fn kept(&self) -> Kept {

@@ -18,7 +18,7 @@ use super::keeping::{Keep, Keeping};
 use super::people::People;
 use super::readings::Readings;
 use super::value::{Author, State, Value};
-use super::{PassingMessage, Shared, Source, frame};
+use super::{EphemeralMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
 use crate::persistence::Saved;
 use crate::session::Session;
@@ -75,7 +75,7 @@ fn read<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
     Some((now, if data.is_empty() { None } else { Some(frame::decode(&data).ok()?) }))
 }
 
-impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
+impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
     /// As [`new`](Self::new), for a shared state. Pages with another `application` name are refused. Choose a new name
     /// whenever the encoding of `T` or `M` changes.
     ///
@@ -87,7 +87,7 @@ impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
     }
 }
 
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
     /// As [`shared`](Session::shared), for either kind of state.
     #[doc(hidden)]
     #[must_use]
@@ -149,7 +149,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
     }
 }
 
-impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
+impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn new(config: &Config, setup: &Setup, extras: &Extras, now: Instant) -> Self {
         Self {
             room: Directory::default(),

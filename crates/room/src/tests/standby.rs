@@ -105,7 +105,7 @@ fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
     let is_asked = |script: &mut Script| {
         let host = script.link(0);
         let (plain, room) = script.session.parts_mut();
-        room.with_election(&plain.state, &plain.conditions, |it, facts, _| it.pace(host, facts))
+        room.with_election(&plain.state, &plain.conditions, |it, context, _| it.pace(host, context))
             == PingPace::Confirm
     };
     let mut script = Script::guest(2, 3).urgent();

@@ -22,7 +22,7 @@ pub enum Incoming {
 }
 
 impl Incoming {
-    /// Whether this is a timer or a message, which a [deaf](crate::Deafness) page does not get.
+    /// Whether this is a timer or a message, which a [stalled](crate::StallDetector) page does not get.
     pub(super) const fn shows_listening(&self) -> bool {
         match self {
             Self::Input(input) => input.shows_listening(),

@@ -173,7 +173,7 @@ async fn every_metric_of_the_dashboard_exists() {
 #[test]
 fn systemd_accepts_the_unit() {
     let Ok(found) = Command::new("systemd-analyze").arg("--version").output() else {
-        left_out::because("there is no systemd-analyze");
+        skip::because("there is no systemd-analyze");
         return;
     };
     assert!(found.status.success());
@@ -206,7 +206,7 @@ struct Nginx {
 /// Starts nginx in front of a server; `None`, with a message, if there is no nginx.
 async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<Nginx> {
     let Some((program, _)) = find("nginx", "-v").filter(|_| cfg!(unix)) else {
-        left_out::because("there is no nginx for Unix on PATH");
+        skip::because("there is no nginx for Unix on PATH");
         return None;
     };
     let folder = tempfile::tempdir().expect("a temporary folder");

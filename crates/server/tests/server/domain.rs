@@ -53,7 +53,7 @@ impl World {
     /// `None`, with a message, if there is no pebble.
     fn new() -> Option<Self> {
         if !cfg!(unix) || Command::new("pebble").arg("-h").output().is_err() {
-            left_out::because("there is no pebble for Unix on PATH");
+            skip::because("there is no pebble for Unix on PATH");
             return None;
         }
         Some(Self::without_pebble())

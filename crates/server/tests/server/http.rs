@@ -94,7 +94,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     let mut promtool = Command::new("promtool");
     promtool.args(["check", "metrics"]).stdin(Stdio::piped()).stderr(Stdio::piped());
     let Ok(mut promtool) = promtool.spawn() else {
-        return left_out::because("there is no promtool on PATH");
+        return skip::because("there is no promtool on PATH");
     };
     promtool.stdin.take().expect("it is piped").write_all(&response.body).await.expect("it reads");
     let output = within(promtool.wait_with_output()).await.expect("it can be waited for");

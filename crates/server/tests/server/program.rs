@@ -102,7 +102,7 @@ async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
     const MARGIN: usize = 4;
     let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
     if if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local) {
-        return left_out::because("this machine is in no network");
+        return skip::because("this machine is in no network");
     }
     // `PORT` is not one of the program's own variables.
     let mut command = program(&[]);

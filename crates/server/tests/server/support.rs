@@ -34,7 +34,7 @@ pub(crate) fn lacks_loopback_addresses() -> bool {
     let lacks = (2..=9)
         .any(|host| std::net::TcpListener::bind((Ipv4Addr::new(127, 0, 0, host), 0)).is_err());
     if lacks {
-        left_out::because(
+        skip::because(
             "there are no addresses 127.0.0.2 to 127.0.0.9; `sudo ifconfig lo0 alias ADDRESS` adds one",
         );
     }

@@ -15,7 +15,7 @@ use super::key::RoomKey;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
-/// A page, whatever the type of its passing messages is.
+/// A page, whatever the type of its ephemeral messages is.
 pub(super) trait Access<T> {
     fn state(&self) -> Ref<'_, T>;
     /// They are told at most once a frame that the state has changed.

@@ -1,9 +1,9 @@
-//! Passing messages.
+//! Ephemeral messages.
 
 use std::rc::Rc;
 
 use protocol::id::PlayerId;
-use room::shared::PassingMessage;
+use room::shared::EphemeralMessage;
 use yew::prelude::*;
 
 use super::listeners::{Listeners, use_listener};
@@ -30,10 +30,10 @@ impl<M> PartialEq for Mailbox<M> {
     }
 }
 
-/// Calls `receive` with the sender and the content of each passing message from another page. Returns a callback that
+/// Calls `receive` with the sender and the content of each ephemeral message from another page. Returns a callback that
 /// sends a message to all other pages.
 ///
-/// A passing message is not stored. It may be lost, or overtake another. That suits data which the next message
+/// An ephemeral message is not stored. It may be lost, or overtake another. That suits data which the next message
 /// replaces, such as a pointer's position. An error goes to the provider's
 /// [`on_error`](super::RoomProps::on_error).
 ///
@@ -43,7 +43,7 @@ impl<M> PartialEq for Mailbox<M> {
 #[hook]
 pub fn use_messages<M, F>(receive: F) -> Callback<M>
 where
-    M: PassingMessage + 'static,
+    M: EphemeralMessage + 'static,
     F: Fn(PlayerId, &M) + 'static,
 {
     let mailbox = use_provided::<Mailbox<M>, M>();

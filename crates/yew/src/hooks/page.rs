@@ -14,7 +14,7 @@ use gloo::timers::callback::Timeout;
 use protocol::id::{PlayerId, RoomId};
 use room::engine::{Engine, Task};
 use room::shared::{
-    Error, Extras, Keep, Kept, Origin, PassingMessage, Setup, Shared, Store, Value,
+    EphemeralMessage, Error, Extras, Keep, Kept, Origin, Setup, Shared, Store, Value,
 };
 use room::transport::Incoming;
 use room::{Application, Command, Connection, Ending, Event, Input};
@@ -59,12 +59,12 @@ pub(super) struct Callbacks {
 }
 
 /// Keeps a page in its room. Dropping it says goodbye, and ends the session for all handles that are left.
-pub(super) struct PageGuard<V: Value + 'static, M: PassingMessage + 'static> {
+pub(super) struct PageGuard<V: Value + 'static, M: EphemeralMessage + 'static> {
     pub(super) page: Rc<Page<V, M>>,
     _listeners: ([EventListener; 4], EventListener, TabResponder),
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> PageGuard<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> PageGuard<V, M> {
     pub(super) fn start(plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
         let responder = TabResponder::of(entry.stored_as, entry.config.token.clone(), || ());
         let page = Rc::new_cyclic(|this| Page::new(this, plan, entry, callbacks));
@@ -84,7 +84,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> PageGuard<V, M> {
     }
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Drop for PageGuard<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> Drop for PageGuard<V, M> {
     fn drop(&mut self) {
         self.page.end(Ending::Left);
         self.page.release();
@@ -125,7 +125,7 @@ struct Storage {
     adapter: Option<Rc<StoreAdapter>>,
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     fn new(this: &Weak<Self>, plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
         let Entry { mut config, keys, stored_as, record, is_kept_member, person } = entry;
         let is_readable =
@@ -290,7 +290,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         drop(engine);
         messages.iter().for_each(|message| self.receivers.tell(message));
         // A frame costs the browser more than an input does, and most inputs change nothing that is shown. During a
-        // stream of passing messages, one comparison a frame is cheaper than one for each message.
+        // stream of ephemeral messages, one comparison a frame is cheaper than one for each message.
         if self.frame.borrow().is_none() && (!messages.is_empty() || self.has_news()) {
             let draw = task(&self.this, Self::draw);
             let timeout = Timeout::new(HIDDEN_FRAME_MS, draw.clone());

@@ -4,7 +4,7 @@ use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use protocol::invitation::Invitation;
-use room::shared::{Error, Kept, Origin, PassingMessage, Shareable, State, Value};
+use room::shared::{EphemeralMessage, Error, Kept, Origin, Shareable, State, Value};
 use room::{Connection, Ending};
 use yew::prelude::*;
 
@@ -63,7 +63,7 @@ pub struct RoomProps {
     pub children: Html,
 }
 
-/// Enters a room that shares a state of the type `T`, and passing messages of the type `M`.
+/// Enters a room that shares a state of the type `T`, and ephemeral messages of the type `M`.
 ///
 /// The room's key is in the fragment of the page's address. If there is none, this creates a room and adds its key.
 ///
@@ -74,7 +74,7 @@ pub fn Room<T, M = ()>(props: &RoomProps) -> Html
 where
     T: Shareable + 'static,
     T::Value: 'static,
-    M: PassingMessage + 'static,
+    M: EphemeralMessage + 'static,
 {
     use_provider::<T::Value, M>(
         props,
@@ -107,7 +107,7 @@ pub struct RoomProviderProps {
 pub fn RoomProvider<T, M = ()>(props: &RoomProviderProps) -> Html
 where
     T: State + 'static,
-    M: PassingMessage + 'static,
+    M: EphemeralMessage + 'static,
 {
     let props = yew::props!(RoomProps {
         application: props.application.clone(),
@@ -123,7 +123,7 @@ where
 fn use_provider<V, M>(props: &RoomProps, new_key: fn() -> RoomKey) -> Html
 where
     V: Value + 'static,
-    M: PassingMessage + 'static,
+    M: EphemeralMessage + 'static,
 {
     let destination = use_destination(props, new_key);
     let page = use_page::<V, M>(props, destination);
@@ -180,7 +180,7 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
 fn use_page<V, M>(props: &RoomProps, to: Option<Destination>) -> Option<Rc<Page<V, M>>>
 where
     V: Value + 'static,
-    M: PassingMessage + 'static,
+    M: EphemeralMessage + 'static,
 {
     let component = use_force_update();
     let on_error = use_mut_ref(|| None::<Callback<Error>>);

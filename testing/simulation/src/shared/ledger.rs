@@ -9,7 +9,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::time::Instant;
 use room::shared::{Shareable, Shared, Value};
 
-/// A passing message is the id of its sender.
+/// An ephemeral message is the id of its sender.
 pub(crate) type Session<T> = room::Session<Shared<Delta<T>, PlayerId, <T as Shareable>::Value>>;
 
 pub(crate) type Delta<T> = <<T as Shareable>::Value as Value>::Delta;

@@ -131,7 +131,7 @@ impl Replication {
         let stage = state.stage();
         let time =
             stage.and_then(|stage| pace::playing_time(stage, round, view.clock.shared(view.now)));
-        let most = pace::most_presses(time.unwrap_or_default());
+        let most = pace::max_presses(time.unwrap_or_default());
         if self.unproved.round != Some(round) {
             self.unproved = UnprovedCounts { round: Some(round), ..UnprovedCounts::default() };
         }

@@ -22,7 +22,7 @@ use protocol::time::Instant;
 use super::corrections::Corrections;
 use super::gaps::Gaps;
 use super::scores::Scores;
-use super::{Event, Facts};
+use super::{Context, Event};
 use crate::limits;
 use crate::snapshot::Caveats;
 use room::Outbox;
@@ -62,8 +62,8 @@ impl Finality {
         self.gaps.record_roster(round, roster);
     }
 
-    /// Extends the wait for missing counts by a span in which this page was deaf.
-    pub(super) fn excuse(&mut self, span: Duration) {
+    /// Extends the wait for missing counts by a span in which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         if let Some(Shown { last: (_, since), .. }) = &mut self.shown {
             *since = *since + span;
         }
@@ -112,33 +112,33 @@ impl Finality {
     }
 
     /// Updates the shown scores from the state, and marks them as final if this page may decide that and it is time.
-    pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+    pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let has_scores =
             |it: &&StageRecord| matches!(it.stage, Stage::Result | Stage::Podium { .. });
-        let Some(record) = facts.state().stage().filter(has_scores) else {
+        let Some(record) = context.state().stage().filter(has_scores) else {
             self.shown = None;
             self.corrections.dismiss();
             return None;
         };
-        if self.shown.as_ref().is_none_or(|shown| shown.version != facts.replication.version()) {
-            self.shown = Some(self.look(record, facts));
+        if self.shown.as_ref().is_none_or(|shown| shown.version != context.replication.version()) {
+            self.shown = Some(self.look(record, context));
         }
         let shown = self.shown.as_ref()?;
-        let is_new = self.declared != Some(shown.hash) && shown.may_be_declared(facts, out);
+        let is_new = self.declared != Some(shown.hash) && shown.may_be_declared(context, out);
         if is_new {
             self.declared = Some(shown.hash);
         }
         let hash = self.final_scores()?.hash;
         if self.recorded.replace(hash) != Some(hash) {
-            self.corrections.record(facts.state());
+            self.corrections.record(context.state());
         }
-        let has_news = self.gaps.judge(facts) || is_new;
-        (has_news && facts.role.is_host()).then_some(Event::Declared)
+        let has_news = self.gaps.judge(context) || is_new;
+        (has_news && context.role.is_host()).then_some(Event::Declared)
     }
 
-    fn look(&mut self, record: &StageRecord, facts: &Facts) -> Shown {
-        let state = facts.state();
-        let scores = Scores::of(facts.state());
+    fn look(&mut self, record: &StageRecord, context: &Context) -> Shown {
+        let state = context.state();
+        let scores = Scores::of(context.state());
         let rounds =
             (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
         let mut rounds = rounds.filter(|&round| record.has_result(round));
@@ -147,15 +147,15 @@ impl Finality {
         let known = self.shown.as_ref().map(|shown| shown.last).filter(|&(it, _)| it == round);
         let players = round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
         let is_open = |&it: &PlayerId| {
-            it != facts.me() && round.is_some_and(|round| !state.is_sealed(round, it))
+            it != context.me() && round.is_some_and(|round| !state.is_sealed(round, it))
         };
         let standings = scores.standings.iter();
         let standings: Vec<_> =
             standings.map(|(id, it)| (id, it.points, it.balanced, it.presses)).collect();
         Shown {
-            version: facts.replication.version(),
+            version: context.replication.version(),
             stage_round: record.round,
-            last: known.unwrap_or((round, facts.now)),
+            last: known.unwrap_or((round, context.now)),
             hash: SealHash::of_scores(&plain_bytes(&(round, standings, scores.per_head()))),
             is_as_called: scores.presses() == record.presses,
             players: players.len(),
@@ -166,14 +166,14 @@ impl Finality {
 
 impl Shown {
     /// Whether this page may decide that these scores are final, and it is time.
-    fn may_be_declared(&self, facts: &Facts, out: &mut Outbox) -> bool {
-        match facts.role {
-            Role::Host => !self.may_be_parted(facts) && !self.awaits_counts(facts, out),
+    fn may_be_declared(&self, context: &Context, out: &mut Outbox) -> bool {
+        match context.role {
+            Role::Host => !self.may_be_parted(context) && !self.awaits_counts(context, out),
             // An older host declares nothing, so its guest judges by what it can see.
             Role::Guest(link) => {
-                facts.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
-                    && (self.is_as_called || facts.replication.is_equal_to(link))
-                    && !self.awaits_counts(facts, out)
+                context.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
+                    && (self.is_as_called || context.replication.is_equal_to(link))
+                    && !self.awaits_counts(context, out)
             }
             Role::Neither => false,
         }
@@ -182,16 +182,16 @@ impl Shown {
     /// Whether a connected player may still bring presses. A player that missed the round's end never seals its count,
     /// so it is not awaited once it holds the same state. A guest that is catching up may bring whole rounds, and the
     /// stage of their result arrives first.
-    fn awaits_counts(&self, facts: &Facts, out: &mut Outbox) -> bool {
+    fn awaits_counts(&self, context: &Context, out: &mut Outbox) -> bool {
         let may_bring = |&player: &PlayerId| {
-            let link = facts.peers.with_player(player);
-            facts.presence().contains(player)
-                && !link.is_some_and(|it| facts.replication.is_equal_to(it))
+            let link = context.peers.with_player(player);
+            context.presence().contains(player)
+                && !link.is_some_and(|it| context.replication.is_equal_to(it))
         };
         let until = self.last.1 + limits::FINAL_PATIENCE;
-        let has_news = facts.role.is_host()
-            && facts.peers.iter().any(|(link, _)| facts.replication.is_catching_up(link));
-        let is_waiting = facts.now < until && (has_news || self.unsealed.iter().any(may_bring));
+        let has_news = context.role.is_host()
+            && context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));
+        let is_waiting = context.now < until && (has_news || self.unsealed.iter().any(may_bring));
         if is_waiting {
             out.wake_at(until);
         }
@@ -199,14 +199,14 @@ impl Shown {
     }
 
     /// Whether the players who vanished without a seal may have played on as a group of their own.
-    fn may_be_parted(&self, facts: &Facts) -> bool {
-        let presence = facts.presence();
+    fn may_be_parted(&self, context: &Context) -> bool {
+        let presence = context.presence();
         let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
         let left = absent.clone().filter(|&&player| presence.has_left(player)).count();
         let vanished = absent.count() - left;
         vanished > 0
             && (2 * vanished >= self.players - left
-                || presence.is_alone(facts.me())
-                || !facts.has_server)
+                || presence.is_alone(context.me())
+                || !context.has_server)
     }
 }

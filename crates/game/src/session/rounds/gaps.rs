@@ -10,7 +10,7 @@ use protocol::extension::{Feature, Notice};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 
-use super::Facts;
+use super::Context;
 use crate::limits;
 use crate::state::GameState;
 use room::Role;
@@ -58,24 +58,24 @@ impl Gaps {
     }
 
     /// Marks the counts that this page knows to be complete. Returns whether that changed anything.
-    pub(super) fn judge(&mut self, facts: &Facts) -> bool {
-        let host = facts.role.host_link().and_then(|link| facts.peers.get(link));
+    pub(super) fn judge(&mut self, context: &Context) -> bool {
+        let host = context.role.host_link().and_then(|link| context.peers.get(link));
         let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
         // A host announces its features after its final scores, so it may only have seemed older.
         if has_older_host == Some(false) && core::mem::take(&mut self.has_guessed) {
             self.complete.clear();
         }
-        let is_complete = |player| match facts.role {
+        let is_complete = |player| match context.role {
             Role::Host => {
-                player == facts.me()
-                    || facts.presence().has_left(player)
-                    || facts
+                player == context.me()
+                    || context.presence().has_left(player)
+                    || context
                         .peers
                         .with_player(player)
-                        .is_some_and(|it| facts.replication.is_equal_to(it))
+                        .is_some_and(|it| context.replication.is_equal_to(it))
             }
             // An older host says nothing, so its guest takes those for complete who are connected.
-            Role::Guest(_) => has_older_host == Some(true) && facts.presence().contains(player),
+            Role::Guest(_) => has_older_host == Some(true) && context.presence().contains(player),
             Role::Neither => false,
         };
         let found: Vec<_> = self.missing().filter(|&(_, player)| is_complete(player)).collect();

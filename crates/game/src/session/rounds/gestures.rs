@@ -10,7 +10,7 @@ use protocol::peer::Message;
 use protocol::stage::{RoundId, Stage};
 use protocol::time::Instant;
 
-use super::{Event, Facts, Rounds};
+use super::{Context, Event, Rounds};
 use crate::action::Direction;
 use crate::limits;
 use room::LinkId;
@@ -75,19 +75,19 @@ impl Rounds {
     }
 
     /// A key was pressed while no round runs.
-    pub(super) fn warm_up(&mut self, key: Direction, facts: &Facts) {
-        let (mut positive, mut negative) = self.warm_ups(facts.me());
+    pub(super) fn warm_up(&mut self, key: Direction, context: &Context) {
+        let (mut positive, mut negative) = self.warm_ups(context.me());
         match key {
             Direction::Right => positive = positive.saturating_add(1),
             Direction::Left => negative = negative.saturating_add(1),
         }
-        self.pass_on(facts.me(), Gesture::WarmUp { positive, negative }, facts);
+        self.pass_on(context.me(), Gesture::WarmUp { positive, negative }, context);
     }
 
     /// The player shows a reaction.
-    pub(super) fn react(&mut self, reaction: Reaction, facts: &Facts) -> Option<Event> {
-        let is_allowed = self.gestures.reactions.take(facts.now, 1);
-        is_allowed.then(|| self.pass_on(facts.me(), Gesture::React(reaction), facts))?
+    pub(super) fn react(&mut self, reaction: Reaction, context: &Context) -> Option<Event> {
+        let is_allowed = self.gestures.reactions.take(context.now, 1);
+        is_allowed.then(|| self.pass_on(context.me(), Gesture::React(reaction), context))?
     }
 
     /// As the host: a guest shows a gesture.
@@ -95,27 +95,27 @@ impl Rounds {
         &mut self,
         id: LinkId,
         gesture: Gesture,
-        facts: &Facts,
+        context: &Context,
     ) -> Option<Event> {
-        self.pass_on(facts.peers.get(id)?.player(), gesture, facts)
+        self.pass_on(context.peers.get(id)?.player(), gesture, context)
     }
 
     /// The host reports gestures of others.
     pub(crate) fn receive_gestures(
         &mut self,
         gestures: &[(PlayerId, Gesture)],
-        facts: &Facts,
+        context: &Context,
     ) -> Vec<Event> {
         let gestures = gestures.iter().copied().take(limits::GESTURES_PER_MESSAGE);
         let shown = gestures.filter(|&(player, gesture)| {
-            player != facts.me() && is_allowed(player, gesture, facts)
+            player != context.me() && is_allowed(player, gesture, context)
         });
         shown.filter_map(|(player, gesture)| self.gestures.show(player, gesture)).collect()
     }
 
     /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
-    fn pass_on(&mut self, player: PlayerId, gesture: Gesture, facts: &Facts) -> Option<Event> {
-        if !is_allowed(player, gesture, facts) {
+    fn pass_on(&mut self, player: PlayerId, gesture: Gesture, context: &Context) -> Option<Event> {
+        if !is_allowed(player, gesture, context) {
             return None;
         }
         self.gestures.keep(player, gesture);
@@ -123,9 +123,9 @@ impl Rounds {
     }
 
     /// Sends the gestures that wait: as a guest to the host, as the host to all guests.
-    pub(crate) fn advance_gestures(&mut self, facts: &Facts, out: &mut Outbox) {
-        let now = facts.now;
-        let round = facts.state().stage().map(|record| record.round);
+    pub(crate) fn advance_gestures(&mut self, context: &Context, out: &mut Outbox) {
+        let now = context.now;
+        let round = context.state().stage().map(|record| record.round);
         if core::mem::replace(&mut self.gestures.round, round) != round {
             self.gestures.warm_ups.clear();
         }
@@ -142,14 +142,14 @@ impl Rounds {
         if !self.gestures.waiting.is_empty() {
             out.wake_at(now + limits::GESTURE_INTERVAL);
         }
-        if let Some(host_link) = facts.role.host_link() {
+        if let Some(host_link) = context.role.host_link() {
             // A former host may still have gestures of others.
-            for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == facts.me()) {
+            for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == context.me()) {
                 out.send_live(host_link, &Message::Gesture(gesture));
             }
-        } else if facts.role.is_host() {
+        } else if context.role.is_host() {
             let message = Message::Gestures(gestures);
-            for id in facts.peers.links() {
+            for id in context.peers.links() {
                 out.send_live(id, &message);
             }
         }
@@ -157,13 +157,13 @@ impl Rounds {
 }
 
 /// Whether a player is connected and no display, and the present stage allows this gesture.
-fn is_allowed(player: PlayerId, gesture: Gesture, facts: &Facts) -> bool {
-    let state = facts.state();
+fn is_allowed(player: PlayerId, gesture: Gesture, context: &Context) -> bool {
+    let state = context.state();
     let fits_stage = state.stage().is_some_and(|record| match gesture {
         Gesture::WarmUp { .. } => record.stage == Stage::Lobby,
         Gesture::React(_) => record.stage.is_pause(),
     });
-    fits_stage && facts.presence().contains(player) && !state.room().is_display(player)
+    fits_stage && context.presence().contains(player) && !state.room().is_display(player)
 }
 
 #[cfg(test)]

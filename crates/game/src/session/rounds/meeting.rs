@@ -17,7 +17,7 @@ use protocol::limits::PLAYERS;
 use protocol::stage::{Stage, StageRecord};
 use protocol::time::{GameTime, Instant};
 
-use super::{Event, Facts, Rounds, stages};
+use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use room::LinkId;
 
@@ -31,28 +31,34 @@ pub(super) struct Meeting {
 
 impl Rounds {
     /// As the host: a guest has arrived. If it has hosted a group until now, a meeting begins.
-    pub(crate) fn record_arrival(&mut self, link: LinkId, facts: &Facts) {
-        let rival = facts.peers.get(link).filter(|it| it.claims_to_host() && !it.hosted_alone());
+    pub(crate) fn record_arrival(&mut self, link: LinkId, context: &Context) {
+        let rival = context.peers.get(link).filter(|it| it.claims_to_host() && !it.hosted_alone());
         let Some(rival) = rival else { return };
-        let state = facts.state();
+        let state = context.state();
         let waits = |it| {
-            state.is_in_round() && facts.presence().contains(it) && !state.roster().contains(&it)
+            state.is_in_round() && context.presence().contains(it) && !state.roster().contains(&it)
         };
         let mut players = state.members();
         players.retain(|&it| it == rival.player() || !waits(it));
-        self.meeting = Some(Meeting { until: facts.now + limits::MEETING, players });
+        self.meeting = Some(Meeting { until: context.now + limits::MEETING, players });
     }
 
     /// The round that runs with a new countdown, if players of a meeting have had no countdown.
-    pub(super) fn with_group_behind(&self, facts: &Facts) -> Option<StageRecord> {
-        let meeting = self.meeting(facts)?;
-        let state = facts.state();
+    pub(super) fn with_group_behind(&self, context: &Context) -> Option<StageRecord> {
+        let meeting = self.meeting(context)?;
+        let state = context.state();
         // A guest that is catching up may still report that it plays the round already.
-        let is_catching_up =
-            |it| facts.peers.with_player(it).is_some_and(|it| facts.replication.is_catching_up(it));
-        let mut players = stages::present_players(state, facts.presence());
+        let is_catching_up = |it| {
+            context.peers.with_player(it).is_some_and(|it| context.replication.is_catching_up(it))
+        };
+        let mut players = stages::present_players(state, context.presence());
         players.retain(|&it| meeting.players.contains(&it) && !is_catching_up(it));
-        stages::with_players(state, state.stage()?, &players, stages::next_start(facts.game_time()))
+        stages::with_players(
+            state,
+            state.stage()?,
+            &players,
+            stages::next_start(context.game_time()),
+        )
     }
 
     /// Lets the players of a parted group into the round, if they play it too. `other` is that group's stage, or this
@@ -60,11 +66,11 @@ impl Rounds {
     pub(crate) fn join_groups(
         &mut self,
         other: Option<&StageRecord>,
-        facts: &Facts,
+        context: &Context,
     ) -> Option<Event> {
-        let state = facts.state();
-        let now = facts.game_time();
-        let meets = self.meeting(facts).is_some();
+        let state = context.state();
+        let now = context.game_time();
+        let meets = self.meeting(context).is_some();
         let held = state.stage()?;
         let mut record = held.clone();
         if let Some(other) = other {
@@ -87,11 +93,11 @@ impl Rounds {
         let committed: Vec<_> = committed.iter().map(|(_, replica)| replica.player).collect();
         let start = if meets { stages::next_start(now) } else { GameTime::from_micros(0) };
         let record = stages::with_players(state, &record, &committed, start).unwrap_or(record);
-        (record != *held).then(|| self.call(record, facts))?
+        (record != *held).then(|| self.call(record, context))?
     }
 
-    fn meeting(&self, facts: &Facts) -> Option<&Meeting> {
-        self.meeting.as_ref().filter(|meeting| facts.now < meeting.until)
+    fn meeting(&self, context: &Context) -> Option<&Meeting> {
+        self.meeting.as_ref().filter(|meeting| context.now < meeting.until)
     }
 }
 

@@ -14,7 +14,7 @@ use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
 use super::calls::may_call_by_itself;
-use super::{Event, Facts, Rounds, stages};
+use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::state::GameState;
 use room::LinkId;
@@ -81,12 +81,12 @@ impl Rounds {
     }
 
     /// The player wants the pause to end, or to go on.
-    pub(super) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
-        if let Some(pause) = facts.state().stage().and_then(StageRecord::pause_id)
-            && self.votes.allowance.take(facts.now, 1)
+    pub(super) fn vote(&mut self, vote: Vote, context: &Context, out: &mut Outbox) -> Vec<Event> {
+        if let Some(pause) = context.state().stage().and_then(StageRecord::pause_id)
+            && self.votes.allowance.take(context.now, 1)
         {
-            match facts.role {
-                Role::Host => return self.count_vote(facts.me(), pause, vote, facts),
+            match context.role {
+                Role::Host => return self.count_vote(context.me(), pause, vote, context),
                 Role::Guest(link) => out.send(link, Message::Vote { pause, vote }),
                 Role::Neither => {}
             }
@@ -100,14 +100,14 @@ impl Rounds {
         player: PlayerId,
         pause: RoundId,
         vote: Vote,
-        facts: &Facts,
+        context: &Context,
     ) -> Vec<Event> {
-        let record = facts.state().stage().filter(|held| held.pause_id() == Some(pause));
+        let record = context.state().stage().filter(|held| held.pause_id() == Some(pause));
         let Some(record) = record else { return Vec::new() };
         let is_held = vote == Vote::Hold && record.next_at.is_some();
         let call =
-            is_held.then(|| self.call(StageRecord { next_at: None, ..record.clone() }, facts));
-        let is_crowd = facts.presence().players().len() > limits::PROMPT_REPORTS;
+            is_held.then(|| self.call(StageRecord { next_at: None, ..record.clone() }, context));
+        let is_crowd = context.presence().players().len() > limits::PROMPT_REPORTS;
         let voted = if is_crowd { Event::VotedInCrowd } else { Event::Voted };
         call.flatten()
             .into_iter()
@@ -121,10 +121,10 @@ impl Rounds {
         id: LinkId,
         pause: RoundId,
         vote: Vote,
-        facts: &Facts,
+        context: &Context,
     ) -> Vec<Event> {
-        let Some(guest) = facts.peers.get(id) else { return Vec::new() };
-        self.count_vote(guest.player(), pause, vote, facts)
+        let Some(guest) = context.peers.get(id) else { return Vec::new() };
+        self.count_vote(guest.player(), pause, vote, context)
     }
 
     /// As a guest: takes the votes from the host's report.
@@ -147,43 +147,45 @@ impl Rounds {
 
     /// Wakes the session each second until the deadline, so that the page can count down. As the host, also ends the
     /// pause or changes its deadline when that is due.
-    pub(super) fn poll_pause(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
-        let record = facts.state().stage()?;
-        let game = facts.game_time();
+    pub(super) fn poll_pause(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
+        let record = context.state().stage()?;
+        let game = context.game_time();
         if is_timed(record) && record.next_at.is_none() {
             self.votes.held = record.pause_id();
         }
         if let Some(at) = record.next_at.filter(|&at| at > game) {
             let whole_secs = (at.as_micros() - game.as_micros() - 1) / 1_000_000;
-            out.wake_at(facts.clock.local(at - Duration::from_secs(whole_secs)));
+            out.wake_at(context.clock.local(at - Duration::from_secs(whole_secs)));
         }
-        let may_call = may_call_by_itself(facts, out);
-        let next_at = match facts.role.is_host().then(|| self.next_step(record, facts))?? {
+        let may_call = may_call_by_itself(context, out);
+        let next_at = match context.role.is_host().then(|| self.next_step(record, context))?? {
             // Another host may have gone on already.
             Step::End | Step::Postpone if !may_call => return None,
             Step::End => {
-                return self
-                    .call(stages::after_pause(facts.state(), facts.presence(), game)?, facts);
+                return self.call(
+                    stages::after_pause(context.state(), context.presence(), game)?,
+                    context,
+                );
             }
             Step::SetDeadline => Some(game + limits::HOST_PATIENCE),
             Step::ClearDeadline => None,
             Step::Postpone => Some(game + limits::POSTPONED),
         };
-        self.call(StageRecord { next_at, ..record.clone() }, facts)
+        self.call(StageRecord { next_at, ..record.clone() }, context)
     }
 
     /// As the host: the step that is due.
-    fn next_step(&self, record: &StageRecord, facts: &Facts) -> Option<Step> {
-        let players = stages::present_players(facts.state(), facts.presence());
+    fn next_step(&self, record: &StageRecord, context: &Context) -> Option<Step> {
+        let players = stages::present_players(context.state(), context.presence());
         let mut missing = players.clone();
-        missing.retain(|&player| !self.is_ready(player, facts.state()));
+        missing.retain(|&player| !self.is_ready(player, context.state()));
         if missing.is_empty() && !players.is_empty() {
             return Some(Step::End);
         }
-        let has_opponents = stages::has_opponents(facts.state(), facts.presence(), record);
-        let hurries_host = has_opponents && missing == [facts.me()] && !self.votes.is_busy;
-        let keeps_deadline = is_timed(record) && !self.holds_pause(facts.state());
-        let game = facts.game_time();
+        let has_opponents = stages::has_opponents(context.state(), context.presence(), record);
+        let hurries_host = has_opponents && missing == [context.me()] && !self.votes.is_busy;
+        let keeps_deadline = is_timed(record) && !self.holds_pause(context.state());
+        let game = context.game_time();
         match record.next_at {
             None => hurries_host.then_some(Step::SetDeadline),
             Some(at) if at > game + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),

@@ -17,7 +17,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::stage::RoundId;
 use protocol::time::GameTime;
 
-use super::{Event, Facts, Rounds, stages};
+use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
@@ -36,8 +36,8 @@ pub(super) struct Sealing {
     /// As a guest: the link on which it has sent its hash.
     sent_on: Option<LinkId>,
     revealed: Option<Revealed>,
-    /// As the host: for how long it was deaf since the round's end.
-    deaf_for: Duration,
+    /// As the host: for how long it was stalled since the round's end.
+    stalled_for: Duration,
 }
 
 /// The counts and the host at the moment when this page revealed its count.
@@ -59,17 +59,17 @@ impl Sealing {
         self
     }
 
-    /// A host that was deaf waits longer for hashes and seals. A guest does not, because the others wait for its count.
-    pub(super) fn excuse(&mut self, deaf_for: Duration, facts: &Facts) {
-        if let Some(span) = facts.state().round_span().filter(|_| facts.role.is_host()) {
-            self.of(span).deaf_for +=
-                deaf_for.min(facts.game_time().saturating_since(span.ends_at));
+    /// A host that was stalled waits longer for hashes and seals. A guest does not, because the others wait for its count.
+    pub(super) fn extend_deadlines(&mut self, stalled_for: Duration, context: &Context) {
+        if let Some(span) = context.state().round_span().filter(|_| context.role.is_host()) {
+            self.of(span).stalled_for +=
+                stalled_for.min(context.game_time().saturating_since(span.ends_at));
         }
     }
 
     /// When this page will have listened for `wait` after the end of a round.
     pub(super) fn deadline(&self, span: Span, wait: Duration) -> GameTime {
-        span.ends_at + self.deaf_for + wait
+        span.ends_at + self.stalled_for + wait
     }
 
     fn has_heard(&self, player: PlayerId) -> bool {
@@ -111,34 +111,34 @@ impl Rounds {
     pub(super) fn poll_sealing(
         &mut self,
         span: Span,
-        facts: &Facts,
+        context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
         let round = span.round;
-        if let Some(event) = self.close_count(round, facts) {
+        if let Some(event) = self.close_count(round, context) {
             return Some(event);
         }
         if self.sealing.of(span).revealed.is_none() {
             let hash = self.writer(round).and_then(Writer::seal_hash);
-            self.sealing.record(facts.me(), hash);
-            let host_link = hash.and(facts.role.host_link());
+            self.sealing.record(context.me(), hash);
+            let host_link = hash.and(context.role.host_link());
             if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
                 self.sealing.sent_on = host_link;
-                facts.peers.notify(id, &Notice::CountClosed { round, hash }, out);
+                context.peers.notify(id, &Notice::CountClosed { round, hash }, out);
             }
-            let deadline = facts.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
-            if deadline > facts.now && !self.has_all_hashes(facts) {
+            let deadline = context.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
+            if deadline > context.now && !self.has_all_hashes(context) {
                 out.wake_at(deadline);
                 return None;
             }
-            self.record_reveal(round, facts);
-            if facts.role.is_host() {
-                for id in facts.peers.links() {
-                    facts.peers.notify(id, &Notice::Reveal { round, hash }, out);
+            self.record_reveal(round, context);
+            if context.role.is_host() {
+                for id in context.peers.links() {
+                    context.peers.notify(id, &Notice::Reveal { round, hash }, out);
                 }
             }
         }
-        self.reveal(None, facts)
+        self.reveal(None, context)
     }
 
     /// Records the hash of the final count of a guest, or of this player's host.
@@ -147,29 +147,29 @@ impl Rounds {
         id: LinkId,
         round: RoundId,
         hash: Option<SealHash>,
-        facts: &Facts,
+        context: &Context,
     ) {
-        let span = facts.state().round_span().filter(|span| span.round == round);
-        if let (Some(span), Some(sender)) = (span, facts.peers.get(id)) {
+        let span = context.state().round_span().filter(|span| span.round == round);
+        if let (Some(span), Some(sender)) = (span, context.peers.get(id)) {
             self.sealing.of(span).record(sender.player(), hash);
         }
     }
 
     /// Reveals this replica's hidden entries of one round other than `except`.
-    pub(crate) fn reveal(&mut self, except: Option<RoundId>, facts: &Facts) -> Option<Event> {
+    pub(crate) fn reveal(&mut self, except: Option<RoundId>, context: &Context) -> Option<Event> {
         // A state that has started over may lack the round, and its host may never play it.
-        let is_held = |round| !facts.state().commitments(round, facts.identity.me).is_empty();
+        let is_held = |round| !context.state().commitments(round, context.identity.me).is_empty();
         let round = self.writers.reveal_one(|round| Some(round) != except && is_held(round))?;
-        if facts.state().stage().is_some_and(|record| record.round == round) {
-            self.record_reveal(round, facts);
+        if context.state().stage().is_some_and(|record| record.round == round) {
+            self.record_reveal(round, context);
         }
         Some(Event::Revealed(round))
     }
 
     /// Makes this player's count final.
-    pub(super) fn close_count(&mut self, round: RoundId, facts: &Facts) -> Option<Event> {
-        let state = facts.state();
-        let me = facts.me();
+    pub(super) fn close_count(&mut self, round: RoundId, context: &Context) -> Option<Event> {
+        let state = context.state();
+        let me = context.me();
         let is_open = state.roster().contains(&me) && !state.is_sealed(round, me);
         let own = self.writers.get_mut(round).filter(|own| is_open && !own.writer.is_closed())?;
         own.writer.close();
@@ -177,30 +177,30 @@ impl Rounds {
     }
 
     /// Whether the host has the hash or the seal of every connected player. A guest knows that from the host's hash.
-    fn has_all_hashes(&self, facts: &Facts) -> bool {
-        if !facts.role.is_host() {
-            return connected_host(facts).is_some_and(|host| self.sealing.has_heard(host));
+    fn has_all_hashes(&self, context: &Context) -> bool {
+        if !context.role.is_host() {
+            return connected_host(context).is_some_and(|host| self.sealing.has_heard(host));
         }
-        stages::unsealed(facts.state(), facts.presence())
+        stages::unsealed(context.state(), context.presence())
             .into_iter()
             .all(|it| self.sealing.has_heard(it))
     }
 
     /// Notes what is known before this page reveals anything of a round.
-    fn record_reveal(&mut self, round: RoundId, facts: &Facts) {
+    fn record_reveal(&mut self, round: RoundId, context: &Context) {
         if self.sealing.round != Some(round) {
             self.sealing = Sealing { round: Some(round), ..Sealing::default() };
         }
         let known = || Revealed {
-            counts: facts.state().counts(round).collect(),
-            host: connected_host(facts),
+            counts: context.state().counts(round).collect(),
+            host: connected_host(context),
         };
         self.sealing.revealed.get_or_insert_with(known);
     }
 }
 
 /// The player who hosts, if it is this one or is connected with it.
-fn connected_host(facts: &Facts) -> Option<PlayerId> {
-    let host = facts.role.host_link().and_then(|id| facts.peers.get(id));
-    host.map(Peer::player).or(facts.role.is_host().then_some(facts.me()))
+fn connected_host(context: &Context) -> Option<PlayerId> {
+    let host = context.role.host_link().and_then(|id| context.peers.get(id));
+    host.map(Peer::player).or(context.role.is_host().then_some(context.me()))
 }

@@ -9,15 +9,15 @@ use crate::Control;
 use crate::session::tests::{Owners, ROUND, SECOND, calling};
 
 impl Rounds {
-    pub(crate) fn may_call_by_itself(_: &mut Self, facts: &Facts, out: &mut Outbox) -> bool {
-        calls::may_call_by_itself(facts, out)
+    pub(crate) fn may_call_by_itself(_: &mut Self, context: &Context, out: &mut Outbox) -> bool {
+        calls::may_call_by_itself(context, out)
     }
 }
 
 /// Carries out all events that are due, and returns them.
 fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
     let mut events = Vec::new();
-    while let Some(event) = rounds.poll(&owners.rounds_facts(), &mut Outbox::default()) {
+    while let Some(event) = rounds.poll(&owners.rounds_context(), &mut Outbox::default()) {
         match &event {
             Event::Call(record) => owners.merge(&calling(*record.clone())),
             Event::Wrote(round) | Event::Revealed(round) => {
@@ -38,7 +38,8 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
 fn counting_down() -> (Rounds, Owners) {
     let mut owners = Owners::new(0, 2);
     let mut rounds = Rounds::new(owners.room.now);
-    let Some(Event::Call(record)) = rounds.control(&Control::Start, &owners.rounds_facts()) else {
+    let Some(Event::Call(record)) = rounds.control(&Control::Start, &owners.rounds_context())
+    else {
         panic!("no call")
     };
     owners.merge(&calling(*record));
@@ -51,7 +52,7 @@ fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
     assert_eq!(settle(&mut rounds, &mut owners), [Event::Wrote(ROUND)]);
     let mut press_after = |time| {
         owners.room.now = owners.room.now + time;
-        rounds.press(Direction::Left, owners.room.now, &owners.rounds_facts())
+        rounds.press(Direction::Left, owners.room.now, &owners.rounds_context())
     };
     assert_eq!(
         [3, 1, 15].map(|secs| press_after(secs * SECOND)),
@@ -73,14 +74,14 @@ fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
 fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
     let (mut rounds, owners) = counting_down();
     let polls =
-        [(); 4].map(|()| rounds.poll(&owners.rounds_facts(), &mut Outbox::default()).is_some());
+        [(); 4].map(|()| rounds.poll(&owners.rounds_context(), &mut Outbox::default()).is_some());
     assert_eq!(polls, [true, false, true, false]);
 }
 
 #[test]
 fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_anew() {
     let (mut rounds, owners) = counting_down();
-    assert_eq!(rounds.control(&Control::CloseDoor(false), &owners.rounds_facts()), None);
+    assert_eq!(rounds.control(&Control::CloseDoor(false), &owners.rounds_context()), None);
     let before = rounds.step;
     rounds.begin_hosting();
     assert_eq!((before, rounds.step), (1, 0));
@@ -90,10 +91,10 @@ fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_anew(
 fn a_vote_is_reported_at_once_only_in_a_small_game() {
     for (more, event) in [(0, Event::Voted), (1, Event::VotedInCrowd)] {
         let owners = Owners::new(0, limits::PROMPT_REPORTS as u64 + more);
-        let facts = owners.rounds_facts();
+        let context = owners.rounds_context();
         let out = &mut Outbox::default();
         let events =
-            Rounds::new(owners.room.now).handle_control(&Control::Ready(true), &facts, out);
+            Rounds::new(owners.room.now).handle_control(&Control::Ready(true), &context, out);
         assert_eq!(events, [event]);
     }
 }

@@ -21,11 +21,11 @@ fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
     owners.merge(&calling(result));
     let mut rounds = Rounds::new(owners.room.now);
     let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
-    rounds.record_arrival(rival, &owners.rounds_facts());
+    rounds.record_arrival(rival, &owners.rounds_context());
     owners.room.now = owners.room.now + after;
     let playing = record(1, Stage::Round { starts_at: FIRST_TIME, roster: [player(1)].into() });
     let other = StageRecord { teams: [(player(1), Team::Left)].into(), ..playing };
-    match rounds.join_groups(Some(&other), &owners.rounds_facts())? {
+    match rounds.join_groups(Some(&other), &owners.rounds_context())? {
         Event::Call(record) => Some(*record),
         event => panic!("{event:?}"),
     }

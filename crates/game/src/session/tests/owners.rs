@@ -33,9 +33,9 @@ impl Owners {
         (&mut self.replication, self.room.view())
     }
 
-    pub(crate) fn rounds_facts(&self) -> rounds::Facts<'_> {
+    pub(crate) fn rounds_context(&self) -> rounds::Context<'_> {
         let View { now, identity, role, clock, peers, membership } = self.room.view();
-        rounds::Facts {
+        rounds::Context {
             now,
             identity,
             role,

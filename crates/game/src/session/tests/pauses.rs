@@ -50,7 +50,7 @@ fn neither_the_podium_nor_the_lobby_is_called_with_the_deadline_of_a_result() {
     let Session { game, room } = &mut script.session;
     for control in [Control::EndMatch, Control::ToLobby] {
         let events =
-            game.with_rounds(room, |it, facts, out| it.handle_control(&control, facts, out));
+            game.with_rounds(room, |it, context, out| it.handle_control(&control, context, out));
         assert!(matches!(&events[..], [Event::Call(it)] if it.next_at.is_none()), "{events:?}");
     }
 }

@@ -31,8 +31,8 @@ impl Socket {
         self.silent_since = None;
     }
 
-    /// Leaves a span in which this page was deaf out of the server's silence.
-    pub(super) fn excuse(&mut self, span: Duration) {
+    /// Leaves a span in which this page was stalled out of the server's silence.
+    pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
 

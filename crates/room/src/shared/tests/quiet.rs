@@ -6,7 +6,7 @@ use super::*;
 use crate::shared::limits::STATE_INTERVAL;
 
 impl Script {
-    /// Makes a change and sends a passing message for each count, as fast as the pace of a small room allows.
+    /// Makes a change and sends an ephemeral message for each count, as fast as the pace of a small room allows.
     fn be_busy(&mut self, counts: RangeInclusive<u64>) {
         for up in counts {
             self.session.send(self.now, &"here".into()).unwrap();

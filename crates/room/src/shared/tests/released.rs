@@ -3,7 +3,7 @@
 use super::keeping::{MemoryStore, Tab};
 use super::*;
 
-/// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and a passing message.
+/// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and an ephemeral message.
 const FRAMES: &str = include_str!("released/frames-0.1.4.txt");
 
 /// What that member then saved.

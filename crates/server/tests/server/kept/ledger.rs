@@ -123,7 +123,7 @@ mod slow {
     async fn no_confirmed_change_is_lost_when_leaders_are_killed() {
         let program = newest_nats();
         if version_of(program) < vec![2, 10, 27] {
-            return left_out::because("there is no nats-server 2.10.27 or newer on PATH");
+            return skip::because("there is no nats-server 2.10.27 or newer on PATH");
         }
         let mut cluster = Bus::cluster(program).expect("the program exists");
         let nodes = join_all(cluster[..2].iter().map(|bus| bus.node(&[]))).await;

@@ -7,7 +7,7 @@ use protocol::delta::{Colour, Profile};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::name::Name;
-use room::shared::{Direction, Edit, Error, PassingMessage, Value};
+use room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
 use room::{Application, Ending};
 use yew::AttrValue;
 
@@ -20,7 +20,7 @@ use crate::hooks::messages::Post;
 use crate::shell::identity::Identity;
 use crate::shell::{clock, web};
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Acts at once, or right after the edit that is running.
     fn outside_edits(&self, act: impl FnOnce(&Self) + 'static) {
         match self.this.upgrade().filter(|_| self.is_editing.get()) {
@@ -44,7 +44,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
     }
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Page<V, M> {
     fn state(&self) -> Ref<'_, V::State> {
         Ref::map(self.engine.borrow(), |engine| engine.session().value())
     }
@@ -117,7 +117,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<
     }
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Post<M> for Page<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> Post<M> for Page<V, M> {
     fn send(&self, message: M) {
         self.outside_edits(move |page| {
             if let Err(error) = page.act(|session| session.send(clock::now(), &message)) {

@@ -16,7 +16,7 @@ fn Sender(SenderProps { take }: &SenderProps) -> Html {
     Html::default()
 }
 
-/// A new room, and the callback that sends its passing messages.
+/// A new room, and the callback that sends its ephemeral messages.
 async fn enter() -> (Mounted<Shopping>, Callback<String>) {
     let send = Rc::new(RefCell::new(None));
     let slot = Rc::clone(&send);

@@ -150,7 +150,7 @@ impl Game {
         }
     }
 
-    /// `Facts::case`. Every player is a member. A flaw tells the judge something false.
+    /// `Context::case`. Every player is a member. A flaw tells the judge something false.
     fn case(
         &self,
         world: &World,
@@ -266,7 +266,7 @@ impl Game {
         }
     }
 
-    /// `Facts::is_over`. No player is ever removed.
+    /// `Context::is_over`. No player is ever removed.
     fn is_over(world: &World, me: PlayerIndex, term: Term) -> bool {
         let known = match world.ends[me][term.host.player].progress {
             _ if term.host.player == me => world.tabs[me].incarnation,
@@ -380,7 +380,7 @@ pub(crate) fn dials(world: &World, me: PlayerIndex) -> Players {
     Players::ALL.iter().filter(is_dial).collect()
 }
 
-/// `Facts::unmet`.
+/// `Context::unmet`.
 fn meet(world: &mut World, me: PlayerIndex, player: PlayerIndex) {
     let is_linked = world.ends[me][player].progress != Progress::Closed;
     if player != me && !is_linked && world.can_reach(me, player) {

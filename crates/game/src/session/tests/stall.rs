@@ -11,7 +11,7 @@ use crate::{Command, Control, Direction, Input, Output, Phase, limits};
 use room::count;
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
-fn be_deaf(script: &mut Script, secs: u32) {
+fn stall_page(script: &mut Script, secs: u32) {
     for _ in 0..10 * secs {
         script.now = script.now + SECOND / 10;
         script
@@ -28,14 +28,14 @@ fn be_deaf(script: &mut Script, secs: u32) {
 }
 
 #[test]
-fn a_deaf_page_closes_nothing_and_still_notices_a_dead_peer_afterwards() {
+fn a_stalled_page_closes_nothing_and_still_notices_a_dead_peer_afterwards() {
     for (script, peer) in [(Script::host(3), 1), (Script::guest(1, 3), 0)] {
         let mut script = script.in_round();
         let link = script.link(peer);
         script.silent.push(link);
         let attempts = [7, 8].map(|it| script.attempt(Side::Answerer, address(it)));
         script.input(Input::LinkUp { link: attempts[1] });
-        be_deaf(&mut script, 12);
+        stall_page(&mut script, 12);
         assert_eq!(count!(script.commands, Command::Close { .. } | Command::CloseSocket { .. }), 0);
         script.pass(limits::PING_TIMEOUT);
         assert!(!script.is_open(link));
@@ -45,38 +45,38 @@ fn a_deaf_page_closes_nothing_and_still_notices_a_dead_peer_afterwards() {
 }
 
 #[test]
-fn deafness_restarts_ice_no_second_time() {
+fn a_stall_does_not_restart_ice_a_second_time() {
     let mut script = Script::guest(1, 2);
     script.silent.push(script.link(0));
     script.pass(limits::CLOCK_INTERVAL + limits::ICE_RESTART_AFTER);
-    be_deaf(&mut script, 3);
+    stall_page(&mut script, 3);
     assert_eq!(count!(script.commands, Command::MakeOffer { .. }), 1);
 }
 
 #[test]
-fn the_pings_that_waited_for_a_deaf_host_are_no_flood() {
+fn the_pings_that_waited_for_a_stalled_host_are_no_flood() {
     let mut script = Script::host(2).in_round();
     let link = script.link(1);
-    be_deaf(&mut script, 8);
+    stall_page(&mut script, 8);
     (0..300).for_each(|nonce| script.receive(link, Message::Ping { nonce, round_trip_ms: None }));
     assert_eq!(count!(script.sent(link), Message::Pong { .. }), 300);
 }
 
 #[test]
-fn a_deaf_guest_does_not_skip_the_turn_of_the_successor() {
+fn a_stalled_guest_does_not_skip_the_turn_of_the_successor() {
     let mut script = Script::guest(2, 3).in_round();
     script.lose(0);
-    be_deaf(&mut script, 8);
+    stall_page(&mut script, 8);
     assert!(!script.session.is_host());
     script.pass(limits::CLAIM_PATIENCE);
     assert!(script.session.is_host());
 }
 
 #[test]
-fn a_deaf_host_listens_for_seals_before_it_calls_the_result() {
+fn a_stalled_host_listens_for_seals_before_it_calls_the_result() {
     let mut script = Script::host(2).in_round();
     script.pass(12 * SECOND);
-    be_deaf(&mut script, 8);
+    stall_page(&mut script, 8);
     script.pass(limits::TALLY - Duration::from_millis(1));
     assert!(matches!(script.snapshot().phase, Phase::Tally { .. }));
     script.pass(Duration::from_millis(1));
@@ -84,19 +84,19 @@ fn a_deaf_host_listens_for_seals_before_it_calls_the_result() {
 }
 
 #[test]
-fn a_deaf_host_does_not_lose_patience_with_a_missing_count() {
+fn a_stalled_host_does_not_lose_patience_with_a_missing_count() {
     let mut script = Script::host(2);
     script.merge(&writer(replica(1), 1).entries());
     script.merge(&calling(record(1, Stage::Result)));
-    be_deaf(&mut script, 13);
+    stall_page(&mut script, 13);
     assert!(script.session.is_linked_with(replica(1)) && script.session.is_result_provisional());
 }
 
 #[test]
-fn a_deaf_new_host_still_waits_for_the_other_guests() {
+fn a_stalled_new_host_still_waits_for_the_other_guests() {
     let mut script = Script::guest(1, 3);
     script.lose(0);
-    be_deaf(&mut script, 8);
+    stall_page(&mut script, 8);
     assert!(script.room().view().membership.awaited(script.now).is_some());
 }
 
@@ -107,10 +107,10 @@ fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
 }
 
 #[test]
-fn a_host_that_was_deaf_after_one_round_does_not_delay_the_next_result() {
+fn a_host_that_was_stalled_after_one_round_does_not_delay_the_next_result() {
     let mut script = Script::host(2).in_round();
     script.pass(12 * SECOND);
-    be_deaf(&mut script, 8);
+    stall_page(&mut script, 8);
     script.pass(limits::TALLY);
     script.control(Control::Next);
     script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);

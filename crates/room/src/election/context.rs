@@ -19,7 +19,7 @@ use crate::state::RoomState;
 use crate::terms::Terms;
 
 /// A view of the owners below the election.
-pub(crate) struct Facts<'a> {
+pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) room: RoomId,
     pub(crate) me: Replica,
@@ -34,7 +34,7 @@ pub(crate) struct Facts<'a> {
     pub(crate) membership: &'a Membership,
 }
 
-impl Facts<'_> {
+impl Context<'_> {
     pub(super) fn presence(&self) -> &Presence {
         self.membership.presence()
     }

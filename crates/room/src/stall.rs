@@ -13,17 +13,17 @@ use crate::limits;
 /// How soon an owed tick is asked for again. Shells rely on a wake-up being later than the last input.
 const SOON: Duration = Duration::from_millis(1);
 
-/// Measures for how long a page is deaf, so that its time-outs can leave that time out.
+/// Measures for how long a page is stalled, so that its time-outs can leave that time out.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Deafness {
-    /// While a tick is owed: the instant from which further time counts as deaf.
+pub struct StallDetector {
+    /// While a tick is owed: the instant from which further time counts as stalled.
     from: Option<Instant>,
     last_input: Instant,
 }
 
-impl Deafness {
+impl StallDetector {
     /// Records an input of a page that had asked to be woken at `wake`. `listens` is
-    /// [`Input::shows_listening`](crate::Input::shows_listening). Returns for how long the page was deaf since the
+    /// [`Input::shows_listening`](crate::Input::shows_listening). Returns for how long the page was stalled since the
     /// previous input.
     pub fn record(&mut self, now: Instant, wake: Option<Instant>, listens: bool) -> Duration {
         self.last_input = now;
@@ -52,10 +52,10 @@ mod tests {
     }
 
     #[test]
-    fn a_page_is_deaf_from_a_late_tick_until_it_listens() {
-        let mut deafness = Deafness::default();
-        // The time, the wake-up before it, whether the page listens; the deaf time, and the next wake-up.
-        for (now, wake, listens, deaf, next) in [
+    fn a_page_is_stalled_from_a_late_tick_until_it_listens() {
+        let mut stall_detector = StallDetector::default();
+        // The time, the wake-up before it, whether the page listens; the stalled time, and the next wake-up.
+        for (now, wake, listens, stalled, next) in [
             (90, 100, false, 0, 60_000),
             (100, 100, false, 0, 150),
             (200, 900, false, 50, 201),
@@ -65,11 +65,11 @@ mod tests {
             (22_051, 12_000, true, 0, 60_000),
         ] {
             assert_eq!(
-                deafness.record(at(now), Some(at(wake)), listens).as_millis(),
-                deaf,
+                stall_detector.record(at(now), Some(at(wake)), listens).as_millis(),
+                stalled,
                 "at {now}"
             );
-            assert_eq!(deafness.next_wake(Some(at(60_000))), Some(at(next)), "at {now}");
+            assert_eq!(stall_detector.next_wake(Some(at(60_000))), Some(at(next)), "at {now}");
         }
     }
 }
