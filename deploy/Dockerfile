@@ -13,9 +13,9 @@ FROM scratch AS copied
 WORKDIR /folders/data
 COPY seesaw-server /
 
-# A download may leave the binary without the right to run. BuildKit can restore that right, but the
-# classic builder refuses the option. So ONBUILD leaves the step to a stage that starts from this
-# one, and the next stage does that only under BuildKit, which sets BUILDPLATFORM.
+# A downloaded binary may have lost its execute permission. BuildKit can restore it with `--chmod`, but the classic
+# builder rejects that option. So ONBUILD defers the step until another stage builds on this one. The next stage does
+# so only under BuildKit, which sets BUILDPLATFORM.
 FROM copied AS copied-executable
 ONBUILD COPY --chmod=0755 seesaw-server /
 
@@ -25,7 +25,8 @@ FROM scratch
 # A new volume takes the owner of the folder on which it is mounted.
 COPY --from=files --chown=65534:65534 /folders /
 COPY --from=files /seesaw-server /seesaw-server
-# Nobody: the server needs no rights. It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
+# Run as the user `nobody`, because the server needs no privileges.
+# It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
 USER 65534:65534
 ENV SEESAW_METRICS=0.0.0.0:9464 container=oci
 EXPOSE 8080 8080/udp 9464

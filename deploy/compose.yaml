@@ -21,7 +21,8 @@ services:
     # Each variable that `seesaw-server --help` names can be set in `.env`. Three of them have a short name too.
     env_file: [{ path: .env, required: false }]
     environment:
-      # The server refuses the last default. With `:?`, Compose would demand DOMAIN even beside the long name.
+      # The last fallback is deliberately invalid, so that the server's error shows it as a hint. With `:?` instead,
+      # Compose would require DOMAIN even if SEESAW_DOMAIN is set.
       SEESAW_DOMAIN: ${SEESAW_DOMAIN:-${DOMAIN:-set DOMAIN in .env to the name that players open}}
       SEESAW_STATE: ${SEESAW_STATE:-/counts}
       # An empty value switches the world counter off.
@@ -29,7 +30,7 @@ services:
       # `/counts/rooms` keeps the rooms of applications.
       SEESAW_KEEP_ROOMS: ${KEEP_ROOMS:-${SEESAW_KEEP_ROOMS-}}
     volumes: ["counts:/counts"]
-    # A new volume belongs to root, who has no other right here than to listen on these ports.
+    # Run as root, who owns a new volume. The only capability left is to listen on ports below 1024.
     user: "0:0"
     read_only: true
     cap_drop: [ALL]

@@ -1,8 +1,8 @@
 //! Provides the app that a release build embeds, so that `cargo install` gives the whole game.
 //!
-//! `cargo xtask app` builds it into `dist/`, with a target folder of its own: the cargo that runs this script
-//! holds the lock of the usual one. With `SEESAW_APP_IS_BUILT` set, `dist/` is taken as it is. A development
-//! build reads that folder at run time, and needs nothing. With the feature `without-game`, there is no app.
+//! `cargo xtask app` builds the app into `dist/`. It needs a separate target folder, because the cargo that runs this
+//! script has locked the usual one. If `SEESAW_APP_IS_BUILT` is set, `dist/` is used as it is. A development build
+//! embeds nothing, and reads that folder at run time. With the feature `without-game`, there is no app.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -11,11 +11,11 @@ use std::process::Command;
 /// The variable that says that `dist/` holds the app.
 const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
-/// What the app is made of, in the repository.
+/// The app's source files and folders, relative to the repository's root.
 const SOURCES: [&str; 7] =
     ["Cargo.lock", "Cargo.toml", "Trunk.toml", "crates", "index.html", "src", "static"];
 
-/// The beginnings of the variables that describe the build of the server. They must not reach that of the app.
+/// Prefixes of the environment variables that configure the server's build. They must not leak into the app's build.
 const OF_THIS_BUILD: [&str; 5] = [
     "CARGO_BUILD_TARGET",
     "CARGO_CFG_",
@@ -75,7 +75,7 @@ fn build_app(root: &Path) -> Result<(), String> {
     let target = variable("OUT_DIR").join("app");
     xtask.env("CARGO_TARGET_DIR", &target).env("CARGO_BUILD_BUILD_DIR", &target);
     let output = xtask.output().map_err(|error| format!("can't run cargo: {error}"))?;
-    // xtask warns of a missing tool without which the app is only larger.
+    // Pass on xtask's warnings about missing optional tools, which only make the app smaller.
     for warning in
         String::from_utf8_lossy(&output.stdout).lines().filter_map(|line| line.strip_prefix("! "))
     {

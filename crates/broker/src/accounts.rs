@@ -33,7 +33,7 @@ impl Accounts {
         self.sources.get(&source).map_or(0, |account| account.clients)
     }
 
-    /// Charges a source, and returns when its debt is paid.
+    /// Charges a source, and returns the time at which its debt is paid.
     pub(crate) fn charge(
         &mut self,
         now: Instant,
@@ -88,7 +88,7 @@ impl Accounts {
         Ok(())
     }
 
-    /// The bucket of a source; `None` if it is full.
+    /// The bucket of a source. `None` means that no bucket is stored, which is the same as a full bucket.
     fn limiter_of(&mut self, source: Source) -> Option<&mut RateLimiter> {
         match self.sources.get_mut(&source) {
             Some(account) => Some(&mut account.limiter),
@@ -157,7 +157,7 @@ impl<K: Clone + Ord> Ledger<K> {
         Some(limiter)
     }
 
-    /// A bucket, to charge it.
+    /// The stored bucket of `key`, which the caller may charge.
     fn get_mut(&mut self, key: &K) -> Option<&mut RateLimiter> {
         self.buckets.get_mut(key).map(|bucket| &mut bucket.limiter)
     }

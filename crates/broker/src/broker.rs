@@ -237,8 +237,8 @@ impl<P> Broker<P> {
         self.pause(now, socket, paid_at);
     }
 
-    /// Charges a client and its source for something that the client sent. Pauses the client if
-    /// either is in debt then.
+    /// Charges a client and its source for something that the client sent. Pauses the client if that leaves either of
+    /// them in debt.
     fn charge(&mut self, now: Instant, socket: SocketId, bytes: usize) {
         let bytes = charged_bytes(bytes);
         let Some(client) = self.registry.client_mut(socket) else {
@@ -384,8 +384,8 @@ impl<P> Broker<P> {
         }
     }
 
-    /// Sends a message of the given kind to `to` on behalf of `about`, the peer that it is about.
-    /// Does nothing if `to` is not registered, here or at another node.
+    /// Sends the client `to` a notification that appears to come from the peer `about`. Does nothing if `to` is not
+    /// registered, here or at another node.
     fn notify(&mut self, kind: Kind, about: &str, to: &str) {
         let message =
             Envelope { kind, src: Some(about.to_owned()), dst: Some(to.to_owned()), payload: None };

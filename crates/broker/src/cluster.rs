@@ -12,8 +12,8 @@
 //!   moment. There is no lock server.
 //! - **One holder.** If two nodes hold or claim an id, both apply [`Holding::prevails_over`], which
 //!   gives the same answer on both: of two different clients, the earlier one wins; of two sockets of
-//!   the same client, the newer one. The other node gives the id up. It takes an id from a client for another
-//!   client only after it has asked again, because news can be old after a partition.
+//!   the same client, the newer one. The other node gives the id up. Before it evicts its client in favour of a
+//!   different client, it asks the winning node again, because a partition may have delayed the announcement.
 //! - **Copies.** A node announces what it takes and gives up. Its heartbeat carries a [`Summary`] of
 //!   all that it holds; a node whose copy has another summary asks for the whole list. This repairs
 //!   lost announcements, informs new nodes, and heals partitions.
@@ -42,8 +42,8 @@ pub use self::messages::NodeMessage;
 pub use self::node_id::NodeId;
 use crate::ids::{PeerId, SocketId, Source};
 
-/// How many holdings one message lists: below the 1 MB that a NATS server accepts, with ids of the
-/// greatest length.
+/// The maximum number of holdings in one message. Even with the longest ids, the message stays below the 1 MB that a
+/// NATS server accepts.
 const HOLDINGS_IN_MESSAGE: usize = 2_000;
 
 /// The most nodes that a node listens to. Further ones are ignored.
@@ -77,7 +77,7 @@ pub enum ClusterInput<P> {
         /// The time of day, in microseconds since 1970. It orders the claims of different nodes.
         unix_micros: u64,
     },
-    /// A socket is closed. Its claim, if it waits for one, is withdrawn.
+    /// A socket is closed. Its pending claim, if any, is withdrawn.
     Closed {
         /// The socket.
         socket: SocketId,
@@ -287,7 +287,8 @@ impl<P> Cluster<P> {
         self.connected_at.is_some_and(|at| now < at + CLAIM_TIMEOUT)
     }
 
-    /// A client wants an id.
+    /// Starts a claim for the id that a client wants. Refuses the client at once if another client is known to hold or
+    /// claim the id, and admits it at once if there is no other node to ask.
     fn claim(&mut self, now: Instant, socket: SocketId, wanted: Holding) {
         let holder = self.directory.holder(wanted.id.as_str());
         if holder.is_some_and(|(_, token)| token != wanted.token) {
@@ -326,7 +327,7 @@ impl<P> Cluster<P> {
         self.held.insert(claim.wanted.id.clone(), claim.wanted);
     }
 
-    /// A client that waits for an id has gone.
+    /// Withdraws the pending claim of a socket that has closed.
     fn withdraw(&mut self, socket: SocketId) {
         if let Some(claim) = self.claims.withdraw(socket) {
             let Holding { id, claimed, .. } = claim.wanted;
@@ -430,8 +431,9 @@ impl<P> Cluster<P> {
     fn judge(&mut self, from: NodeId, wanted: &Holding) {
         let claimed = wanted.claimed;
         let held = self.held.get(&wanted.id);
-        // This node does not give way yet, but it must not drive out a client that came before its own.
-        // A doubt alone does not show that, because the same client may have left and come again since.
+        // An open doubt means that the claiming client may have held the id before this node's client. This node does
+        // not give the id up yet, but must not deny that claim, because a denial would evict the earlier client. The
+        // stamps are compared too, because the client may have left and reconnected since the doubt arose.
         let is_doubted =
             self.doubts.find(&wanted.id, from).is_some_and(|doubt| doubt.token == wanted.token);
         let is_denied = match (held, self.claims.of_id(&wanted.id)) {
@@ -445,8 +447,8 @@ impl<P> Cluster<P> {
             let message = NodeMessage::Denied(claimed);
             return self.output(ClusterOutput::Send { to: from, message });
         }
-        // A claim that follows the node's grant is the newer one, whatever the clocks say. Any other may have been
-        // under way for long.
+        // The same client may have moved to the other node. If that node granted this node's claim, its own claim must
+        // be newer, whatever the clocks say. Otherwise its claim may be an old, delayed one, so the stamps decide.
         let is_replaced = |held: &Holding| {
             held.token == wanted.token
                 && (self.directory.has_granted(from, held.claimed) || wanted.prevails_over(held))
@@ -474,7 +476,7 @@ impl<P> Cluster<P> {
         }
     }
 
-    /// Another node holds an id. If this node does too, one of them gives it up.
+    /// Records that another node holds an id. If this node holds the id too, one of the two gives it up.
     fn learn(&mut self, now: Instant, from: NodeId, holding: &Holding) {
         self.settle(now, from, holding);
         let change = self.directory.insert(from, holding);
@@ -504,7 +506,7 @@ impl<P> Cluster<P> {
         self.sequence += 1;
         let claimed = ClaimStamp { sequence: self.sequence, ..mine.claimed };
         self.doubts.insert(id, to, Doubt { token, claimed, asked: now });
-        // The holding goes first, because the node may have given the id to a later client meanwhile.
+        // Announce the holding before asking, because the other node may have given the id to a later client meanwhile.
         let question = NodeMessage::Claim(Holding { claimed, ..mine.clone() });
         for message in [NodeMessage::Held(mine), question] {
             self.output(ClusterOutput::Send { to, message });
@@ -529,7 +531,7 @@ impl<P> Cluster<P> {
         self.report(changes);
     }
 
-    /// Lists all that this node holds.
+    /// Broadcasts all holdings of this node, in as many messages as they need.
     fn list(&mut self) {
         let all: Vec<_> = self.held.values().cloned().collect();
         let parts = all.len().div_ceil(HOLDINGS_IN_MESSAGE).max(1);

@@ -77,10 +77,9 @@ pub const fn charged_bytes(wire_bytes: usize) -> usize {
 /// `held` belong to this owner. The owner may hold at most `1 / divisor` of the free space, except that an owner with
 /// nothing may add whatever fits.
 ///
-/// So one owner alone leaves `divisor / (divisor + 1)` of the store free, and each further one
-/// leaves as large a part of the rest: no owner can fill the store for the others. This is the
-/// dynamic threshold of A. Choudhury and E. Hahne, "Dynamic queue length thresholds for
-/// shared-memory packet switches" (1998).
+/// A single owner therefore leaves `divisor / (divisor + 1)` of the store free, and each further owner leaves the same
+/// fraction of the remainder. So no owner can crowd out the others. This is the dynamic threshold of A. Choudhury and
+/// E. Hahne, "Dynamic queue length thresholds for shared-memory packet switches" (1998).
 #[must_use]
 pub const fn admits_share(
     held: usize,

@@ -31,7 +31,7 @@ pub struct Guess {
 type AccountKey = (Source, bool);
 
 impl Guess {
-    /// A guess at the id `code`. A registration has a `token`, and a message an empty one.
+    /// A guess at the id `code`. `token` is the client's token for a registration, and empty for a message.
     pub(crate) fn new(source: Source, code: &str, token: &str) -> Self {
         let length = (code.len() as u64).to_be_bytes();
         let hash =

@@ -36,7 +36,7 @@ impl ConnectParams {
     }
 }
 
-/// Leaves the token out, so that it never appears in a log.
+/// Omits the token, so that it never appears in a log.
 impl fmt::Debug for ConnectParams {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { key, id, token: _, lease } = self;
@@ -84,7 +84,7 @@ pub enum Input<P> {
         socket: SocketId,
         /// The message.
         message: Envelope<P>,
-        /// Why.
+        /// Why the message could not be queued.
         failure: DeliveryFailure,
     },
     /// A socket is closed. Sent once per socket, whichever side closed it.
@@ -98,7 +98,7 @@ pub enum Input<P> {
         message: Envelope<P>,
         /// The sender's source; `None` for a message of the other node's broker.
         source: Option<Source>,
-        /// About the message's length as text, in bytes.
+        /// The approximate length of the encoded message, in bytes.
         bytes: usize,
     },
     /// Another node holds an id. Messages that wait for it are forwarded.
@@ -186,8 +186,8 @@ pub enum Command<P> {
     },
 }
 
-/// Why a client is not registered. The texts are sent to the client; they are `PeerServer`'s where
-/// it has one.
+/// Why a client is not registered. The error message is sent to the client, and matches `PeerServer`'s message for the
+/// same error if there is one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ConnectRefusal {

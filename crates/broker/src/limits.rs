@@ -5,16 +5,15 @@ use core::time::Duration;
 
 use crate::rate_limiter::Rate;
 
-/// The longest peer id, in bytes; PeerJS's own are 36. Applications on PeerJS choose longer ones, of
-/// a name and a hash for example.
+/// The maximum length of a peer id, in bytes. PeerJS generates ids of 36 bytes, but applications choose longer ones,
+/// such as a name followed by a hash.
 pub const PEER_ID_BYTES: usize = 128;
 
 /// The longest signalling token, in bytes; ours are 26, PeerJS's about 11.
 pub const TOKEN_BYTES: usize = 128;
 
-/// The charge for a signalling message beyond its own bytes, for the memory and the work that even
-/// an empty message takes. It lets one measure, charged bytes, bound both the volume and the number
-/// of messages.
+/// The fixed charge that is added to the length of each signalling message. It covers the memory and the work that even
+/// an empty message takes. So one limit in *charged bytes* bounds both the volume and the number of messages.
 pub const SIGNAL_OVERHEAD_BYTES: usize = 256;
 
 /// How many charged bytes the signalling server holds for one absent peer, from all senders: a
@@ -96,14 +95,14 @@ pub const GUESSING_SOURCES: usize = 65_536;
 /// player may be taking over.
 pub const CODE_VACANCY: Duration = Duration::from_secs(60);
 
-/// How long a join code that has lost its holder does not count as a wrong guess. People and their pages ask for games
-/// that have ended.
+/// For this long after a join code has lost its holder, asking for the code does not count as a wrong guess. People and
+/// their pages do ask for games that have ended.
 pub const CODE_MEMORY: Duration = Duration::from_hours(6);
 
 /// How many join codes that have lost their holder are remembered. At the limit, the oldest is evicted.
 pub const VACANT_CODES: usize = 65_536;
 
-/// The charge for a frame of the relay beyond its own bytes, for the work that even an empty one takes.
+/// The fixed charge that is added to the length of each relay frame, for the work that even an empty frame takes.
 pub const RELAY_OVERHEAD_BYTES: usize = 128;
 
 /// How much one player may send through the relay. The host of a hundred players needs half of the rate; the burst

@@ -37,7 +37,7 @@ impl RateLimiter {
         self.paid_at(rate)
     }
 
-    /// When the bucket is no longer in debt. It is not in debt now if this is not in the future.
+    /// The time at which the bucket's debt is paid. The bucket is in debt only while this time is in the future.
     pub(crate) fn paid_at(&self, rate: Rate) -> Instant {
         let burst = refill_time(rate.burst_bytes, rate).as_micros();
         let burst = u64::try_from(burst).unwrap_or(u64::MAX);

@@ -18,7 +18,7 @@ pub(crate) struct Client {
     pub(crate) limiter: RateLimiter,
     /// The client times out when it sent nothing for this long.
     pub(crate) lease: Duration,
-    /// When it sent something last, or when it may send again if it is paused.
+    /// When the client last sent something or, if it is paused, when the pause ends.
     pub(crate) last_seen: Instant,
 }
 

@@ -27,8 +27,8 @@ const LINK_LIFETIME: Duration = Duration::from_secs(10);
 /// The most links that are counted.
 const COUNTED_LINKS: usize = 100_000;
 
-/// How much may be relayed, in bytes with [`limits::RELAY_OVERHEAD_BYTES`] for each frame. Beyond any of these a
-/// sender's live frames are dropped, and its socket is read more slowly.
+/// The relay's rate limits. A frame is charged its length plus [`limits::RELAY_OVERHEAD_BYTES`]. While any limit is
+/// exceeded, the sender's live frames are dropped, and its socket is read more slowly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RelayConfig {
     /// For one player.
@@ -69,13 +69,13 @@ impl Parcel {
         protocol::peer::plain_bytes(self)
     }
 
-    /// Reads what another node has sent; `None` unless it is a parcel with a player's frame.
+    /// Decodes a parcel from another node. Returns `None` if it is malformed or does not contain a player's frame.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         postcard::from_bytes::<Self>(bytes).ok().filter(|parcel| parcel.sender().is_some())
     }
 
-    /// Whether it is to be dropped rather than delivered late.
+    /// Whether the frame belongs to the live channel, and so should be dropped rather than delivered late.
     #[must_use]
     pub fn is_live(&self) -> bool {
         matches!(Frame::decode(&self.frame), Some(Frame::Record { channel: Channel::Live, .. }))
@@ -94,11 +94,11 @@ pub enum Verdict {
     Echo,
     /// Pass it on.
     Pass(Parcel),
-    /// Drop it: it is live, and more than may be relayed.
+    /// Drop it: it is a live frame, and a rate limit is exceeded.
     OverLimit,
-    /// Drop it: its socket holds no player's address, or not any more.
+    /// Drop it: its socket is not, or no longer, registered under a player's address.
     Unregistered,
-    /// Close the socket: the bytes are no frame.
+    /// Close the socket: the bytes are not a valid frame.
     Invalid,
 }
 
@@ -136,12 +136,12 @@ impl Relay {
         }
     }
 
-    /// A new socket asks for the relay. To be called before the broker learns of it.
+    /// Records that a new socket asks for the relay. Call this before the broker learns of the socket.
     pub fn connect(&mut self, socket: SocketId, source: Source) {
         self.clients.insert(socket, Client { source, player: None });
     }
 
-    /// A socket is closed.
+    /// Forgets a socket that has closed.
     pub fn disconnect(&mut self, socket: SocketId) {
         self.unregister(socket);
         self.clients.remove(&socket);
@@ -154,7 +154,7 @@ impl Relay {
         self.clients.contains_key(&socket)
     }
 
-    /// To be called for each event of the broker.
+    /// Follows the broker's registrations. Call this for each event of the broker.
     pub fn observe(&mut self, event: &Event) {
         match event {
             Event::Registered { socket, id } => self.register(*socket, id),

@@ -6,7 +6,7 @@ use crate::config::admits_share;
 
 /// How many bytes each owner holds.
 ///
-/// Invariant: `total` is the sum of `held`, and no owner in `held` holds nothing.
+/// Invariant: `total` is the sum of `held`, and `held` has no entry of zero.
 #[derive(Debug)]
 pub struct Shares<K> {
     held: BTreeMap<K, usize>,

@@ -10,7 +10,7 @@ use crate::error::StoreError;
 use crate::log::{self, Hash, Logged};
 use crate::pair::Pair;
 
-/// The version of the database's tables. A database without a version has the first.
+/// The version of the database's tables. A database that stores no version is read as version 1.
 const VERSION: u8 = 1;
 
 /// The table for [`VERSION`].
@@ -19,7 +19,7 @@ const FORMAT: TableDefinition<(), u8> = TableDefinition::new("format");
 /// The rows of the node.
 const NODE: TableDefinition<&[u8], &[u8]> = TableDefinition::new("node");
 
-/// The start of the log that continues the rows.
+/// The start hash of the log that holds the changes since the last checkpoint.
 const LOG: TableDefinition<(), Hash> = TableDefinition::new("log");
 
 /// The seal of the log that the database needs, keyed by the current start. A program that does not know this table
@@ -44,7 +44,7 @@ pub(crate) struct Content {
 }
 
 impl Content {
-    /// Reads the database, and the rows of `log` that continue it.
+    /// Reads the database, and applies the later changes from `log`.
     pub(crate) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, StoreError> {
         let transaction = database.begin_read().map_err(redb::Error::from)?;
         if holds_only_rooms(&transaction)? {

@@ -36,7 +36,7 @@ pub enum Trouble {
 struct State {
     files: BTreeMap<FileId, Contents>,
     names: BTreeMap<Part, FileId>,
-    /// The names as they were synced last.
+    /// The value of `names` at the last sync.
     synced_names: BTreeMap<Part, FileId>,
     /// The number of the next file.
     next: FileId,
@@ -159,11 +159,11 @@ impl Files for Disk {
     }
 }
 
-/// The room on the disk that a step needs.
+/// The disk space that a step needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Need {
     Nothing,
-    /// The room that the file takes already.
+    /// Only the space that the file already occupies.
     InPlace,
     More,
 }

@@ -14,7 +14,7 @@ pub enum StoreError {
     /// Another process has it open.
     #[error("another server uses the store")]
     Locked,
-    /// The file is damaged, or is no store.
+    /// The file is damaged, or is not a store.
     #[error(
         "the store is damaged, or is no store; move it away, and import a back-up or start with a new \
          one"

@@ -60,7 +60,7 @@ pub trait Files: Debug {
     fn sync_names(&self) -> io::Result<()>;
 }
 
-/// The bytes of a file; none if it does not exist.
+/// Reads a whole file. A missing file reads as empty.
 pub(crate) fn bytes(files: &impl Files, part: Part) -> io::Result<Vec<u8>> {
     let Some(file) = files.open_to_read(part)? else { return Ok(Vec::new()) };
     let length = usize::try_from(file.len()?).map_err(io::Error::other)?;

@@ -7,8 +7,8 @@
 //! when the log is full, when the store's owner asks for it, after an error, and when the store is closed. The
 //! database records whether it needs its log, so a lost log is reported as an error.
 //!
-//! The store does its I/O through [`Files`]. The server has the files of the operating system behind it.
-//! Tests and the simulation have [`Disk`], which loses its power between any two steps:
+//! The store does its I/O through [`Files`]. The server implements that trait with real files. Tests and the simulation
+//! use [`Disk`], which can lose power between any two steps:
 //!
 //! ```
 //! use counter_store::{Disk, LOG_BYTES, Store};

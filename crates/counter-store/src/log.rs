@@ -28,7 +28,7 @@ const PAGE_BYTES: usize = 4_096;
 /// The version of the format, which is the last byte of the file.
 pub(crate) const VERSION: u8 = 1;
 
-/// What stands before the version.
+/// The magic bytes that precede the version.
 const NAME: &[u8] = b"seesaw counter log ";
 
 /// The size of the field that precedes a record's hash and holds the length of its body.
@@ -47,7 +47,7 @@ pub(crate) struct Log<F> {
     /// The room for records, in bytes.
     capacity: usize,
     seal: Hash,
-    /// How many bytes the records have.
+    /// The total length of the records, in bytes.
     length: usize,
     start: Hash,
     /// The hash of the last record, or the start.
@@ -97,7 +97,7 @@ impl<F: StorageBackend> Log<F> {
     /// Adds a record, and waits until it is durable. Returns false if there is no room for it. After an
     /// error the log must not be used any more.
     pub(crate) fn append(&mut self, rows: &[Row]) -> io::Result<bool> {
-        // Rows that can't fit are not encoded, because those of an import take tens of megabytes.
+        // Skip the encoding if the keys alone don't fit, because the rows of an import take tens of megabytes.
         if rows.iter().map(|(key, _)| key.len()).sum::<usize>() > self.capacity {
             return Ok(false);
         }
@@ -123,7 +123,7 @@ impl<F: StorageBackend> Log<F> {
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Logged {
     pub(crate) rows: Vec<Row>,
-    /// Whether records are missing that were durable.
+    /// Whether any record that was once durable is missing.
     pub(crate) is_damaged: bool,
 }
 
@@ -201,7 +201,7 @@ fn following(last: &Hash, body: &[u8]) -> Hash {
     Sha256::new().chain_update(last).chain_update(body).finalize().into()
 }
 
-/// The starts of the logs of one run of a store.
+/// Generates unique start hashes for the logs of one run of a store.
 #[derive(Debug)]
 pub(crate) struct Starts {
     /// A number that no other run has.

@@ -13,8 +13,8 @@ use crate::error::StoreError;
 use crate::files::{Files, Part, bytes};
 use crate::pair::Pair;
 
-/// How often the files are read. A busy server changes its database a few times a second, and
-/// reading takes milliseconds.
+/// The maximum number of attempts to get a consistent copy. A busy server changes its database a few times a second,
+/// and one attempt takes milliseconds.
 const ATTEMPTS: usize = 100;
 
 /// Reads the rows of an existing store, after checking the whole file. A server may have the store open. This function
@@ -27,7 +27,7 @@ pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
         match attempt(files) {
             Ok(Some(content)) => return Ok(content.checked()?.pairs),
             Ok(None) => {}
-            // A file has become shorter.
+            // A file shrank while it was being read, so try again.
             Err(StoreError::Io(error)) if error.kind() == io::ErrorKind::UnexpectedEof => {}
             Err(error) => return Err(error),
         }
@@ -50,11 +50,11 @@ pub fn may_lack_log(files: &impl Files) -> bool {
         }
         in_memory(&database, &[]).map(|content| !content.knows_its_log && !content.pairs.is_empty())
     };
-    // Opening the store reports the errors.
+    // Errors are ignored here, because opening the store reports them.
     check().unwrap_or(false)
 }
 
-/// `None` if a server has changed the files meanwhile.
+/// Reads the store once. Returns `None` if a server changed the files during the read.
 fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
     let database = bytes(files, Part::Database)?;
     let log = bytes(files, Part::Log)?;

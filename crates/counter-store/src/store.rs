@@ -29,7 +29,7 @@ pub struct Store<F: Files> {
     is_new: bool,
     /// `None` after an error, until the next checkpoint.
     log: Option<Log<F::File>>,
-    /// Whether the database says that it needs the log. Only then does the log take commits.
+    /// Whether the database records that it needs the log. Commits go to the log only while this is set.
     needs_log: bool,
     /// The rows that are in the log and not in the database, oldest first. The size of the log bounds them.
     logged: Vec<Row>,
@@ -180,7 +180,7 @@ impl<F: Files> Drop for Store<F> {
     }
 }
 
-/// The first bytes of a key as a number that sorts like them. Most comparisons then read no key.
+/// The first 16 bytes of a key, as a number with the same order. Sorting by it avoids most comparisons of whole keys.
 fn beginning(key: &[u8]) -> u128 {
     u128::from_be_bytes(core::array::from_fn(|at| key.get(at).copied().unwrap_or(0)))
 }
@@ -198,7 +198,7 @@ fn unless_full<T>(result: Result<T, StoreError>) -> Result<Option<T>, StoreError
 
 fn builder() -> Builder {
     let mut builder = Database::builder();
-    // Only one process writes. Earlier versions take a lock of this mode to read a back-up at the same time.
+    // Only one process writes. Earlier versions lock the file in this mode when they make a backup of a running store.
     builder.set_cache_size(CACHE_BYTES).set_concurrency_mode(ConcurrencyMode::SingleWriter);
     // A flipped bit would become a count that all nodes keep for ever.
     builder.set_check_integrity_on_open(true);

@@ -13,7 +13,7 @@ use protocol::time::Instant;
 pub(crate) struct Ages {
     /// The minimum time between two marks. An item may be kept this much longer than its maximum age.
     interval: Duration,
-    /// Times, each with the next free number at that time. Both rise.
+    /// Each mark is a time and the next free sequence number at that time. Both ascend.
     marks: VecDeque<(Instant, u64)>,
 }
 

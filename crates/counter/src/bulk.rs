@@ -20,10 +20,10 @@ pub const VERSION: u8 = 2;
 /// The first byte of the same messages about names that are free text.
 const TEXT_VERSION: u8 = 3;
 
-/// The most bytes of an entry: an id and two numbers.
+/// The maximum encoded size of an entry: an id and two numbers.
 const ENTRY_BYTES: usize = 36;
 
-/// The most bytes of a message besides its counters.
+/// The maximum encoded size of a message, excluding its counters.
 const HEAD_BYTES: usize = 32;
 
 /// A counter with some of its entries.

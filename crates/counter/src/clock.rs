@@ -15,7 +15,7 @@ impl Clock {
         Self { told, now: told }
     }
 
-    /// The shell's clock says `told`.
+    /// Advances this clock. `told` is the current time on the shell's clock.
     pub(crate) fn advance(&mut self, told: Instant) {
         self.now = self.now + told.saturating_since(self.told);
         self.told = told;

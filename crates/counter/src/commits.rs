@@ -34,7 +34,7 @@ pub(crate) struct Commits {
 }
 
 impl Commits {
-    /// The request is answered after the next commit.
+    /// Queues a request, to be answered after the next commit.
     pub(crate) fn accept(&mut self, request: RequestId, reply: Reply) {
         self.waiting.push(Accepted { request, reply });
     }
@@ -58,15 +58,15 @@ impl Commits {
         mem::take(&mut self.waiting)
     }
 
-    /// The commit is durable. Returns its requests, or `None` if none is under way.
+    /// Ends the current commit as durable, and returns its requests. Returns `None` if no commit is in progress.
     pub(crate) fn succeed(&mut self) -> Option<Vec<Accepted>> {
         let answered = self.in_flight.take()?;
         self.has_failed = false;
         Some(answered)
     }
 
-    /// The commit failed. Returns its requests and those that came after it, or `None` if none
-    /// is under way.
+    /// Ends the current commit as failed, and returns its requests and all later ones. Returns `None` if no commit is
+    /// in progress.
     pub(crate) fn fail(&mut self) -> Option<Vec<Accepted>> {
         let mut refused = self.in_flight.take()?;
         refused.append(&mut self.waiting);

@@ -15,7 +15,7 @@ pub struct Config {
 }
 
 impl Config {
-    /// The settings of a node with these counters, whose requests add a million at most.
+    /// The settings of a node with these counters. One request may add at most a million.
     #[must_use]
     pub fn new(counters: Vec<CounterName>) -> Self {
         Self { counters, largest_amount: 1_000_000, version: SoftwareVersion::default() }

@@ -8,11 +8,11 @@ use crate::entries::{Entries, Entry};
 use crate::ids::Incarnation;
 use crate::value::Value;
 
-/// The entry with all that was added to set the counter.
+/// The id of the entry that accumulates the amounts added by [`Correction::Set`].
 const SET: Incarnation = Incarnation(u128::from_be_bytes(*b"seesaw: set to.."));
 
-/// The entry that cancels all others as they were at the last retirement: its P is their N, and its N
-/// is their P.
+/// The id of the entry that cancels all other entries as of the last retirement. Its P is the sum of their N, and its N
+/// is the sum of their P.
 const RETIRED: Incarnation = Incarnation(u128::from_be_bytes(*b"seesaw: retired."));
 
 /// What the owner does to a counter. Counts that the node has not heard of yet are added to the result.
@@ -21,13 +21,13 @@ const RETIRED: Incarnation = Incarnation(u128::from_be_bytes(*b"seesaw: retired.
 pub enum Correction {
     /// Gives the counter this value.
     Set(i64),
-    /// Gives the counter the value zero. Until somebody counts on it again, it is not listed and leaves
-    /// room for another one, unless the configuration names it.
+    /// Sets the counter to zero. Until somebody counts on it again, the counter is not listed and does not count
+    /// towards the limit on counters, unless the configuration names it.
     Retire,
 }
 
 impl Correction {
-    /// Whether a counter that does not exist must be made for this.
+    /// Whether this correction must create the counter if it does not exist.
     pub(crate) const fn needs_counter(self) -> bool {
         !matches!(self, Self::Set(0) | Self::Retire)
     }

@@ -24,7 +24,7 @@ pub(crate) struct Counter {
     /// The amount that requests have added at this node. Hand-offs are kept separately, so that a commit without
     /// hand-offs does not write the slots.
     direct: Staged<Value>,
-    /// `None` until a client asks for a slot. They take more memory than all the rest.
+    /// `None` until a client asks for a slot, because this state is larger than the rest of the counter.
     hand_offs: Option<Box<HandOffs>>,
     entries: Entries,
     /// This node's own count, as last announced to the other nodes.
@@ -190,7 +190,7 @@ impl Counter {
         writes.extend(self.entries.stage().map(|entry| rows::entry(name, entry)));
     }
 
-    /// The commit is durable: others may see the changes.
+    /// Makes the staged changes visible. Call this when their commit is durable.
     pub(crate) fn commit(&mut self) {
         self.direct.commit();
         if let Some(hand_offs) = &mut self.hand_offs {
@@ -200,7 +200,7 @@ impl Counter {
         self.entries.raise((self.node, self.committed()));
     }
 
-    /// The commit failed: undoes it, and all changes since.
+    /// Undoes a failed commit, and all changes made since it began.
     pub(crate) fn roll_back(&mut self) {
         self.direct.roll_back();
         if let Some(hand_offs) = &mut self.hand_offs {

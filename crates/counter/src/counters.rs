@@ -99,7 +99,7 @@ impl Counters {
             shared_slots: 0,
             entries: 0,
         };
-        // A name may be there twice.
+        // The configuration may list a name twice.
         for name in configured {
             if !this.by_name.contains_key(name) {
                 let rows = saved.counters.remove(name).unwrap_or_default();
@@ -124,7 +124,7 @@ impl Counters {
         this
     }
 
-    /// How many counters there are, besides the retired ones.
+    /// The number of counters, excluding retired ones.
     pub(crate) fn len(&self) -> usize {
         self.all.len() - self.retired.len()
     }
@@ -145,7 +145,7 @@ impl Counters {
         self.id(name).map(|id| self.at(id))
     }
 
-    /// The counters in the order of their names, from a name on.
+    /// Iterates over the counters in name order, starting at `first`.
     pub(crate) fn from(&self, first: Bound<&str>) -> impl Iterator<Item = &Counter> + use<'_> {
         self.by_name.range::<str, _>((first, Bound::Unbounded)).map(|(_, id)| self.at(*id))
     }
@@ -175,7 +175,7 @@ impl Counters {
         }
     }
 
-    /// Adds an amount, unless the same was added under the same key before.
+    /// Adds an amount. A retry, which has the same idempotency key and the same amount, adds nothing.
     ///
     /// # Errors
     /// The amount is refused, and nothing has changed.
@@ -228,7 +228,7 @@ impl Counters {
         }
     }
 
-    /// Takes the next step of a client's hand-off. A counter comes into being with its first slot.
+    /// Takes the next step of a client's hand-off. A missing counter is created when its first slot is reserved.
     ///
     /// # Errors
     /// The hand-off is refused, and nothing has changed.
@@ -241,7 +241,7 @@ impl Counters {
     ) -> Result<NodeView, Refusal> {
         let known = self.id(name);
         let is_shared = known.is_none_or(|id| id >= self.named);
-        // A client without an amount gets no slot.
+        // If the shared slots are used up, hide the client's pending amount, so that no new slot is reserved for it.
         let is_crowded = is_shared && self.shared_slots >= SHARED_SLOTS;
         let modest = is_crowded.then(|| ClientView { amount: Value::default(), ..view.clone() });
         let view = modest.as_ref().unwrap_or(view);
@@ -308,8 +308,8 @@ impl Counters {
         !self.news.is_empty()
     }
 
-    /// Takes the pending announcements, which the caller must read to the end. The flag says whether heartbeats
-    /// name the counter.
+    /// Takes the pending announcements, each with a flag that says whether heartbeats name its counter. The caller must
+    /// exhaust the iterator.
     pub(crate) fn announce(&mut self) -> impl Iterator<Item = (News, bool)> {
         let ids = mem::take(&mut self.news);
         let announce = move |id: Id| {
@@ -365,7 +365,7 @@ impl Counters {
         }
     }
 
-    /// The commit is durable: others may see the changes. Returns whether it has corrected a counter.
+    /// Makes the staged changes visible once their commit is durable. Returns whether they include a correction.
     pub(crate) fn commit(&mut self) -> bool {
         self.keys.iter_mut().for_each(Keys::commit);
         for id in mem::take(&mut self.in_flight) {
@@ -386,7 +386,7 @@ impl Counters {
         has_corrected
     }
 
-    /// The commit failed: undoes it, and all changes since.
+    /// Undoes a failed commit, and all changes made since it began.
     pub(crate) fn roll_back(&mut self) {
         self.keys.iter_mut().for_each(Keys::roll_back);
         self.changed.append(&mut self.in_flight);
@@ -416,7 +416,7 @@ impl Counters {
 
     fn id(&self, name: &CounterName) -> Option<Id> {
         let id = *self.by_place.get(&place(name))?;
-        // Two names may have one place.
+        // Two names may hash to the same place. In that case, fall back to the lookup by name.
         if self.at(id).name() == name { Some(id) } else { self.by_name.get(name).copied() }
     }
 

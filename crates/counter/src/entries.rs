@@ -23,7 +23,7 @@ pub(crate) struct Entries {
 }
 
 impl Entries {
-    /// The sum of all entries. It stops at the maximum of 64 bits.
+    /// The sum of all entries, saturating at `u64::MAX`.
     pub(crate) const fn sum(&self) -> Value {
         self.sum
     }

@@ -95,8 +95,8 @@ pub struct Slot {
 pub struct NodeView {
     /// The node.
     pub node: Incarnation,
-    /// The number of the node's next slot. A token for this node has been counted if its slot has a smaller number and
-    /// is not `slot`. The client then drops the token.
+    /// The number of the node's next slot. The client drops its token for this node if the token's slot number is below
+    /// `next_slot` and is not the number of `slot`, because the node has then counted the token.
     pub next_slot: u64,
     /// The slot that waits for an answer of this client, if there is one.
     pub slot: Option<Slot>,
@@ -106,7 +106,7 @@ impl ClientView {
     /// The message that a client in state `end` sends to any node.
     #[must_use]
     pub fn of(end: &HandOffCounter) -> Self {
-        // A view for any counter of tier 0 has all tokens.
+        // A view for any node (tier 0) includes all tokens, so the id does not matter.
         let parts = HandoffParts::from(end.view(&0, 0));
         let token = |((_, node), (clocks, amount)): ((u128, u128), (HandoffClocks, _))| Token {
             node: Incarnation(node),
@@ -130,7 +130,7 @@ impl ClientView {
         self.tokens.iter().map(presses).fold(0, u64::saturating_add)
     }
 
-    /// The view that the end of `node` merges.
+    /// Converts this message to the view that `node` merges into its hand-off state.
     pub(crate) fn for_node(&self, node: Incarnation) -> HandoffView<u128, (u64, u64)> {
         let tokens = self.tokens.iter().filter(|token| token.node == node);
         let token = |token: &Token| {
@@ -159,7 +159,7 @@ impl NodeView {
         Self { node: Incarnation(*end.id()), next_slot: end.next_slot(), slot }
     }
 
-    /// The view that the end of `client` merges.
+    /// Converts this answer to the view that `client` merges into its hand-off state.
     #[must_use]
     pub fn for_client(&self, client: ClientId) -> HandoffView<u128, (u64, u64)> {
         HandoffView::from(HandoffParts {

@@ -174,7 +174,7 @@ impl Gossip {
         self.peers.compare_trees(from, kind, equal);
     }
 
-    /// A node has answered a pull.
+    /// Records that a node has answered a pull.
     pub(crate) fn answered(&mut self, from: Incarnation, counter: &CounterName) {
         self.peers.answered(from, counter);
     }

@@ -49,8 +49,8 @@ impl HandOffs {
         self.end.working().slots().len()
     }
 
-    /// Takes the next step of a client's hand-off. The answer may be sent when the end is committed.
-    /// `direct` is what this node has counted without hand-offs.
+    /// Takes the next step of a client's hand-off. The answer must not be sent until the new state is committed.
+    /// `direct` is the amount that this node has counted without hand-offs.
     ///
     /// # Errors
     /// The hand-off is refused, and nothing has changed.
@@ -81,7 +81,7 @@ impl HandOffs {
         Ok(NodeView::of(self.end.working(), view.client))
     }
 
-    /// The amount of the client's token, if a slot waits for it.
+    /// The amount of the client's token for this node. It is zero unless the token matches the client's open slot.
     fn brought_by(&self, view: &ClientView) -> Value {
         let end = self.end.working();
         let slot = NodeView::of(end, view.client).slot;
@@ -125,7 +125,7 @@ impl HandOffs {
         self.end.renew(end);
     }
 
-    /// Begins a commit. Returns the end if it must be written.
+    /// Begins a commit. Returns the hand-off state if it must be written.
     pub(crate) fn stage(&mut self) -> Option<&HandOffCounter> {
         self.end.stage()
     }

@@ -33,7 +33,7 @@ pub enum Input {
         /// The client's message.
         view: ClientView,
     },
-    /// A message of the bus, from any node. Those of this node itself may be among them.
+    /// A message from the bus. It may be an echo of one of this node's own messages.
     Message {
         /// Its bytes.
         bytes: Vec<u8>,
@@ -42,7 +42,7 @@ pub enum Input {
     BusConnected,
     /// The commit is durable.
     Committed,
-    /// The commit failed, and nothing of it is in the store as far as the store knows.
+    /// The store has reported that the commit failed.
     CommitFailed,
     /// Continue under a new id that was never used before. This is the response to [`Output::StoreIsOld`].
     Renew {

@@ -15,7 +15,7 @@ use crate::value::Value;
 /// The most keys that expire at once, so that the commit that deletes them stays short. The rest expire later.
 const FORGOTTEN_AT_ONCE: usize = 10_000;
 
-/// A key, and the counter that it was used at.
+/// An idempotency key, together with the name of its counter.
 pub(crate) type Key = (CounterName, IdempotencyKey);
 
 /// The request in which a key was used.

@@ -49,8 +49,8 @@ pub const NODES: usize = 128;
 /// How long a silent node is tracked. If it comes back later, the status shows it as a new node; its counts are kept.
 pub const NODE_AGE: Duration = Duration::from_hours(24);
 
-/// The longest message between nodes, in bytes. 1,024 entries have at most 36 each. A NATS server
-/// accepts a megabyte.
+/// The maximum length of a message between nodes, in bytes. It holds 1,024 entries of at most 36 bytes each. A NATS
+/// server accepts a megabyte.
 pub const MESSAGE_BYTES: usize = 64 * 1024;
 
 /// How long an idempotency key is remembered while its node runs.
@@ -75,8 +75,8 @@ pub const SLOTS: usize = 4_096;
 /// had reached [`SLOTS`].
 pub const SHARED_SLOTS: usize = 4 * SLOTS;
 
-/// The age below which neither a key nor a slot is given up, however many there are. A request is
-/// repeated, and a slot answered, within seconds.
+/// The minimum age at which an idempotency key or a slot may be evicted, even at the limit. Clients retry a request, or
+/// answer a slot, within seconds.
 pub const LEAST_AGE: Duration = Duration::from_mins(10);
 
 /// The most tokens in a client's view. A client holds a token for each node that became unreachable after the client
@@ -101,6 +101,6 @@ pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
 /// fetch is in progress. It retries a failed commit then, too.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The retry of a failed commit is delayed by one heartbeat for every this many counters in the commit. Preparing them
-/// takes about a hundredth of the delay, so a node with a full disk is nearly idle.
+/// The retry of a failed commit is delayed by one heartbeat per `RETRIED_COUNTERS` unsaved counters. Preparing the
+/// commit takes about a hundredth of that delay, so a node with a full disk is nearly idle.
 pub(crate) const RETRIED_COUNTERS: usize = 10_000;

@@ -5,7 +5,7 @@
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
-    /// Counts of other nodes are added in place of their maximum.
+    /// Counts of other nodes are merged by addition instead of by maximum.
     Sum,
     /// A request is answered before the commit that holds its change.
     EarlyAnswer,

@@ -76,8 +76,8 @@ short_text! {
     NamePattern, InvalidPattern, is_pattern, from_str
 }
 
-/// The two kinds of names. Nodes compare the counters of each kind in messages of their own, because a node
-/// that knows only plain names drops any message that contains another one.
+/// The two kinds of names. Nodes compare the counters of each kind in separate messages, because a node that knows only
+/// plain names drops any message that contains a free-text name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Plain,
@@ -122,8 +122,8 @@ impl NamePattern {
     }
 }
 
-/// The version of a node's program, as operators read it. Longer texts are cut, and characters other
-/// than visible ASCII are left out.
+/// The version of a node's program, as shown to operators. It is truncated to 32 bytes, and characters other than
+/// visible ASCII are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
 pub struct SoftwareVersion(Box<str>);

@@ -29,7 +29,7 @@ use crate::value::Value;
 use crate::walks::{self, Walks};
 use crate::wire::{self, Envelope, Message};
 
-/// The queue of outputs keeps room for this many. An import fills it with one for each counter.
+/// The capacity to which the output queue shrinks when it is empty. An import can grow it to one output per counter.
 const USUAL_OUTPUTS: usize = 16_384;
 
 /// A node of the world counter. The crate's documentation shows how it is used.
@@ -177,8 +177,8 @@ impl Node {
         self.counters.check_room_for(corrections)
     }
 
-    /// Checks whether `total` counters could exist together, if the present ones are among them. With this, a caller
-    /// can give up on a long list of corrections before it has all of them.
+    /// Checks whether the node could hold `total` counters, including the existing ones. This lets a caller reject a
+    /// long list of corrections before it has read the whole list.
     ///
     /// # Errors
     /// [`Node::correct`] would refuse any corrections that need this many counters.
@@ -237,7 +237,7 @@ impl Node {
             .then(|| self.counters.find(counter).map(Counter::value).unwrap_or_default())
     }
 
-    /// The node's own copy of a name, if the counter is allowed and has counts. Its clones share its memory.
+    /// The node's own copy of a name, if the counter is allowed and has counts. Cloning that copy allocates nothing.
     #[must_use]
     pub fn counted(&self, name: &CounterName) -> Option<&CounterName> {
         let counter = self.counters.find(name).filter(|it| it.value() != Value::default())?;
@@ -272,7 +272,7 @@ impl Node {
         self.gossip.nodes(self.clock.now())
     }
 
-    /// Whether the node can count: its last commit did not fail, and its store is no old copy.
+    /// Whether the node can count: its last commit did not fail, and its store is not an old copy.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         !self.commits.has_failed() && self.store == Store::Current
@@ -344,7 +344,7 @@ impl Node {
         self.outputs.push_back(Output::Answer { request, result: Err(refusal) });
     }
 
-    /// Begins a commit if there is reason to, and none is under way.
+    /// Begins a commit if requests are waiting or a save is due, unless a commit is already in progress.
     fn commit(&mut self) {
         let is_due = self.commits.is_wanted() || (self.is_save_due && self.commits.is_idle());
         if !is_due {
@@ -365,7 +365,7 @@ impl Node {
         }
     }
 
-    /// The store has reported the end of a commit.
+    /// Handles the outcome of a commit. Answers its requests if it is durable, and otherwise rolls it back.
     fn finish_commit(&mut self, is_durable: bool) {
         // An amount counted on top of an old copy of the store may be masked by a higher count that other nodes have,
         // so it is not acknowledged.
@@ -517,8 +517,8 @@ impl Node {
         }
     }
 
-    /// Publishes the digest of a tree. An empty tree of free texts is not published, because nodes that know
-    /// only plain names would report the message as ignored.
+    /// Publishes the digest of a tree. The tree of free-text names is skipped while it is empty, because nodes that
+    /// know only plain names would report the message as ignored.
     fn summarize(&mut self, kind: Kind) {
         let Some(tree) = self.counters.tree(kind) else { return };
         let digest = tree.digest(Range::default());

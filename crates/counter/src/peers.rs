@@ -102,7 +102,7 @@ impl Peers {
         }
     }
 
-    /// A node has answered a pull.
+    /// Records that a node has answered a pull.
     pub(crate) fn answered(&mut self, node: Incarnation, counter: &CounterName) {
         if let Some(peer) = self.0.get_mut(&node)
             && peer.pulled.remove(counter)

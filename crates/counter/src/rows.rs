@@ -88,7 +88,7 @@ pub(crate) struct SavedCounter {
 }
 
 impl SavedCounter {
-    /// All that the node has counted; `None` if that exceeds 64 bits, which no node lets happen.
+    /// The node's own total. `None` if it overflows 64 bits, which can't happen in a store that a node has written.
     fn own(&self) -> Option<Value> {
         let handed = self.hand_offs.as_ref().map(|end| Value::from(*end.own()));
         self.direct.checked_add(handed.unwrap_or_default())

@@ -1,7 +1,7 @@
 //! A value of the node's own state whose changes stay invisible to others until they are durable.
 
-/// A value in three versions: as it was committed last, as the commit under way will leave it, and
-/// as it is with the changes since.
+/// A value in three versions: the last committed one, the one that is being committed, and the working one, which
+/// includes all later changes.
 #[derive(Debug)]
 pub(crate) struct Staged<T> {
     committed: T,
@@ -70,8 +70,8 @@ impl<T: Clone> Staged<T> {
         }
     }
 
-    /// The commit failed: undoes it, and the changes since. The next commit writes the value again,
-    /// because the store may contain the failed one after all.
+    /// Undoes a failed commit, and all changes made since it began. The next commit writes the value again, because the
+    /// store may contain the failed write after all.
     pub(crate) fn roll_back(&mut self) {
         self.is_changed |= self.in_flight.take().is_some();
         if self.is_changed {

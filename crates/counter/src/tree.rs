@@ -23,7 +23,7 @@ const PART_BITS: u32 = PARTS.ilog2();
 /// The digests of ranges with this many digits are cached. With 100,000 counters, each such range holds about 25.
 const KEPT_DIGITS: u8 = 3;
 
-/// The bits of a place behind those digits.
+/// The number of bits in a place that follow those digits.
 const LOWER_BITS: u32 = u64::BITS - PART_BITS * KEPT_DIGITS as u32;
 
 /// The places that begin with the same hexadecimal digits.
@@ -36,7 +36,7 @@ pub struct Range {
 }
 
 impl Range {
-    /// The parts, unless the range is one place.
+    /// Divides the range into its parts. Returns `None` if the range is a single place.
     pub(crate) fn parts(self) -> Option<[Self; PARTS]> {
         let digits = self.digits.checked_add(1)?;
         let first = *self.places().start();
@@ -71,7 +71,7 @@ impl Default for Tree {
 }
 
 impl Tree {
-    /// Notes the entries that a counter has now.
+    /// Updates the tree with a counter's current entries.
     pub(crate) fn set(&mut self, id: Id, name: &CounterName, entries: impl Iterator<Item = Entry>) {
         let place = place(name);
         let digest = sum(entries.map(|(node, value)| {
@@ -90,7 +90,7 @@ impl Tree {
         }
     }
 
-    /// Zero for a range without counts.
+    /// The digest of a range, which is zero if the range has no counts.
     pub(crate) fn digest(&self, range: Range) -> u64 {
         let (first, last) = range.places().into_inner();
         if range.digits <= KEPT_DIGITS {

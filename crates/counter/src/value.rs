@@ -19,7 +19,7 @@ pub struct Value {
     pub n: u64,
 }
 
-/// The one of the two counts to which an amount is added.
+/// Which of the two counts an amount is added to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Direction {
     /// The increments.

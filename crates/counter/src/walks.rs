@@ -20,7 +20,7 @@ const FEW_IF_ALL_DIFFER: usize = 128;
 
 #[derive(Debug, Default)]
 pub(crate) struct Walks {
-    /// The nodes whose summaries differed, in the order of their turns.
+    /// The queue of nodes to walk, because their summaries differed.
     wanted: VecDeque<Incarnation>,
     walk: Option<Walk>,
     /// The number of the last request.

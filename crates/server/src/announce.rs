@@ -17,9 +17,10 @@ const IN_CONTAINER: &str = "In a container, this server can't see the address th
     That is usually the address of the container's host, with the port that you have published.\n\
     Name it in `--public-url` (SEESAW_PUBLIC_URL) to put it into the lobby's link.";
 
-/// Writes the addresses to `out`. The first line is for programs: `listening on ` and the address
-/// for this machine. The public URL follows, or if there is none the addresses for other machines on the
-/// local network, and with `with_qr` a QR code of the first of them.
+/// Writes the server's addresses to `out`.
+///
+/// The first line is for programs: `listening on ` and the address for this machine. It is followed by the public URL
+/// or, if there is none, by the addresses on the local network. `with_qr` adds a QR code of the first of those.
 ///
 /// # Errors
 ///
@@ -42,7 +43,7 @@ pub fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Res
     out.flush()
 }
 
-/// How others get in: a sentence, and the addresses that are known. `None` if only this machine is served.
+/// A heading and the known URLs at which other machines reach the server. `None` if only this machine is served.
 fn for_others(server: &Server, is_in_container: bool) -> Option<(String, Vec<String>)> {
     if let Some(url) = server.public_url() {
         let heading = match server.challenge_port().filter(|&port| port != CHALLENGE_PORT) {

@@ -41,7 +41,8 @@ use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 
-/// The options whose files are read while the command line is parsed, so that the [`Config`] has only their secrets.
+/// The options that name files with secrets. These files are read during parsing, so the [`Config`] holds their content
+/// but not their paths.
 const SECRET_FILES: [&str; 4] =
     ["counter_secret_file", "nats_creds", "nats_nkey", "turn_secret_file"];
 

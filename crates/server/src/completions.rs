@@ -16,7 +16,7 @@ pub(crate) fn with_option(command: Command) -> Command {
 /// Prints the script if `--completions` was given. Returns whether it was given.
 pub(crate) fn print_if_asked(command: &mut Command, matches: &ArgMatches) -> bool {
     let Some(&shell) = matches.get_one::<Shell>(OPTION) else { return false };
-    // `generate` would panic at a closed pipe.
+    // Generate into a buffer, because `generate` would panic on a closed pipe.
     let name = command.get_name().to_owned();
     let mut script = Vec::new();
     clap_complete::generate(shell, command, name, &mut script);

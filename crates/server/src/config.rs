@@ -79,8 +79,8 @@ pub struct Config {
     pub drain_delay: Duration,
     /// The limits and timeouts of the signalling realm.
     pub realm: broker::Config,
-    /// The capacity of a signalling socket's outbox, in [charged bytes](broker::charged_bytes). When
-    /// a client reads too slowly, the messages that find no room are dropped.
+    /// The capacity of a signalling socket's outbox, in [charged bytes](broker::charged_bytes). When a client reads too
+    /// slowly, the messages that don't fit are dropped.
     pub outbox_bytes: usize,
     /// The most connections that are open at once; `None` for what the operating system's limit of
     /// open files allows.

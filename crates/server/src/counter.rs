@@ -81,7 +81,7 @@ pub enum CounterError {
     Restore(#[from] RestoreError),
 }
 
-/// A counter whose store is open, and which does not run yet.
+/// A counter whose store is open, but whose worker has not started yet.
 pub(crate) struct Opened {
     worker: Worker,
     counter: WorldCounter,

@@ -39,7 +39,7 @@ use crate::http::health::Readiness;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
 
-/// How many requests may wait for the store. Further requests are refused as busy. A store works this many off in well
+/// How many requests may wait for the store. Further requests are refused as busy. A store serves this many in well
 /// under a second.
 const WAITING_REQUESTS: usize = 1_024;
 
@@ -109,7 +109,8 @@ pub(crate) struct StoreHandle {
     statistics: Arc<Statistics>,
 }
 
-/// The file's thread waits with a timeout, which only the channel of `std` offers.
+/// The sender of a store's job queue. The file store uses the channel of `std`, because its thread needs a blocking
+/// receive with a timeout.
 #[derive(Clone)]
 enum Queue {
     File(std::sync::mpsc::SyncSender<Job>),
@@ -121,7 +122,7 @@ impl StoreHandle {
         Arc::clone(&self.statistics)
     }
 
-    /// Has the store serve a request. The reservation covers the response.
+    /// Sends a request to the store, and waits for the response. The returned reservation covers the response's memory.
     async fn exchange(&self, request: RoomRequest) -> Result<(Response, Reservation), Refusal> {
         let (reply, answer) = oneshot::channel();
         let job = Job { request, reply };
@@ -143,7 +144,8 @@ struct Job {
 }
 
 impl Job {
-    /// Answers with a response whose lists are valid, or with a refusal alone.
+    /// Settles the request's quota, and sends the outcome to the waiting handler. `Ok` has valid lists of pieces, even
+    /// if it refuses the change. `Err` is a refusal without any lists.
     fn finish(self, rules: &Rules, outcome: Result<Response, Refusal>) {
         rules.settle(&self.request, outcome.as_ref().is_ok_and(|it| it.refusal.is_none()));
         let memory = self.request.into_memory();

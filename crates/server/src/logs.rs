@@ -44,7 +44,7 @@ const OTHER_NAMES: [(&str, &str); 9] = [
 const PARTS: [&str; 8] =
     ["async_nats", "axum", "broker", "hyper", "rustls", "seesaw_server", "server", "tower_http"];
 
-/// An item of a filter that means nothing.
+/// An item of a log filter that can't be parsed.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
     "`{0}` is no level: expected off, error, warn, info, debug or trace, alone or as PART=LEVEL"
@@ -83,8 +83,8 @@ fn may_be_secret(event: &Metadata<'_>) -> bool {
     *event.level() == Level::TRACE && event.target().starts_with("async_nats")
 }
 
-/// Starts the log of this process. If standard error takes no more lines, as with a pipe that nobody reads, the log
-/// drops them and the process goes on.
+/// Starts the log of this process. If standard error blocks, as with a pipe that nobody reads, lines are dropped and
+/// the process continues.
 ///
 /// # Panics
 ///
@@ -96,8 +96,8 @@ pub fn start(filter: Targets) {
     tracing_subscriber::registry().with(lines).with(no_secrets).with(filter).init();
 }
 
-/// Prints a line to standard error, whatever the log's level. Once the log is started, the line takes the log's way,
-/// and so can't block the process.
+/// Prints a line to standard error, regardless of the log level. Once the log is started, the line goes through the
+/// log's queue, and so can't block the process.
 pub fn print(line: &str) {
     match QUEUE.get() {
         Some(queue) => queue.push(format!("{line}\n").into_bytes()),
@@ -121,7 +121,7 @@ pub fn flush() {
     }
 }
 
-/// How many lines standard error did not take.
+/// How many lines were dropped because standard error was too slow or failed.
 pub(crate) fn dropped_lines() -> u64 {
     QUEUE.get().map_or(0, Queue::dropped)
 }

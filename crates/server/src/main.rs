@@ -62,9 +62,9 @@ fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
 
 /// A runtime that finishes the requests that it has begun before it reads more.
 ///
-/// A request whose count is now durable is woken by the counter's thread, and so waits in tokio's global queue. By
-/// default it would wait there while the requests of all other connections are read, and by then its memory has left
-/// the processor's cache. So the global queue comes first.
+/// When a count is durable, the counter's thread wakes the request's task, which puts that task into tokio's global
+/// queue. By default the task would wait there until the requests of all other connections have been read, and by then
+/// its memory would have left the CPU cache. So this runtime polls the global queue first.
 fn runtime() -> io::Result<Runtime> {
     let mut builder = Builder::new_multi_thread();
     builder.enable_all().global_queue_interval(1).max_io_events_per_tick(READY_SOCKETS).build()
@@ -109,7 +109,7 @@ fn reload_at_hangup(reload: Reload) -> io::Result<()> {
     Ok(())
 }
 
-/// Only Unix has the signal.
+/// Does nothing, because only Unix has SIGHUP.
 #[cfg(not(unix))]
 fn reload_at_hangup(_: Reload) -> io::Result<()> {
     Ok(())

@@ -1,4 +1,5 @@
-//! The command `seesaw-server rooms`. It is no variant of the library's `Command`, because programs match on that enum.
+//! The command `seesaw-server rooms`. It is not a variant of the library's `Command`, because a new variant would break
+//! programs that match on that enum.
 
 use anstream::println;
 use clap::{ArgMatches, Command, FromArgMatches, Subcommand};

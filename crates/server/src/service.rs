@@ -121,7 +121,7 @@ impl Reload {
                 let cause = std::error::Error::source(&error).map(ToString::to_string);
                 error!(%error, cause, "the certificate stays as it was");
             }
-            // There are no files.
+            // The certificate does not come from files, or there is no TLS.
             Some(Ok(false)) | None => {}
         }
     }
@@ -182,7 +182,7 @@ impl Server {
     pub fn with_kept_rooms(mut self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
         let nats = self.config.nats.clone();
         let login = self.config.nats_login.clone();
-        // With NATS the name may be any word, and so that of a folder of the site.
+        // With NATS the file is unused, and its name may be any word. Don't hide a folder of the site with that name.
         self.private_files.extend(rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir()));
         let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
         Ok(Self { kept, ..self })
@@ -391,7 +391,7 @@ impl Server {
         let site =
             self.site(routes.clone().route(protocol::kept::ROUTE, post_service(kept.clone())));
         let files = get(files::serve).with_state(Arc::clone(&site));
-        // `GET` stays with the site, which may have a file of this name.
+        // `GET` requests still go to the site, which may have a file of this name.
         let kept = files.clone().on_service(MethodFilter::POST.or(MethodFilter::OPTIONS), kept);
         let others =
             files.merge(probe.clone()).fallback_service(files::other_method.with_state(site));
@@ -422,8 +422,8 @@ impl Server {
         )
     }
 
-    /// A self-signed certificate gets no HSTS: it is for a local network, where other services under the same host name
-    /// may have no TLS.
+    /// Whether to send the HSTS header. A self-signed certificate gets none: it is for a local network, where other
+    /// services under the same host name may have no TLS.
     const fn wants_hsts(&self) -> bool {
         self.config.acme.is_some() || matches!(self.config.tls, Some(CertificateSource::Files(_)))
     }

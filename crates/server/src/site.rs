@@ -2,8 +2,8 @@
 //! invitations.
 //!
 //! [`files`] is the handler. It finds a file in the [`assets`], which are embedded or in a [`folder`]. A [`page`] gets
-//! the server's settings and a policy. What is made from a folder's files, such as compressed [`copies`], is made once
-//! and kept in a [`memo`].
+//! the server's settings and a policy. Values that are derived from a folder's files, such as compressed [`copies`],
+//! are computed once and cached in a [`memo`].
 
 pub(crate) mod allowance;
 mod assets;

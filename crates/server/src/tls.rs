@@ -147,7 +147,7 @@ impl Tls {
 
 /// Answers a request over plain HTTP with a page that loads itself over TLS.
 async fn lead_to_tls(stream: &mut TcpStream) -> io::Result<()> {
-    // A connection that is closed with unread bytes may lose the response.
+    // Read the request first: closing a connection with unread bytes may lose the response.
     let mut request = [0; 4_096];
     let _ = stream.read(&mut request).await?;
     let page = "<script>location.protocol = \"https:\"</script>This server needs https.";

@@ -64,12 +64,13 @@ impl<P> Broker<P> {
             && !self.vacancies.began_within(now, code, CODE_MEMORY)
     }
 
-    /// Whether a message to an absent id may be queued. For a join code, only while its next holder is expected.
+    /// Whether a message to an absent id may be queued. That is always allowed for an ordinary id. For a join code, it
+    /// is allowed only shortly after the code has lost its holder.
     pub(super) fn is_expected(&self, now: Instant, id: &str) -> bool {
         !is_code(id) || self.vacancies.began_within(now, id, CODE_VACANCY)
     }
 
-    /// An id has lost its holder, at this node or at another.
+    /// Records that an id has lost its holder, at this node or at another. Only join codes are remembered.
     pub(super) fn vacate(&mut self, now: Instant, id: &PeerId) {
         if is_code(id.as_str()) {
             self.vacancies.insert(now, id);

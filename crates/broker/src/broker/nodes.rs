@@ -10,8 +10,8 @@ use crate::io::{CloseReason, Command, ConnectParams, Event};
 use crate::message_queues::Route;
 
 impl<P> Broker<P> {
-    /// The id that a client with these parameters would register, if its node must claim it first:
-    /// the parameters are well-formed, and no client of this node holds the id.
+    /// The id that this node must claim before it can register a client with these parameters. Returns `None` if no
+    /// claim is needed, because the parameters are invalid or a client of this node already holds the id.
     #[must_use]
     pub fn id_to_claim(&self, params: &ConnectParams) -> Option<PeerId> {
         let is_well_formed = params.key == self.config.key && !params.token.is_empty();
@@ -64,7 +64,7 @@ impl<P> Broker<P> {
         }
     }
 
-    /// Another node holds an id: the messages that wait for it are forwarded.
+    /// Records that another node holds `id`, and forwards the messages that are queued for that id.
     pub(super) fn appear(&mut self, id: PeerId) {
         for (source, message) in self.queues.take(&id) {
             self.command(Command::Forward { message, source: Some(source) });

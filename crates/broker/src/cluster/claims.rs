@@ -24,7 +24,7 @@ pub(super) struct Claim {
 /// Invariant: `claims`, `sockets` and `ids` hold the same claims.
 #[derive(Debug, Default)]
 pub(super) struct Claims {
-    /// By their sequence number. All wait equally long, so this is the order of their deadlines too.
+    /// The claims by sequence number. All have the same timeout, so this is also the order of their deadlines.
     claims: BTreeMap<u64, Claim>,
     sockets: BTreeMap<SocketId, u64>,
     ids: BTreeMap<PeerId, u64>,
@@ -85,7 +85,7 @@ impl Claims {
         if claim.wanted.claimed == claimed { self.remove(claimed.sequence) } else { None }
     }
 
-    /// A node is lost. Removes and returns the claims that waited for it alone.
+    /// Stops waiting for a lost node. Removes and returns the claims that lacked only that node's answer.
     pub(super) fn give_up_waiting_for(&mut self, node: NodeId, is_joining: bool) -> Vec<Claim> {
         let mut complete = Vec::new();
         for (sequence, claim) in &mut self.claims {

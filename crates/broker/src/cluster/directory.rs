@@ -33,9 +33,9 @@ struct Node {
     heard: Instant,
     /// The summary of its entries.
     summary: Summary,
-    /// When it was asked for its list.
+    /// When the node's full list of holdings was last requested.
     asked: Option<Instant>,
-    /// The sequence number of this node's last claim that it may not have granted.
+    /// The sequence number of the latest local claim that the remote node may not have granted.
     missed: u64,
     /// The parts of its list that have arrived.
     parts: Option<Vec<Holding>>,
@@ -59,7 +59,8 @@ impl Directory {
         self.ids.len()
     }
 
-    /// The node that holds an id, and the digest of its client's token. If two nodes do, the later to announce it.
+    /// The node that holds an id, and the digest of its client's token. If two nodes hold the id, returns the node that
+    /// announced it last.
     pub(super) fn holder(&self, id: &str) -> Option<(NodeId, TokenDigest)> {
         self.ids.get(id)?.last().map(|entry| (entry.node, entry.token))
     }
@@ -69,7 +70,7 @@ impl Directory {
         self.nodes.iter().map(|(id, node)| (node.heard, *id)).min()
     }
 
-    /// Notes that a node was heard; false if it is not known.
+    /// Records that a message from `node` has arrived. Returns `false` if the node is unknown.
     pub(super) fn hear(&mut self, now: Instant, node: NodeId) -> bool {
         let known = self.nodes.get_mut(&node);
         known.map(|node| node.heard = now).is_some()
@@ -88,7 +89,7 @@ impl Directory {
         }
     }
 
-    /// Whether a node is known to have granted a claim with which this node got an id.
+    /// Whether `node` is known to have granted the successful local claim with the stamp `claimed`.
     pub(super) fn has_granted(&self, node: NodeId, claimed: ClaimStamp) -> bool {
         self.nodes.get(&node).is_some_and(|node| node.missed < claimed.sequence)
     }

@@ -1,7 +1,8 @@
-//! The ids of this node that another node is said to hold for an earlier client.
+//! Tracks *doubts*: this node holds an id, but another node has announced that an earlier client holds the same id.
 //!
-//! A bus may deliver after a partition what was sent during it, so that client may have left long ago. This node gives
-//! the id up only when the other node denies a new claim for it. The claim's stamp shows that the denial is fresh.
+//! That announcement may have been delayed by a partition, and the earlier client may have left long ago. So this node
+//! sends a new claim as a question, and gives the id up only if the other node denies that claim. The denial repeats
+//! the claim's stamp, which proves that the denial is fresh.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ use crate::ids::PeerId;
 pub(super) struct Doubt {
     /// The token of that node's client.
     pub(super) token: TokenDigest,
-    /// The stamp of the claim that asks.
+    /// The stamp of the claim that was sent as the question.
     pub(super) claimed: ClaimStamp,
     pub(super) asked: Instant,
 }
@@ -41,7 +42,8 @@ impl Doubts {
         self.by_stamp.insert(doubt.claimed, (id, node));
     }
 
-    /// Closes the question with this stamp, and returns its id. An answer that comes too late proves nothing.
+    /// Closes the question with this stamp, and returns the peer id that it was about. Returns `None` if the stamp is
+    /// unknown or the answer is overdue, because a late answer may be out of date.
     pub(super) fn answer(&mut self, now: Instant, claimed: ClaimStamp) -> Option<PeerId> {
         let doubt = self.by_id.get(self.by_stamp.get(&claimed)?)?;
         if doubt.is_overdue(now) { None } else { self.remove(claimed) }

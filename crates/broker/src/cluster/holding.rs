@@ -30,7 +30,7 @@ pub struct Holding {
     pub id: PeerId,
     /// The digest of the token of the client that has the id.
     pub token: TokenDigest,
-    /// The time since which the client has it.
+    /// When the id was claimed for this client.
     pub claimed: ClaimStamp,
 }
 

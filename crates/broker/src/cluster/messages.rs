@@ -19,7 +19,7 @@ pub enum NodeMessage<P> {
     Claim(Holding),
     /// To the claim's node: it may have the id.
     Granted(ClaimStamp),
-    /// To the claim's node: it may not.
+    /// To the claim's node: it may not have the id.
     Denied(ClaimStamp),
     /// To all: the node holds this.
     Held(Holding),

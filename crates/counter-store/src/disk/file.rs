@@ -17,7 +17,8 @@ type Sector = [u8; SECTOR_BYTES];
 #[derive(Clone, Debug, Default)]
 pub(super) struct Contents {
     bytes: Vec<u8>,
-    /// The sectors that have changed since the last sync, with all former contents since then.
+    /// The sectors that have changed since the last sync, each with its previous contents since that sync, oldest
+    /// first.
     changed: BTreeMap<usize, Vec<Sector>>,
     /// The lengths that the file had since the last sync, without the present one.
     lengths: Vec<usize>,
@@ -44,7 +45,7 @@ impl Contents {
         self.lengths.clear();
     }
 
-    /// Notes the sectors of a range before they change.
+    /// Saves the current content of the sectors in `range`. Call this before changing them.
     fn note(&mut self, range: Range<usize>) {
         for sector in range.start / SECTOR_BYTES..range.end.div_ceil(SECTOR_BYTES) {
             let content = self.sector(sector);
@@ -52,7 +53,7 @@ impl Contents {
         }
     }
 
-    /// A sector, with zeros behind the end of the file.
+    /// The content of a sector, padded with zeros beyond the end of the file.
     fn sector(&self, number: usize) -> Sector {
         let mut sector = [0; SECTOR_BYTES];
         let bytes = self.bytes.get(number * SECTOR_BYTES..).unwrap_or_default();
@@ -61,9 +62,9 @@ impl Contents {
         sector
     }
 
-    /// The power fails: `choose` decides what is left of everything since the last sync.
+    /// Simulates a power failure. `choose` decides which of the changes since the last sync survive.
     pub(super) fn lose_power(&mut self, choose: &mut dyn FnMut(u64) -> u64) {
-        // Often a disk has written nothing yet, or everything.
+        // Make the two common outcomes likely: with 0 no change survives, and with 1 all changes do.
         let fate = choose(4);
         if fate != 1 {
             let mut choose = |count: usize| match fate {
@@ -177,7 +178,7 @@ impl StorageBackend for DiskFile {
         self.change(start + data.len(), |contents| contents.write(start, data))
     }
 
-    // A disk belongs to one store, so that every lock is free.
+    // Only one store uses a disk, so locking always succeeds.
 
     fn try_lock_range(&self, _: Bound<u64>, _: Bound<u64>) -> Result<bool, BackendError> {
         Ok(true)

@@ -30,7 +30,7 @@ pub enum DomainError {
     /// It has letters beyond ASCII.
     #[error("an international name must be given in its form with `xn--`")]
     International,
-    /// It is no name.
+    /// It is not a valid domain name.
     #[error("it must be one name, such as games.example")]
     Invalid,
 }

@@ -88,7 +88,7 @@ impl Display for Failure {
 fn is_of_tls(error: &OrderError) -> bool {
     let mut cause = error.source();
     while let Some(error) = cause.filter(|error| !error.is::<rustls::Error>()) {
-        // The source of an I/O error skips the error that it wraps.
+        // `io::Error::source` skips the error that it wraps, so look at the wrapped error explicitly.
         let wrapped = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
         cause = wrapped.map_or_else(|| error.source(), |wrapped| Some(wrapped));
     }

@@ -46,7 +46,7 @@ pub(super) struct KeptOptions {
     size: SizeOptions,
 }
 
-/// The options that a new stream is made for.
+/// The options that determine the size and the replication of a new JetStream stream.
 #[derive(Args, Clone, Debug)]
 pub(super) struct SizeOptions {
     /// The size of all kept rooms together, such as `500MB` or `20GiB`

@@ -1,11 +1,11 @@
-//! Turns a command line and the environment, as people and platforms write them, into words that
-//! have one spelling each. The rules hold for every option, by what its definition says:
+//! Normalizes the command line and the environment variables into one list of arguments (*words*) for clap. People and
+//! platforms spell the same setting in many ways. These rules apply to every option, based on its clap definition:
 //!
-//! - A variable that is empty is not set. Quotes around its value are dropped, except from a secret.
-//! - White space around a value, and around the items of a list, means nothing.
-//! - The name of an option may have `_` for `-` and any letter case. So may the scheme of a URL.
-//! - A switch may be followed by `true` or `false`, or their equals.
-//! - What Kubernetes and Docker put into variables for a service named `seesaw` is ignored.
+//! - An empty variable counts as unset. Quotes around its value are dropped, except from a secret.
+//! - White space around a value, and around the items of a list, is ignored.
+//! - Option names and URL schemes are case-insensitive, and an option name may have `_` for `-`.
+//! - A switch may be followed by `true` or `false`, or an equivalent such as `yes` or `0`.
+//! - The variables that Kubernetes and Docker set for a service named `seesaw` are ignored.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::{OsStr, OsString};
@@ -15,8 +15,8 @@ use clap::builder::{BoolishValueParser, TypedValueParser};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command};
 
-/// Variables that count if ours is not set: those of `PeerServer` and of hosting platforms, and the
-/// name that the option suggests.
+/// Pairs of one of our variables and its fallback, which is read if ours is not set. The fallbacks are the names that
+/// hosting platforms and `PeerServer` use, and the name that an operator would guess for `--log`.
 const OTHER_VARIABLES: [(&str, &str); 3] =
     [("SEESAW_PORT", "PORT"), ("SEESAW_PATH", "PEERSERVER_PATH"), ("RUST_LOG", "SEESAW_LOG")];
 
@@ -24,22 +24,22 @@ const OTHER_VARIABLES: [(&str, &str); 3] =
 const NOT_OURS: [&str; 5] =
     ["SEESAW_APP_IS_BUILT", "SEESAW_BOT", "SEESAW_CACHE", "SEESAW_SERVER", "SEESAW_ZIP"];
 
-/// What stands for a secret in an error.
+/// The placeholder for a secret in an error message.
 const HIDDEN: &str = "…";
 
-/// The words for a command that reads no variables itself.
+/// The normalized arguments. They include the variables' values, so clap must not read the variables again.
 #[derive(Default)]
 pub(super) struct Words {
     pub(super) words: Vec<OsString>,
-    /// What the operator may not expect.
+    /// Warnings to log for the operator.
     pub(super) warnings: Vec<String>,
-    /// The options that are given.
+    /// The options that appear on the command line.
     given: BTreeSet<String>,
-    /// The options that a variable has set, with its name.
+    /// Maps each option that was set by a variable to the name of that variable.
     variables: BTreeMap<String, String>,
     /// The options whose values are never printed.
     secret: BTreeSet<String>,
-    /// The words that follow a secret without an option, and may be a part of it.
+    /// Unrecognized words after a secret option. They may be part of the secret, so errors hide them.
     strays: Vec<String>,
 }
 
@@ -64,14 +64,14 @@ impl Words {
         while let Some((word, later)) = rest.split_first() {
             rest = &later[this.take_argument(command, word, later)..];
         }
-        // `help` is a subcommand that is added later.
+        // clap adds the subcommand `help` later, so the search above has not found it.
         if arguments.get(1).is_none_or(|first| first != "help") {
             command.get_arguments().for_each(|option| this.take_variable(option, variables));
         }
         this
     }
 
-    /// Takes a word of the command line. Returns how many of the `later` ones are its values.
+    /// Handles one word of the command line. Returns how many of the `later` words it has consumed as values.
     fn take_argument(&mut self, command: &Command, word: &OsStr, later: &[OsString]) -> usize {
         let Some((option, attached)) = word.to_str().and_then(|word| find(command, word)) else {
             if self.given.iter().any(|given| self.secret.contains(given)) {
@@ -133,7 +133,7 @@ impl Words {
         self.words.push(word);
     }
 
-    /// Notes the variables that look like ours and are not read, most likely for a wrong letter.
+    /// Warns of `SEESAW_` variables that no option reads, which are most likely typos.
     fn note_unknown(&mut self, command: &Command, variables: &BTreeMap<OsString, OsString>) {
         let known = command.get_arguments().filter_map(|option| option.get_env()?.to_str());
         let others = OTHER_VARIABLES.map(|(_, other)| other);
@@ -147,7 +147,7 @@ impl Words {
         }
     }
 
-    /// The error without any secret, and with the variable that has caused it.
+    /// Removes secrets from a parse error, and names the variable that the bad value came from, if any.
     pub(super) fn explain(&self, mut error: clap::Error) -> clap::Error {
         let named = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();
         let option = named.split([' ', '=']).next().unwrap_or_default();
@@ -178,7 +178,7 @@ impl Words {
     }
 }
 
-/// The command, and all below it, without their variables.
+/// Stops `command` and its subcommands from reading environment variables.
 pub(super) fn without_variables(command: Command) -> Command {
     command.mut_args(|option| option.env(None)).mut_subcommands(without_variables)
 }
@@ -210,23 +210,23 @@ fn is_switch(option: &Arg) -> bool {
     !option.get_action().takes_values()
 }
 
-/// Whether the option's value is shown in the help as one of these.
+/// Whether the option's value name in the help, such as `FILE`, is one of `kinds`.
 fn takes(option: &Arg, kinds: &[&str]) -> bool {
     option.get_value_names().unwrap_or_default().iter().any(|name| kinds.contains(&name.as_str()))
 }
 
-/// The meaning of `true`, `no`, `1` and their like.
+/// Parses a boolean in any usual spelling, such as `true`, `no` or `1`.
 fn switch(value: &OsStr) -> Option<bool> {
     let value = value.to_str()?.trim_matches(is_space);
     BoolishValueParser::new().parse_ref(&Command::new(""), None, value.as_ref()).ok()
 }
 
-/// White space, and the byte order mark of a file that a value was read from.
+/// Whether a character is white space or a byte order mark, which a value may have if it was read from a file.
 fn is_space(character: char) -> bool {
     character.is_whitespace() || character == '\u{feff}'
 }
 
-/// Whether a value is the name of a file that exists, and so is meant as it is.
+/// Whether the value is the path of an existing file or folder. Such a value is never normalized.
 fn is_existing_path(option: &Arg, value: &OsStr) -> bool {
     takes(option, &["FILE", "DIR"]) && Path::new(value).exists()
 }
@@ -242,13 +242,14 @@ fn unquoted<'a>(option: &Arg, value: &'a OsStr) -> &'a OsStr {
     }
 }
 
-/// The value in the spelling that the option's parser reads.
+/// Normalizes a value: trims white space, lowercases the scheme of a URL, and drops the empty items of a list.
 fn tidy(option: &Arg, value: &OsStr) -> OsString {
     let text = match value.to_str() {
         Some(text) if !is_existing_path(option, value) => text,
         _ => return value.to_owned(),
     };
-    // A password may have a space, and a login without a scheme looks like one.
+    // Secrets are neither split at spaces nor lowercased: a password may contain a space, and the user in
+    // `USER:PASSWORD@host` looks like a scheme.
     let is_public = !option.is_hide_env_values_set();
     let item = |item: &str| match item.trim_matches(is_space).split_once(':') {
         Some((scheme, rest)) if is_public && takes(option, &["URL"]) && !scheme.contains('/') => {

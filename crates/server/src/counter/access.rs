@@ -83,7 +83,7 @@ impl FromStr for Names {
     }
 }
 
-/// The hash of the owner's secret. The time that comparing two hashes takes reveals nothing about the secret.
+/// The hash of the owner's secret. Hashes are compared instead of secrets, so that timing reveals nothing.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Secret([u8; 32]);
 

@@ -67,7 +67,7 @@ pub enum BackupError {
         "the back-up has format {0}, which is newer than this program's format {VERSION}; use a newer version"
     )]
     Newer(u32),
-    /// A back-up is imported only where it can overwrite nothing.
+    /// The store already exists. An import never overwrites a file.
     #[error("{} exists already: import into a new file", .0.display())]
     NotNew(PathBuf),
     /// Standard input or output failed.

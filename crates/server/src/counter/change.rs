@@ -65,8 +65,8 @@ pub(super) fn read_value(counter: &str, query: Option<&str>, body: &[u8]) -> Res
     }
 }
 
-/// Passes the name and the value of each parameter of the query and of the body to `take`, except `name`, which
-/// must be the `counter` that the request changes.
+/// Calls `take` with the name and the value of each parameter in the query and the body. The parameter `name` is not
+/// passed on, but checked: it must equal `counter`.
 pub(super) fn for_each_parameter(
     counter: &str,
     query: Option<&str>,
@@ -164,7 +164,7 @@ impl<'de> Visitor<'de> for Members {
 ///
 /// # Panics
 ///
-/// If a change by nothing is accepted.
+/// If an amount of zero is accepted.
 pub fn check_plain_request(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let (head, body) = text.split_once("\r\n\r\n").unwrap_or((&text, ""));

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-/// After this time without a commit the store is put to rest.
+/// After this time without a commit, the store *rests*: a checkpoint makes the database complete without its log.
 const QUIET: Duration = Duration::from_secs(1);
 
 /// The longest time between checkpoints while commits keep coming. A checkpoint blocks the counter briefly, and writes

@@ -19,16 +19,16 @@ use crate::net::permits::{Permit, Permits};
 use crate::net::tally::Refusal as Limit;
 use crate::signalling::realm::Realm;
 
-/// The bytes that each counted press is charged to its source. By the default of `--address-rate`,
-/// one address can add what a thousand players press, 25 times a second each.
+/// The cost of one counted press for its source's rate limit, in bytes. With the default `--address-rate`, one address
+/// can report a thousand players who each press 25 times a second.
 const PRESS_BYTES: u64 = 40;
 
-/// The largest amount that one request may add. The burst allowance of a source is four times as large.
+/// The largest amount that one request may add. A source's rate limit allows a burst of four times as much.
 pub(super) const LARGEST_AMOUNT: u64 = 100_000;
 
-/// The additional charge for an idempotency key, in presses. A counter remembers
-/// [`KEYS`](::counter::limits::KEYS), each for up to twice [`LEAST_AGE`]. By the default of
-/// `--address-rate`, one address can use half of them.
+/// The additional charge for an idempotency key, in presses. A counter remembers at most
+/// [`KEYS`](::counter::limits::KEYS) keys, and may take twice [`LEAST_AGE`] to evict one. With the default
+/// `--address-rate`, one address can occupy half of them.
 const KEY_PRESSES: u64 = 600;
 
 /// How many hand-offs one address may begin within [`LEAST_AGE`]. A counter keeps the slot of an abandoned hand-off for
@@ -101,7 +101,7 @@ impl Counting {
         })
     }
 
-    /// Charges `presses` to the rate limit of `source`. Fails if its allowance does not cover them.
+    /// Charges `presses` to the rate limit of `source`. Fails if they would exceed that limit.
     pub(super) fn charge(&self, source: Source, presses: u64) -> Result<(), Problem> {
         let bytes = presses.saturating_mul(PRESS_BYTES);
         let bytes = usize::try_from(bytes).unwrap_or(usize::MAX);

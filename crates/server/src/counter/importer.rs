@@ -1,4 +1,4 @@
-//! Gives imports their turns, and the thread on which they allocate.
+//! Runs imports one at a time, on a dedicated thread.
 //!
 //! An import needs several times the memory of its table. The system's allocator keeps freed memory for the thread that
 //! has used it. So with a pool of threads, the memory of successive imports would add up.
@@ -12,11 +12,12 @@ use super::problem::Problem;
 
 type Job = Box<dyn FnOnce() + Send>;
 
-/// The thread, which ends when this and all turns are dropped. Clones share it.
+/// A handle to the import thread. The thread ends when all handles and all turns are dropped.
 #[derive(Clone)]
 pub(super) struct Importer(Arc<Mutex<mpsc::Sender<Job>>>);
 
-/// The right to import. The next import begins when all clones are dropped, and so after all jobs of this one.
+/// Exclusive use of the import thread. Each job holds a clone, so the next import begins only after all jobs of this
+/// import have finished.
 #[derive(Clone)]
 pub(super) struct Turn(Arc<OwnedMutexGuard<mpsc::Sender<Job>>>);
 
@@ -34,7 +35,7 @@ impl Importer {
         Self(Arc::new(Mutex::new(sender)))
     }
 
-    /// Waits until the imports that came before are answered.
+    /// Waits until all earlier imports have finished.
     pub(super) async fn turn(self) -> Turn {
         Turn(Arc::new(self.0.lock_owned().await))
     }

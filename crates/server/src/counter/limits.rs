@@ -3,7 +3,7 @@
 /// The longest body, in bytes. A hand-off request holds up to eight tokens of about 200 bytes each.
 pub(super) const BODY_BYTES: usize = 4_096;
 
-/// The most counters that one request names. A head of 16 kB has room for them.
+/// The maximum number of counters that one request names. They fit into a request head of 16 kB.
 pub(super) const NAMES: usize = 100;
 
 /// The default and the maximum number of counters on one page of a list. The largest page is about 100 kB.
@@ -13,8 +13,8 @@ pub(super) const LONGEST_PAGE: usize = 1_000;
 /// The longest table that the owner imports, in bytes: 250,000 rows of 128 bytes.
 pub(super) const TABLE_BYTES: usize = 32_000_000;
 
-/// How many cells of a row are read; further ones are passed over. Each cell takes about 60 bytes, and spreadsheets end
-/// at 16,384 columns.
+/// The maximum number of cells that are read from a row; further cells are ignored. Each cell takes about 60 bytes, and
+/// spreadsheets have at most 16,384 columns.
 pub(super) const ROW_CELLS: usize = 1_000_000;
 
 /// The largest value that the owner sets. Spreadsheets keep 15 digits.

@@ -73,7 +73,7 @@ pub(crate) fn events(Updates(updates): Updates, end: Instant) -> Response {
     let headers = [
         (header::CONTENT_TYPE, "text/event-stream"),
         (header::CACHE_CONTROL, "no-store"),
-        // Another stream after this one would outlast the connection.
+        // Don't reuse the connection: a second stream would outlast the connection's lifetime.
         (header::CONNECTION, "close"),
         // Asks nginx not to buffer the events.
         (header::HeaderName::from_static("x-accel-buffering"), "no"),

@@ -28,8 +28,8 @@ use crate::http::streamed::{self, Length};
 /// How long the owner may take to send a body. The longest table needs 2 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_mins(2);
 
-/// The buffer for a table, in bytes. Pages that are not written take no memory. glibc returns a block of over 32 MiB to
-/// the system when it is freed, but may keep a smaller one for good.
+/// The capacity of the buffer for a table, in bytes. It exceeds 32 MiB because glibc returns such a block to the system
+/// when it is freed, but may hold on to a smaller one. Memory pages that are never written cost nothing.
 const TABLE_BUFFER_BYTES: usize = 33 << 20;
 
 /// The routes. They refuse a request without the secret before they read its body.
@@ -81,7 +81,7 @@ async fn retire(
     correct_one(&counting, &name, Correction::Retire).await
 }
 
-/// Sets and retires the counters of a table: all of them, or none. A dry run only answers.
+/// Sets and retires the counters of a table atomically. A dry run returns the same report, but changes nothing.
 async fn import(
     importer: Importer,
     counting: Counting,

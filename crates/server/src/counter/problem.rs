@@ -16,7 +16,7 @@ const RETRY: Duration = Duration::from_secs(1);
 /// How many characters of an unknown parameter's name an error quotes.
 const QUOTED_CHARACTERS: usize = 40;
 
-/// Why a request fails. The texts are for the client's engineer.
+/// Why a request fails. The error messages are written for the client's developer.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Problem {
     #[error("there is no counter of the name `{0}`, and `--counters` has no pattern for it")]

@@ -146,8 +146,8 @@ async fn add(
     Name(name): Name,
     request: Request,
 ) -> Result<Response, Problem> {
-    // The request is dropped before the wait for the disk. Its memory is still in the processor's cache then, and the
-    // next request can use it.
+    // This block drops the request before the wait for the disk, so that the next request can reuse its memory while
+    // that memory is still in the CPU cache.
     let change = {
         let (Parts { uri, headers, .. }, body) = request.into_parts();
         let body = state.read_body(body).await?;

@@ -156,7 +156,7 @@ impl Files for StoreFiles {
         File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
     }
 
-    /// Only Unix lets a program open a folder.
+    /// Does nothing, because only Unix lets a program open a folder to sync it.
     #[cfg(not(unix))]
     fn sync_names(&self) -> io::Result<()> {
         Ok(())

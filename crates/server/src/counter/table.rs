@@ -31,7 +31,8 @@ type Allowed<'a> = &'a dyn Fn(&str) -> Result<CounterName, Problem>;
 /// Fails if the server has no room for this many counters.
 type Room<'a> = &'a dyn Fn(usize) -> Result<(), Problem>;
 
-/// Reads a file. A row that is in doubt refuses all of it, and so does the first counter for which there is no room.
+/// Parses a CSV file into a report. The whole file is refused at the first row that is invalid or ambiguous, or that
+/// needs more counters than the server can hold.
 pub(super) fn read(
     bytes: Vec<u8>,
     options: &Options,
@@ -64,7 +65,7 @@ pub(super) fn read(
     import.report.finish().ok_or(Problem::NoRows)
 }
 
-/// Makes each line end with `\n`, without a copy of the text.
+/// Converts `\r\n` and `\r` to `\n`, in place.
 fn with_line_feeds(text: String) -> String {
     if !text.contains('\r') {
         return text;
@@ -82,7 +83,7 @@ fn with_line_feeds(text: String) -> String {
     String::from_utf8(bytes).expect("only ASCII has changed")
 }
 
-/// Collects the rows that count.
+/// Collects the data rows into a report.
 struct Import<'a> {
     keep: &'a Keep,
     allowed: Allowed<'a>,
@@ -90,9 +91,11 @@ struct Import<'a> {
     report: Report,
 }
 
-/// The line of each row so far, by a hash of its cells without the count. The cells themselves would take several times
-/// the memory. Even in the longest table, two rows get the same hash in less than one import of a million. That import
-/// is refused, and a repetition succeeds, because it hashes with another key.
+/// Detects duplicate rows. It maps the hash of a row's cells, excluding the count, to the row's line number. Storing
+/// the cells themselves would take several times the memory.
+///
+/// Even with the longest table, fewer than one import in a million has a hash collision. That import is refused, and a
+/// retry succeeds, because it hashes with another key.
 #[derive(Default)]
 struct SeenRows {
     lines: BTreeMap<u64, u32>,
@@ -130,7 +133,8 @@ impl Import<'_> {
         for part in page.iter().flat_map(Page::left_out) {
             self.report.note(line, Wording::IgnoredPart.about(part));
         }
-        // Rows of one page differ in a date or a spelling. Without that, the second may be a copy or a correction.
+        // Several rows for one page are added up only if they differ in more than the count, for example in a date.
+        // Otherwise the second row may be a duplicate or a correction of the first.
         let cell = cell.to_owned();
         row.cells.remove(columns.count);
         if let Some(earlier) = self.seen.insert(&row) {

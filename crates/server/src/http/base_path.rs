@@ -57,7 +57,8 @@ impl BasePath {
     }
 
     /// Nests `routes` under this path. The path without its trailing slash redirects to the path with it, because the
-    /// page uses relative URLs for its files. Paths outside are not found, except by the methods of `outside`.
+    /// page uses relative URLs for its files. Requests for other paths go to `outside`, and get a 404 if `outside` does
+    /// not handle their method.
     pub(crate) fn mount(&self, routes: Router, outside: MethodRouter) -> Router {
         let Some(bare) = self.0.strip_suffix('/').filter(|bare| !bare.is_empty()) else {
             return routes;

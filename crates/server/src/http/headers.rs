@@ -7,7 +7,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 pub(crate) const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
                            hid=(), midi=(), display-capture=()";
 
-/// For two years browsers use TLS only. Subdomains are left to their operators.
+/// Tells browsers to use only TLS for two years. It does not cover subdomains, which may have other operators.
 const HSTS: &str = "max-age=63072000";
 
 const HEADERS: [(HeaderName, &str); 5] = [
@@ -27,8 +27,8 @@ const HEADERS: [(HeaderName, &str); 5] = [
 pub(crate) struct Defaults(Vec<(HeaderName, HeaderValue)>);
 
 impl Defaults {
-    /// The restrictions; with `hsts` also HTTP Strict Transport Security (RFC 6797), which tells browsers to use TLS
-    /// only from now on.
+    /// The security headers. `hsts` adds HTTP Strict Transport Security (RFC 6797), which tells browsers to use only
+    /// TLS from now on.
     pub(crate) fn secure(hsts: bool) -> Self {
         let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
         let parsed = |(name, value)| (name, HeaderValue::from_static(value));

@@ -72,7 +72,8 @@ impl Readiness {
         self.0.full.store(full, Ordering::Relaxed);
     }
 
-    /// Why the server is not ready, if it is not. With `local`, only stopping counts: the rest affects no local game.
+    /// The reason why the server is not ready, or `None` if it is ready. With `local`, the only reason is that the
+    /// server is stopping, because the other problems don't affect games on this node.
     fn obstacle(&self, local: bool) -> Option<&'static str> {
         if self.0.stopping.load(Ordering::Relaxed) {
             Some("stopping\n")
@@ -108,7 +109,8 @@ pub(crate) fn routes(readiness: Readiness) -> Router {
         .with_state(readiness)
 }
 
-/// `/health`, below the server's path: `/healthz` as JSON, where clients of a counter look for it.
+/// The handler of `/health`, a JSON version of `/healthz`. It is below the base path, where the counter's clients look
+/// for it.
 pub(crate) fn as_json() -> MethodRouter {
     check((JSON, r#"{"status":"ok"}"#))
 }

@@ -47,11 +47,12 @@ const ACCEPT_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// events, which lasts one more lifetime.
 const LAST_RESPONSES_TIMEOUT: Duration = Duration::from_secs(240);
 
-/// The slowest download that is not cut, in bytes a second. A long response extends the grace period accordingly.
+/// The minimum download rate that is allowed to finish, in bytes a second. A long response extends the grace period by
+/// the time that it takes at this rate.
 const SLOWEST_DOWNLOAD: u64 = 4_000;
 
-/// The most unsent bytes that the kernel keeps for a connection. Behind its usual megabytes, a slow download would seem
-/// to stand still for longer than the write timeout.
+/// The limit on unsent bytes in a connection's kernel buffer. The default buffer holds megabytes, which a slow client
+/// takes so long to drain that the next write would time out.
 #[cfg(target_os = "linux")]
 const UNSENT_BYTES: u32 = 128 * 1024;
 
@@ -74,7 +75,7 @@ pub(crate) type Charge = Box<dyn Fn(Source, usize) -> Result<(), Duration> + Sen
 
 /// The services and the limits of the connections to one port.
 pub(crate) struct Port {
-    /// What concerns all routes is wrapped around the router, and is no layer in it. For each request, axum clones a
+    /// Middleware for all routes wraps the router instead of being a layer in it, because on each request axum clones a
     /// layer once for every layer around it.
     pub(crate) router: CatchPanic<Router, DefaultResponseForPanic>,
     pub(crate) headers: headers::Defaults,

@@ -9,8 +9,8 @@ use thiserror::Error;
 
 use crate::http::origins::Origin;
 
-/// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
-/// no use here or a meaning in HTML.
+/// The characters that are allowed besides ASCII letters and digits. Other URL characters are either not needed here or
+/// special in HTML.
 const ALLOWED_PUNCTUATION: &str = "-._~:/[]%";
 
 /// The public URL of the folder that contains the page. Parsed from text such as

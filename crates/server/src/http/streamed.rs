@@ -13,15 +13,15 @@ const PIECE_BYTES: usize = 64 * 1024;
 /// How many pieces the writer may be ahead of the client.
 const WAITING_PIECES: usize = 4;
 
-/// A body with what `write` writes, and the job that runs `write`. The job needs a thread that may block. Its writes fail
-/// once the client has left.
+/// Returns a response body, and a job that fills the body by calling `write`. Run the job on a thread that may block.
+/// Its writes fail once the client has disconnected.
 pub(crate) fn body(
     write: impl FnOnce(&mut BufWriter<Pieces>) -> io::Result<()> + Send + 'static,
 ) -> (Body, impl FnOnce() + Send + 'static) {
     let (sender, mut pieces) = mpsc::channel(WAITING_PIECES);
     let job = move || {
         let mut out = BufWriter::with_capacity(PIECE_BYTES, Pieces(sender));
-        // Nobody is left to tell of an error.
+        // A write error means that the client has disconnected, so there is nobody to report it to.
         let _ = write(&mut out).and_then(|()| out.flush());
     };
     let body = Body::from_stream(poll_fn(move |context| {

@@ -50,7 +50,7 @@ const PROTOCOL_ERROR: CloseFrame = CloseFrame::new(1002, "protocol error");
 /// A message is longer than [`limits::SIGNAL_BYTES`].
 const TOO_LONG: CloseFrame = CloseFrame::new(1009, "message too long");
 
-/// The reason of a closing frame is no text.
+/// The reason in a closing frame is not valid UTF-8.
 const NOT_TEXT: CloseFrame = CloseFrame::new(1007, "not a text in UTF-8");
 
 /// Decodes frames and reassembles fragmented messages.

@@ -7,9 +7,8 @@
 //! Services" (draft-uberti-behave-turn-rest-00) describes and coturn checks with
 //! `use-auth-secret`. They belong to nobody: whoever can open the game gets some.
 //!
-//! The app asks for each new connection, and the browser's HTTP cache answers while the credentials
-//! have most of their lifetime left. A game that lasts for hours therefore never connects with
-//! expired ones.
+//! The app requests this route for each new connection. The browser caches the response for at most half of the
+//! credentials' lifetime, so even a game that lasts for hours never connects with expired credentials.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -46,7 +45,7 @@ pub struct IceConfig {
     pub stun: Vec<StunUrl>,
     /// The servers that relay between browsers, all with the same secret.
     pub turn: Vec<TurnUrl>,
-    /// The secret shared with the TURN servers. Without it they are left out.
+    /// The secret shared with the TURN servers. Without it, the TURN servers are omitted from the response.
     pub turn_secret: Option<TurnSecret>,
     /// How long the credentials for the TURN servers are valid.
     pub turn_lifetime: Duration,
@@ -120,7 +119,7 @@ pub(crate) async fn serve(
     let configuration =
         configuration(config, own, now, asks_for_relay, &Uuid::new_v4().to_string());
     let reuse = (config.turn_lifetime / 2).min(REUSE).as_secs();
-    // Only the browser that asked may keep the credentials.
+    // Only the requesting browser may cache the credentials.
     let cache = format!("private, max-age={reuse}");
     let headers =
         [(header::CONTENT_TYPE, "application/json".to_owned()), (header::CACHE_CONTROL, cache)];
@@ -149,7 +148,7 @@ fn configuration(
         let (username, credential) = credentials(secret, now + *turn_lifetime, user);
         servers.push(json!({ "urls": urls, "username": username, "credential": credential }));
     }
-    // Last, because programs may find the operator's servers by their positions.
+    // The built-in STUN server comes last, because programs may look up the operator's servers by position.
     servers.extend(own_stun.map(|url| json!({ "urls": [url.to_string()] })));
     let mut configuration = json!({ "iceServers": servers });
     if *relay_only || asks_for_relay {

@@ -30,7 +30,7 @@ const ANSWERS: Rate = Rate { burst_bytes: 1_000, bytes_per_second: 100 };
 /// Longer than any browser's binding request. A longer packet is truncated, and then fails to parse.
 const REQUEST_BYTES: usize = 548;
 
-/// How often the sources whose allowance is full again are forgotten.
+/// How often the sources whose token buckets have refilled are forgotten.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Where the server answers STUN.

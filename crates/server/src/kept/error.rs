@@ -8,7 +8,7 @@ use std::fmt::Display;
 #[error("{what}")]
 pub struct RoomsError {
     what: String,
-    /// Boxed, so that each store keeps its faults to itself.
+    /// Boxed, so that each store's error type stays private.
     source: Box<dyn Error + Send + Sync>,
 }
 

@@ -26,8 +26,8 @@ use super::index::{FORMAT, Room, UnreadableIndex};
 /// The size of redb's cache. The system caches the file too.
 const CACHE_BYTES: usize = 16 << 20;
 
-/// The longest file that is checked before the server starts. Checking a longer file would delay the signalling, so
-/// only the rooms wait for that.
+/// The maximum size of a file that is checked before the server starts. A larger file is checked afterwards, on the
+/// store's thread, so that the check delays only kept rooms and not the signalling.
 const QUICKLY_CHECKED_BYTES: u64 = 16 << 20;
 
 /// What is wrong with a store.
@@ -68,7 +68,7 @@ enum Fault {
     Unused(PathBuf),
     #[error(transparent)]
     Index(#[from] UnreadableIndex),
-    // Not transparent, so that the program finds a missing permission among the causes.
+    // Not `transparent`, so that `main` can find a permission error in the chain of causes.
     #[error("reading or writing failed")]
     Io(#[source] io::Error),
     #[error(transparent)]
@@ -191,7 +191,7 @@ impl FileStore {
     }
 }
 
-/// Runs `work`, in which redb can panic at a damaged file.
+/// Runs `work`, and turns a panic into [`Fault::Damaged`], because redb can panic on a damaged file.
 fn catch_damage<T>(work: impl FnOnce() -> Result<T, Fault>) -> Result<T, Fault> {
     catch_unwind(AssertUnwindSafe(work)).unwrap_or(Err(Fault::Damaged(None)))
 }
@@ -204,8 +204,8 @@ fn builder() -> Builder {
 }
 
 fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {
-    // Opening a database for writing changes its file, so another program's database is refused before. The second
-    // opening reports all other errors, and repairs a file after a crash.
+    // Check the format read-only first, because opening another program's database for writing would modify it. If this
+    // open fails, the open below reports the error, or repairs the file after a crash.
     if let Ok(database) = builder().open_read_only(path) {
         tables::check_format(&database.begin_read()?)?;
     }
@@ -219,7 +219,7 @@ fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {
 fn create(path: &Path) -> Result<Database, Fault> {
     let database = builder().create(path).map_err(Fault::of).or_else(|fault| {
         if fault.is_lack_of_space() {
-            // Half a header would look like another program's file.
+            // Truncate the file, because a partial header would look like another program's file.
             std::fs::File::create(path)?;
         }
         Err(fault)

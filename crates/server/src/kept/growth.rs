@@ -1,5 +1,6 @@
-//! By how much each address has made the store grow today. Rooms stay for months, so one address must not be able to
-//! fill the store at once. What an address deletes or compacts is taken off, so editing a room costs nothing.
+//! Limits how much each address may grow the store in a day. Rooms stay for months, so one address must not be able to
+//! fill the store at once. Bytes that an address deletes or compacts are credited back, so editing a room costs
+//! nothing.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -10,8 +11,8 @@ use tokio::time::Instant;
 /// The interval at which the sums of all addresses are reset.
 const PERIOD: Duration = Duration::from_hours(24);
 
-/// How many addresses are tracked, which takes about 5 MB. With more, the next period begins early. Refusing them would
-/// let a stranger with many addresses stop everybody's edits.
+/// How many addresses are tracked, which takes about 5 MB. At this limit, the next period begins early. Refusing
+/// further addresses instead would let a stranger with many addresses block everybody's edits.
 const ADDRESSES: usize = 100_000;
 
 #[derive(Debug)]
@@ -26,7 +27,7 @@ impl DailyGrowth {
         Self { most_bytes, grown: HashMap::new(), end: Instant::now() + PERIOD }
     }
 
-    /// Adds to the sum of `source`, and returns `true`, unless that would pass the limit.
+    /// Charges `bytes` to `source`. Returns `false`, and charges nothing, if that would exceed the limit.
     pub(super) fn take(&mut self, source: Source, bytes: u64) -> bool {
         if Instant::now() >= self.end || self.grown.len() >= ADDRESSES {
             *self = Self::new(self.most_bytes);

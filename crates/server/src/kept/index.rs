@@ -9,8 +9,8 @@ use super::time::Time;
 /// The version of both stores' format. It covers the index, the file's tables and the subjects in JetStream.
 pub(super) const FORMAT: u8 = 1;
 
-/// What a piece or a room counts towards the store's limit beside its content, in bytes. It is about what a store
-/// needs for the keys, so empty pieces can't fill a disk either.
+/// The fixed charge for each piece and each room towards the store's limit, in bytes. It is about the space that their
+/// keys take, so that even empty pieces can't fill a disk.
 const OVERHEAD_BYTES: u64 = 160;
 
 /// The SHA-256 of a room's access token.
@@ -45,7 +45,8 @@ pub(super) struct Entry {
 pub(super) struct UnreadableIndex;
 
 impl Index {
-    /// The served time comes last. Version 0.1.5 does not write it and ignores it, so both can share a store.
+    /// Encodes the index. The served time comes last, where version 0.1.5 ignores it, so that this version and 0.1.5
+    /// can share a store.
     pub(super) fn encode(&self) -> Vec<u8> {
         let fields = (self.renewed.system_s, &self.pieces, self.renewed.served_s);
         postcard::to_extend(&fields, vec![FORMAT]).expect("plain data is always encodable")
@@ -69,7 +70,8 @@ impl Index {
         !self.pieces.is_empty()
     }
 
-    /// Those of `pieces` that the room lacks; `None` if no page could read the room with them.
+    /// Returns those of `pieces` that the room lacks, or `None` if adding them would make the room too large for a page
+    /// to read.
     pub(super) fn lacking<'a>(&self, pieces: &'a [Piece]) -> Option<Vec<&'a Piece>> {
         let is_new = |piece: &&Piece| self.pieces.iter().all(|entry| entry.id != piece.id);
         let new: Vec<_> = pieces.iter().filter(is_new).collect();
@@ -82,7 +84,7 @@ impl Index {
         self.pieces.iter().map(|entry| entry.bytes as u64).sum()
     }
 
-    /// What the room counts towards the store's limit, in bytes.
+    /// The room's size as it counts towards the store's limit, in bytes.
     pub(super) fn charge(&self) -> u64 {
         self.bytes() + OVERHEAD_BYTES * (self.pieces.len() as u64 + u64::from(self.exists()))
     }

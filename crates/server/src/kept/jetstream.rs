@@ -42,7 +42,7 @@ use super::{Job, Statistics, WAITING_REQUESTS};
 use crate::nats::client::{NatsConfig, connect};
 use crate::nats::login::NatsLogin;
 
-/// How often a node looks at a stream that does not work.
+/// How often a node checks the stream again while the stream is unusable.
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 /// How long a request may take, including its wait for other requests to the same room.
@@ -83,15 +83,15 @@ pub(super) fn start(
     sender
 }
 
-/// This node's use of the stream.
+/// The state that this node's requests and background tasks share.
 struct Node {
     stream: Stream,
     rules: Rules,
     statistics: Arc<Statistics>,
-    /// The changes of one room take turns at each node, so only changes at different nodes can conflict. Several rooms
-    /// share each lock.
+    /// Locks that serialize the changes to a room within this node, so that only changes at different nodes can
+    /// conflict. Several rooms share each lock.
     turns: Vec<Mutex<()>>,
-    /// The stream's clock at the last look.
+    /// The stream's clock, as it was last read.
     served_s: AtomicU64,
     failures: Warning,
     absences: Warning,
@@ -112,7 +112,7 @@ impl Node {
         Time { system_s: system_s(), served_s: self.served_s.load(Ordering::Relaxed) }
     }
 
-    /// Serves each job in a task of its own, which goes on if the page leaves.
+    /// Serves each job in its own task, which finishes even if the page disconnects.
     async fn accept(self: &Arc<Self>, mut jobs: mpsc::Receiver<Job>, tasks: &TaskTracker) {
         let places = Arc::new(Semaphore::new(WAITING_REQUESTS));
         while let Some(job) = jobs.recv().await {

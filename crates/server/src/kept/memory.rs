@@ -13,8 +13,8 @@ const TOTAL_BYTES: usize = 128 << 20;
 /// largest exchanges. A few slow readers then leave enough for everybody else.
 const SOURCE_BYTES: usize = 36 << 20;
 
-/// What each request may hold without counting, which is about what its connection needs. So small edits pass while
-/// large rooms use up the bounds.
+/// The bytes of each request that are exempt from the bounds, which is about what its connection needs anyway. So small
+/// edits still succeed while large rooms use up the bounds.
 const FREE_BYTES: usize = 32 << 10;
 
 /// The bytes that are reserved.

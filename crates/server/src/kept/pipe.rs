@@ -1,5 +1,5 @@
-//! A back-up on standard output or input. A back-up is a database, which can't be written or read from front to back, so
-//! it passes through a temporary file.
+//! Writes a backup to standard output, or reads one from standard input. A backup is a database and needs random
+//! access, so it passes through a temporary file.
 
 use std::fs::File;
 use std::io::{self, IsTerminal, Read, Write};
@@ -13,7 +13,7 @@ use super::error::RoomsError;
 pub(super) struct Spool(TempDir);
 
 impl Spool {
-    /// A place for the back-up of `store`, if `to` names standard output.
+    /// Creates a temporary location for the backup of `store`. Returns `None` unless `to` names standard output.
     pub(super) fn for_output(to: &Path, store: &Path) -> Result<Option<Self>, RoomsError> {
         if to != "-" && to != "/dev/stdout" {
             Ok(None)
@@ -24,7 +24,8 @@ impl Spool {
         }
     }
 
-    /// The back-up for `store`, if `from` names standard input or another pipe.
+    /// Copies the backup for `store` into a temporary file. Returns `None` unless `from` names standard input or
+    /// another pipe.
     pub(super) fn of_input(from: &Path, store: &Path) -> Result<Option<Self>, RoomsError> {
         let read = || {
             let mut input: Box<dyn Read> = if from == "-" && !io::stdin().is_terminal() {
@@ -35,9 +36,9 @@ impl Spool {
                 return Ok(None);
             };
             let spool = Self::new(store)?;
-            // Only its owner can read a temporary file.
+            // `tempfile` creates the file so that only its owner can read it.
             let mut file = tempfile::NamedTempFile::new_in(&spool.0)?.persist(spool.path())?;
-            // Without any input, `-` may be the name that version 0.1.6 gave a back-up.
+            // Version 0.1.6 took `-` as a file name. So if the input is empty and that file exists, read the file.
             io::Result::Ok(
                 (io::copy(&mut input, &mut file)? > 0 || !from.is_file()).then_some(spool),
             )
@@ -45,7 +46,8 @@ impl Spool {
         read().map_err(|error| RoomsError::unrestorable(from.display(), error))
     }
 
-    /// The container image has no folder for temporary files, and may write only beside its `store`.
+    /// Creates the temporary folder. Falls back to the folder of `store`, because the container image has no folder for
+    /// temporary files, and can write only there.
     fn new(store: &Path) -> io::Result<Self> {
         let beside_store = |error| TempDir::new_in(store.parent().ok_or(error)?);
         TempDir::new().or_else(beside_store).map(Self)

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 /// The time before the first line, and between two lines. A short run prints nothing.
 const INTERVAL: Duration = Duration::from_secs(2);
 
-/// The bytes that one phase has worked off.
+/// Counts the bytes that one phase has processed.
 #[derive(Debug)]
 pub(super) struct Progress {
     verb: &'static str,

@@ -1,4 +1,4 @@
-//! `POST /kept-rooms`: reads a request within the bounds on memory, and sends its answer.
+//! `POST /kept-rooms`: reads a request within the bounds on memory, and sends its response.
 
 use std::convert::Infallible;
 use std::time::Duration;
@@ -26,13 +26,13 @@ const SLICE_BYTES: usize = 64 * 1024;
 
 /// Why a request gets no [`Response`] with valid lists.
 enum Problem {
-    /// The answer has the status 200 and this refusal.
+    /// The response has the status 200 and carries this refusal.
     Refused(Refusal),
     Invalid(DecodeError),
     Slow,
 }
 
-/// Answers every request that it is given. Without a store, the answer is [`Refusal::Off`].
+/// A router that handles every path and method. Without a store, it responds with [`Refusal::Off`].
 pub(crate) fn routes(store: Option<StoreHandle>) -> Router {
     Router::new().fallback(serve).with_state(store)
 }
@@ -84,8 +84,8 @@ async fn exchange(
     encoded.await.map_err(|_| Problem::Refused(Refusal::Failed))
 }
 
-/// Reads a body. `reserve` is asked for the length so far. After its refusal the rest is read and dropped, because a
-/// browser can't read an answer that arrives before the request has been sent.
+/// Reads a request body, and calls `reserve` with the length so far after each frame. If `reserve` fails, the rest of
+/// the body is still read and discarded, because a browser can't read a response until it has sent its whole request.
 async fn read(
     body: Body,
     mut reserve: impl FnMut(usize) -> Result<(), Refusal>,

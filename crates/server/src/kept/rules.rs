@@ -13,8 +13,8 @@ use super::memory::Reservation;
 use super::time::Time;
 use crate::net::hourly_quota::HourlyQuota;
 
-/// How old a room's time of renewal must be before a read writes a new one. A room lives this much longer than its
-/// lifetime, so that it never expires early.
+/// A read renews a room only if the last renewal is at least this old. To make up for that, a room lives this much
+/// longer than its lifetime, so that it never expires early.
 const RENEWAL: Duration = Duration::from_hours(24);
 
 /// The operator's limits.
@@ -39,9 +39,9 @@ pub(super) struct RoomRequest {
     /// The [`Entry::upload`] of the added piece.
     pub(super) upload: u64,
     memory: Reservation,
-    /// Whether a new room has been taken from the address's quota for this request.
+    /// Whether this request has already been charged to its address's quota of new rooms.
     has_quota: bool,
-    /// What has been taken from the address's daily growth for this request.
+    /// The bytes that this request has been charged to its address's daily growth.
     taken_bytes: u64,
     /// By how much the last plan shrinks the room.
     freed_bytes: u64,
@@ -61,7 +61,7 @@ impl RoomRequest {
         self.memory
     }
 
-    /// The room's pieces as the request wants them.
+    /// The pieces that the room would have after the request's addition and deletions.
     fn apply_to(&self, before: &Index) -> Vec<Entry> {
         let Request { add, delete, .. } = &self.body;
         let mut deleted: BTreeSet<_> = delete.iter().collect();
@@ -77,7 +77,7 @@ impl RoomRequest {
         pieces
     }
 
-    /// The pieces that the page lacks, and the ids that the page knows and the room lacks.
+    /// Returns the room's pieces that the page lacks, and the ids of the page's pieces that the room lacks.
     fn compare_with(&self, room: &Index) -> (Vec<Entry>, Vec<PieceId>) {
         let Request { known, add, .. } = &self.body;
         let pages: BTreeSet<_> = known.iter().chain(add.as_ref().map(|piece| &piece.id)).collect();
@@ -167,7 +167,7 @@ impl Rules {
         surely > self.limits.lifetime + RENEWAL
     }
 
-    /// Plans a request to the room `before`. Fails if there is no memory for the answer.
+    /// Plans a request to a room whose current index is `before`. Fails if there is no memory for the response.
     pub(super) fn plan(
         &self,
         request: &mut RoomRequest,
@@ -189,7 +189,8 @@ impl Rules {
         Ok(Plan { update, unknown, gone, refusal })
     }
 
-    /// Ends a request. Its address gets back what the change has freed, or what was taken for a change that was not made.
+    /// Settles a finished request with its address's daily growth. If the change was made (`is_done`), credits the
+    /// bytes that it has freed. Otherwise refunds the bytes that were charged for it.
     pub(super) fn settle(&self, request: &RoomRequest, is_done: bool) {
         let bytes = if is_done { request.freed_bytes } else { request.taken_bytes };
         self.growth().give_back(request.memory.source(), bytes);
@@ -222,7 +223,8 @@ impl Rules {
         }
         self.growth().give_back(source, std::mem::take(&mut request.taken_bytes));
         if !self.growth().take(source, grown) {
-            // Of the reasons that all pages know, this one says that the network must wait.
+            // The growth limit has no refusal of its own. All pages know this one, which says that their address must
+            // wait.
             return Err(Refusal::TooManyRooms);
         }
         request.taken_bytes = grown;

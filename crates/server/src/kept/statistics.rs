@@ -43,7 +43,7 @@ pub(crate) struct Statistics {
     readiness: Readiness,
     is_ready: Gauge,
     limit_bytes: u64,
-    /// What the store holds, as it counts towards its limit.
+    /// The size of the store's content, as it counts towards the limit.
     pub(super) bytes: Gauge<u64, AtomicU64>,
     /// `None` with JetStream, which does not count rooms.
     pub(super) rooms: Option<Gauge<u64, AtomicU64>>,

@@ -1,9 +1,10 @@
-//! The two clocks by which rooms age. The system's clock may be wrong when a room is written, or when it is judged. So a
-//! store also counts for how long it has been served, and a room is only as old as both clocks say.
+//! The two clocks by which rooms age. The system clock may be wrong when a room is written, or when it is checked for
+//! expiry. So a store also counts how long servers have run with it, and a room's age is the smaller of the two ages.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// The step of [`Time::served_s`]. A store takes one step after it has waited this long, however long the wait seemed.
+/// The step of [`Time::served_s`]. Each wait of at least this long advances that clock by exactly one step, even if
+/// much more time seems to have passed.
 pub(super) const TICK: Duration = Duration::from_mins(10);
 
 /// A moment on both clocks.
@@ -16,7 +17,8 @@ pub(super) struct Time {
 }
 
 impl Time {
-    /// The time since `earlier` by each clock, the shorter first. It is zero by a clock that has been set back.
+    /// The time since `earlier` on each of the two clocks, the shorter first. A clock that is now before `earlier`
+    /// gives zero.
     pub(super) fn since(self, earlier: Self) -> [Duration; 2] {
         let system_s = self.system_s.saturating_sub(earlier.system_s);
         let served_s = self.served_s.saturating_sub(earlier.served_s);

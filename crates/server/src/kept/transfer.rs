@@ -12,7 +12,7 @@ use super::jetstream::{Archive, Settings};
 use super::pipe::Spool;
 use super::progress::Progress;
 
-/// Rooms are written when they have this many bytes together, or when they are [`BATCH_ROOMS`].
+/// A batch of rooms is written when it reaches this many bytes, or [`BATCH_ROOMS`] rooms.
 const BATCH_BYTES: usize = 8 << 20;
 const BATCH_ROOMS: usize = 256;
 
@@ -23,7 +23,8 @@ const BATCH_ROOMS: usize = 256;
 )]
 struct TooLarge;
 
-/// Returns a line for the operator, which is empty if the back-up has taken standard output.
+/// Copies all rooms into the backup `to`. Returns a summary for the operator, which is empty if the backup itself went
+/// to standard output.
 pub(crate) fn back_up(
     file: &Path,
     stream: Option<&Settings>,
@@ -49,7 +50,7 @@ pub(crate) fn back_up(
     Ok(String::new())
 }
 
-/// Returns a line for the operator.
+/// Adds the rooms of the backup `from` to the store. Returns a summary for the operator.
 pub(crate) fn restore(
     file: &Path,
     stream: Option<&Settings>,
@@ -69,7 +70,8 @@ pub(crate) fn restore(
     }
 }
 
-/// Hands the rooms in batches to `add`, which returns how many it has left out. Returns the number of rooms.
+/// Passes the rooms in batches to `add`, which returns how many of them it has omitted. Returns the total number of
+/// rooms, or an error at the end if any room was omitted.
 fn copy(
     rooms: impl Iterator<Item = Result<Room, RoomsError>>,
     total_bytes: u64,

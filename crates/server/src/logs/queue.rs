@@ -1,7 +1,7 @@
 //! Hands the log's lines to a thread that writes them, so that a slow reader of the log never stops the server.
 //!
-//! As long as the reader keeps up, whoever logs waits until the line is written, so a crash loses no line. After the
-//! first line that takes too long, nobody waits any more. Lines then queue up to a limit, and further ones are dropped.
+//! While the reader keeps up, the logging thread waits until its line is written, so that a crash loses no line. Once a
+//! write has taken too long, threads stop waiting. Lines then queue up to a limit, and further lines are dropped.
 
 use std::collections::VecDeque;
 use std::io::Write;
@@ -15,7 +15,7 @@ const QUEUED_BYTES: usize = 1024 * 1024;
 /// How long a line may take before the reader counts as slow. It is about one frame of a game.
 const PATIENCE: Duration = Duration::from_millis(20);
 
-/// How long the process waits at its end for the last lines.
+/// How long the process waits for the last lines before it exits.
 const LAST_PATIENCE: Duration = Duration::from_millis(100);
 
 /// The lines on their way to the reader.
@@ -89,7 +89,8 @@ impl Shared {
         state.is_reader_slow |= outcome.timed_out();
     }
 
-    /// Waits for a line and writes it. When the reader has caught up after a loss, a further line tells it of the loss.
+    /// Waits for a line and writes it. Once the queue is empty after an overflow, queues a line that says how many
+    /// lines were dropped.
     fn write_next(&self, out: &mut impl Write) {
         let waited = self.has_line.wait_while(self.state(), |state| state.lines.is_empty());
         let line = waited.unwrap_or_else(PoisonError::into_inner).lines.pop_front();

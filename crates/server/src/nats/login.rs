@@ -41,7 +41,7 @@ enum Kind {
     Credentials(String),
 }
 
-/// Why a file is no [`NatsSecret`].
+/// Why a file does not hold a valid [`NatsSecret`].
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum NatsSecretError {

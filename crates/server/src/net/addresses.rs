@@ -34,7 +34,7 @@ const BRIDGE_PREFIXES: [&str; 10] =
 /// Name prefixes of Wi-Fi and Ethernet on Linux, macOS and Windows.
 const HARDWARE_PREFIXES: [&str; 6] = ["bond", "en", "eth", "wi-fi", "wifi", "wl"];
 
-/// What an interface leads to. Friends in the room most likely reach the first kind.
+/// The kind of network behind an interface. The kinds that nearby friends are most likely to reach come first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Network {
     Local,
@@ -119,14 +119,16 @@ fn lan_addresses() -> Vec<IpAddr> {
     most_likely_first(interfaces, &default_route_addresses())
 }
 
-/// On Windows many VPNs pose as Ethernet, but their address is in a network that has no other address.
+/// Whether an interface is point-to-point, as VPNs usually are. On Windows many VPNs pose as Ethernet, but can be
+/// recognized by their /32 address.
 fn is_point_to_point(interface: &Interface) -> bool {
     let is_alone = matches!(&interface.addr, IfAddr::V4(address) if address.prefixlen == 32);
     interface.is_p2p() || (cfg!(windows) && is_alone)
 }
 
-/// Selects and orders the addresses of `interfaces`: each has a name, may be point-to-point, and has an address.
-/// IPv6 addresses are too long to type, so they are taken only from an interface without an IPv4 address.
+/// Returns the addresses that other machines could open, the most likely first. Each item of `interfaces` is
+/// `(name, is_point_to_point, address)`. IPv6 addresses are too long to type, so they are taken only from an interface
+/// without an IPv4 address.
 fn most_likely_first<'a>(
     interfaces: impl Iterator<Item = (&'a str, bool, IpAddr)>,
     default_routes: &[IpAddr],

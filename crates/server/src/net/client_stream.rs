@@ -14,7 +14,7 @@ use tokio_util::either::Either;
 /// The stream of a connection. A handler that upgrades a connection gets it back.
 pub(crate) type Stream = ClientStream<Either<TcpStream, Box<TlsStream<TcpStream>>>>;
 
-/// A stream that has a timer only while a write waits.
+/// A stream with a write timeout. Its timer exists only while a write is pending.
 #[derive(Debug)]
 pub(crate) struct ClientStream<S> {
     stream: S,

@@ -11,7 +11,8 @@ use tokio::net::TcpListener;
 /// How many connections the operating system queues until they are accepted; a usual default.
 const BACKLOG: i32 = 1024;
 
-/// A listener on this machine accepts at once, but Windows takes two seconds to report that there is none.
+/// The timeout for probing whether a local port is in use. A listener on this machine accepts at once, but Windows
+/// takes two seconds to report that there is none.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Ports below this number need an administrator's rights. Windows has no such ports.
@@ -116,12 +117,13 @@ fn refused(port: u16, option: &'static str) -> BindError {
     }
 }
 
-/// No other port can replace those of the web, because certificate authorities connect only to these.
+/// Advice for a port that needs privileges. For ports 80 and 443, it says how to get those privileges instead of
+/// suggesting another port, because certificate authorities connect only to these two.
 fn low_port_advice(port: u16, option: &str) -> String {
     if !matches!(port, 80 | 443) {
         return format!("choose one above 1023 with `{option}`");
     }
-    // `sudo` does not search the folder into which cargo installs.
+    // Give the full path, because `sudo` does not search the folder into which cargo installs.
     let program = env::current_exe().unwrap_or_else(|_| "seesaw-server".into());
     let program = program.display();
     let sudo = format!("start the server with `sudo '{program}'`");

@@ -54,7 +54,7 @@ impl Permits {
         Ok(Permit { permits: Arc::clone(self), source })
     }
 
-    /// Nothing panics while the lock is held.
+    /// Ignores poisoning, because nothing panics while the lock is held.
     fn lock(&self) -> MutexGuard<'_, Held> {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -1,5 +1,5 @@
-//! Notices which nodes have fallen silent without saying that they stop, for the log and for `/readyz`. A node's own
-//! connection to NATS shows nothing of a cut line between two NATS servers.
+//! Detects nodes that have fallen silent without announcing a shutdown, for the log and for `/readyz`. This reveals a
+//! partition between two NATS servers, during which this node's own connection to NATS still works.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,23 +7,24 @@ use std::time::Duration;
 use broker::cluster::{NODE_TIMEOUT, NodeId};
 use tokio::time::Instant;
 
-/// How long a silent node is missed. A node that was killed never comes back under its number.
+/// How long this node reports itself as cut off after losing all other nodes. The report must end at some point,
+/// because a node that was killed never returns under the same id.
 const MISSED_FOR: Duration = Duration::from_hours(1);
 
 /// The most nodes that are remembered. At the limit, the node that has been silent longest is forgotten.
 const NODES: usize = 256;
 
-/// The other nodes that are heard or missed.
+/// The other nodes, both live and lost.
 #[derive(Debug, Default)]
 pub(super) struct Attendance {
     /// The time of each node's last heartbeat, and whether the node is lost.
     nodes: BTreeMap<NodeId, (Instant, bool)>,
-    /// When the last node that was heard fell silent; `None` if a node was heard since.
+    /// When the last live node was lost. `None` if a node has been heard since.
     alone_since: Option<Instant>,
 }
 
 impl Attendance {
-    /// Notes a heartbeat. Returns whether its node was lost.
+    /// Records a heartbeat. Returns whether the node had been considered lost.
     pub(super) fn hear(&mut self, now: Instant, node: NodeId) -> bool {
         self.alone_since = None;
         let was_lost = matches!(self.nodes.insert(node, (now, false)), Some((_, true)));
@@ -35,7 +36,7 @@ impl Attendance {
         was_lost
     }
 
-    /// Forgets a node that has said that it stops.
+    /// Forgets a node that has announced its shutdown, so that it is not reported as lost.
     pub(super) fn excuse(&mut self, node: NodeId) {
         self.nodes.remove(&node);
     }
@@ -60,7 +61,7 @@ impl Attendance {
         self.nodes.values().filter(|(_, is_lost)| !is_lost).count()
     }
 
-    /// Whether this node has lost all other nodes, and still misses them.
+    /// Whether this node lost all other nodes less than [`MISSED_FOR`] ago, and has heard none since.
     pub(super) fn is_cut_off(&self, now: Instant) -> bool {
         self.alone_since.is_some_and(|since| now < since + MISSED_FOR)
     }

@@ -58,7 +58,7 @@ impl Unwritten {
         self.expired.load(Ordering::Relaxed)
     }
 
-    /// Nothing panics while it is locked.
+    /// Ignores poisoning, because nothing panics while the lock is held.
     fn lock(&self) -> MutexGuard<'_, Shares<Source>> {
         self.shares.lock().unwrap_or_else(PoisonError::into_inner)
     }

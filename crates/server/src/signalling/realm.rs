@@ -54,7 +54,7 @@ const RETURN_WITHIN_MS: u32 = 5_000;
 /// The close code "service restart" (RFC 6455 section 7.4.2, IANA's registry).
 const RESTART: u16 = 1012;
 
-/// About the length of a message without its payload, in bytes.
+/// The approximate length of a message without its payload, in bytes.
 const ENVELOPE_BYTES: usize = 160;
 
 /// The signalling realm.
@@ -212,8 +212,8 @@ impl Realm {
         self.pay(|broker, now| broker.charge_source(now, source, bytes))
     }
 
-    /// Charges requested work to `source`, only if its allowance covers the cost. The error is the time until the
-    /// allowance does.
+    /// Charges requested work to `source`, but only if its rate limit covers the whole cost. The error is the time to
+    /// wait until it does.
     pub(crate) fn sell_work(&self, source: Source, bytes: usize) -> Result<(), Duration> {
         self.pay(|broker, now| broker.sell_work(now, source, bytes))
     }
@@ -396,7 +396,7 @@ fn text(message: &Envelope<RawPayload>) -> Outgoing {
     Outgoing::text(expected_bytes(message), |buffer| write_json(buffer, message))
 }
 
-/// About the length of a message as text.
+/// The approximate length of a message as JSON, in bytes.
 fn expected_bytes(message: &Envelope<RawPayload>) -> usize {
     ENVELOPE_BYTES + message.payload.as_ref().map_or(0, |payload| payload.get().len())
 }

@@ -236,7 +236,7 @@ struct Received<'a> {
     kind: Kind,
     #[serde(default)]
     dst: Option<String>,
-    /// `null` is a payload, in contrast to a missing one.
+    /// A payload of `null` is `Some`. Only a missing field is `None`.
     #[serde(default, borrow, deserialize_with = "present")]
     payload: Option<&'a RawValue>,
 }

@@ -18,13 +18,13 @@ const KINDS: [(&str, &str); 9] = [
     ("worker", "worker-src"),
 ];
 
-/// The directives that let code run in the page. An origin gets them only by name.
+/// The directives that let code run in the page. An origin is added to them only if the operator names them explicitly.
 const CODE: [&str; 2] = ["script-src", "worker-src"];
 
-/// The sources that only make sense for one kind of use.
+/// The keywords that are accepted only together with a kind of use, as in `script=unsafe-eval`.
 const KEYWORDS: [&str; 2] = ["unsafe-inline", "unsafe-eval"];
 
-/// The schemes that are sources, besides those of pages.
+/// The bare schemes that are accepted as sources, besides `http:` and `https:`.
 const SCHEMES: [&str; 4] = ["data:", "blob:", "ws:", "wss:"];
 
 /// Something that pages may use: an origin for all but scripts (`https://cdn.example`), an origin for one kind of use
@@ -89,7 +89,7 @@ pub(crate) fn sources(allowances: &[PageAllowance], directive: &str) -> Vec<Stri
         let PageAllowance(Allowed::Source(only, source)) = allowance else { continue };
         if only.map_or(!CODE.contains(&directive), |only| only == directive) {
             sources.push(source.clone());
-            // An API may have WebSockets, which browsers tell from requests by their scheme.
+            // Also allow WebSockets to the same host, which browsers match by the schemes `ws` and `wss`.
             let scheme = source.split_once(':').filter(|_| directive == "connect-src");
             if let Some((scheme @ ("http" | "https"), rest)) = scheme {
                 sources.push(format!("{}:{rest}", scheme.replace("http", "ws")));

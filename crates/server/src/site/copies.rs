@@ -19,7 +19,7 @@ use crate::site::memo::{Memo, Promise};
 /// The longest file that gets a copy in gzip, in bytes. The WebAssembly of a development build fits.
 const GZIP_BYTES: u64 = 64 << 20;
 
-/// The longest file that gets a copy in brotli, in bytes. It takes about ten seconds.
+/// The maximum size of a file that gets a brotli copy, in bytes. Compressing such a file takes about ten seconds.
 const BROTLI_BYTES: u64 = 4 << 20;
 
 /// The memory for the copies in gzip, and for those in brotli, in bytes. Further files are sent as they are.
@@ -31,7 +31,7 @@ const BROTLI_QUALITY: i32 = if cfg!(debug_assertions) { 5 } else { 11 };
 /// How long a request waits for a copy. It then gets the file as it is.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// A copy, or `None` for a file whose copy is no smaller or finds no room.
+/// A compressed copy, or `None` if the copy would be no smaller than the file or would not fit into the cache.
 type Smaller = Option<Asset>;
 
 /// The copies in both encodings. Each has its own queue, because brotli takes a hundred times as long as gzip.
@@ -49,7 +49,8 @@ impl Default for Copies {
 }
 
 impl Copies {
-    /// The most preferred copy that exists. Until one does, this waits for the copy that is made soonest.
+    /// Returns the most preferred copy that is ready. If none is ready, waits for the copy that is fastest to make.
+    /// `None` means that the file should be sent uncompressed.
     pub(crate) async fn best(
         &self,
         file: &DiskFile,
@@ -62,7 +63,7 @@ impl Copies {
             return ready;
         }
         let (encoding, soonest) = promises.into_iter().max_by_key(|it| it.0 == Encoding::Gzip)?;
-        // If the file can't be read, sending it as it is reports that.
+        // A read error is ignored here, because sending the uncompressed file will report it.
         Some((encoding, timeout(PATIENCE, soonest.wait()).await.ok()?.ok()??))
     }
 
@@ -95,7 +96,7 @@ fn gzip(file: File, room: usize) -> io::Result<Vec<u8>> {
     Ok(copy)
 }
 
-/// Compresses a file whatever the room is, because the file is short.
+/// Compresses a file. The space limit is ignored, because only small files get a brotli copy.
 fn brotli(file: File, _room: usize) -> io::Result<Vec<u8>> {
     let parameters = BrotliEncoderParams { quality: BROTLI_QUALITY, ..Default::default() };
     let mut copy = Vec::new();

@@ -40,9 +40,9 @@ impl Eval {
 /// The sources that one page needs.
 #[derive(Debug, Default)]
 pub(crate) struct Needs {
-    /// The hashes of the inline scripts, each after a space. Trunk starts an application with such a script.
+    /// The hashes of the inline scripts, each preceded by a space. Trunk starts an application with such a script.
     scripts: String,
-    /// The sources of the signalling server after a space, unless it is the page's own.
+    /// The sources for the signalling server, preceded by a space. Empty if that server is at the page's own origin.
     signalling: String,
 }
 

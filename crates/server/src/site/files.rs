@@ -44,10 +44,10 @@ const WITHOUT_GAME: &str = "This server has no game: it was built with the featu
 /// `Cache-Control` for a file whose name contains the hash of its contents: never revalidate.
 const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 
-/// `Cache-Control` for all other files: keep them, but revalidate at each use.
+/// `Cache-Control` for all other files: cache them, but revalidate at each use.
 const REVALIDATE: &str = "no-cache";
 
-/// How long it may take until a response begins, for a folder on a network drive that does not respond.
+/// The timeout for starting a response, in case the folder is on a network drive that hangs.
 const READ_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The longest page that is prepared, in bytes. A longer one is sent as it is, and its inline scripts don't run.
@@ -57,7 +57,7 @@ const PAGE_BYTES: u64 = 32 << 20;
 /// page fits. Further pages are prepared for each request.
 const ALL_PAGES_BYTES: usize = 96 << 20;
 
-/// The routes that a page gets beside itself, wherever it is.
+/// The routes that pages request by relative URL, and that are therefore served below every folder.
 const BESIDE_PAGE: [&str; 2] = ["ice", "peerjs"];
 
 /// The state of the handler.
@@ -73,7 +73,7 @@ pub(crate) struct Site {
     tags: Tags,
 }
 
-/// Responds with the file at the requested path, or with what stands in for it.
+/// Responds with the file at the requested path, or with a fallback such as `index.html` or the 404 page.
 pub(crate) async fn serve(State(site): State<Arc<Site>>, request: Request) -> Response {
     let (request, _) = request.into_parts();
     let uri = request.uri.clone();
@@ -87,7 +87,8 @@ pub(crate) async fn serve(State(site): State<Arc<Site>>, request: Request) -> Re
     })
 }
 
-/// Responds to other methods than `GET`. A page posts its kept rooms beside itself.
+/// Responds to methods other than `GET`. Only a `POST` for kept rooms is allowed. It may arrive below any folder,
+/// because pages use a relative URL for it.
 pub(crate) async fn other_method(State(site): State<Arc<Site>>, request: Request) -> Response {
     if request.method() == Method::POST && request.uri().path().ends_with(protocol::kept::ROUTE) {
         return site.at_root(request).await;
@@ -96,7 +97,8 @@ pub(crate) async fn other_method(State(site): State<Arc<Site>>, request: Request
 }
 
 impl Site {
-    /// The site in the folder `dist`, or without one the game in the binary. `routes` are the server's own.
+    /// Creates a site that serves the folder `dist`, or the embedded game if `dist` is `None`. `routes` are the
+    /// server's own routes.
     pub(crate) fn new(
         dist: Option<&Path>,
         private: PrivateFiles,
@@ -154,7 +156,8 @@ impl Site {
         self.not_found(&request.headers).await
     }
 
-    /// The application's page at one of its routes. `None` for a missing file, or if the site has a page for those.
+    /// Serves `index.html` for a client-side route such as `/poll/7`. Returns `None` if the request looks like one for
+    /// a missing file, or if the site has its own `404.html`.
     async fn route(&self, target: &Target, request: &Parts) -> io::Result<Option<Response>> {
         if !target.may_be_route(&request.headers) || self.assets.find(NO_SUCH_PAGE).await?.is_some()
         {
@@ -168,7 +171,7 @@ impl Site {
         Ok(response)
     }
 
-    /// The response of the server's route that the path ends with.
+    /// Passes a request to the server's own routes, with its path reduced to the last segment.
     async fn at_root(&self, mut request: Request) -> Response {
         let route = last_segment(request.uri());
         let query = request.uri().query();
@@ -196,7 +199,7 @@ impl Site {
         let Some((encoding, file)) = chosen else { return Ok(None) };
         let etag = self.tags.of(&file).await?;
         let mut response = send(name, encoding, file, etag.as_deref(), request).await?;
-        // These are in a 304 too: its headers replace those that the browser has stored.
+        // A 304 needs these headers too, because its headers replace those that the browser has cached.
         let headers = response.headers_mut();
         if is_page(name) {
             self.policy.add_to(headers, &page.needs, &request.headers);
@@ -209,7 +212,8 @@ impl Site {
         Ok(Some(response))
     }
 
-    /// The encodings to try, the preferred first. A range counts the bytes of the plain file.
+    /// The encodings to try, the preferred first. A range request for a folder's file gets no compression, because its
+    /// offsets refer to the plain file.
     fn preferred(&self, request: &HeaderMap) -> Vec<Encoding> {
         if request.contains_key(header::RANGE) && matches!(self.assets, Assets::Folder(..)) {
             return vec![Encoding::Identity];
@@ -218,7 +222,8 @@ impl Site {
         by_preference(&accept.filter_map(|it| it.to_str().ok()).collect::<Vec<_>>().join(","))
     }
 
-    /// A file in the best encoding that there is: a copy that is stored beside it, one that is made here, or itself.
+    /// Finds the best available encoding of a file. Tries a compressed copy that is stored beside the file, then a copy
+    /// that the server compresses itself, and finally the plain file.
     async fn encoded(
         &self,
         name: &str,
@@ -265,8 +270,7 @@ impl Site {
         self.pages.value(file, role as u8, prepare).wait().await
     }
 
-    /// The response to a path without a file: the site's page for that if the client accepts HTML, or else one line of
-    /// text.
+    /// The 404 response: the site's `404.html` if it exists and the client accepts HTML, or else one line of text.
     async fn not_found(&self, request: &HeaderMap) -> io::Result<Response> {
         if asks_for_page(request)
             && let Some(file) = self.assets.find(NO_SUCH_PAGE).await?
@@ -316,8 +320,8 @@ async fn send(
     Ok(response)
 }
 
-/// Adds the slash that the relative links of a folder's page need. The location is relative, because a proxy may have
-/// removed a part of the path.
+/// Redirects a folder's path to the same path with a trailing slash, which the relative links of its page need. The
+/// location is relative, because a proxy may have removed a part of the path.
 fn to_folder(uri: &Uri) -> Response {
     let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
     Redirect::temporary(&format!("./{}/{query}", last_segment(uri))).into_response()

@@ -79,7 +79,8 @@ impl DiskFile {
         times.is_some_and(|(its, own)| its.duration_since(own).is_ok_and(|by| by > COPYING_TIME))
     }
 
-    /// The response to a request whose `If-None-Match` does not name this version.
+    /// Responds with the file, or with the requested range of it. The caller must have checked that `If-None-Match`
+    /// does not match `etag`.
     pub(crate) async fn send(&self, request: &Parts, etag: Option<&str>) -> io::Result<Response> {
         let uri = format!("/{}", utf8_percent_encode(&self.name, NON_ALPHANUMERIC));
         let mut inner = Request::new(Body::empty());
@@ -88,7 +89,7 @@ impl DiskFile {
         *inner.headers_mut() = self.conditions(request.headers.clone(), etag);
         let files = ServeDir::new(&self.folder).with_buf_chunk_size(PIECE_BYTES);
         let mut response = files.ignore_multi_range_requests(true).try_call(inner).await?;
-        // That tag would not change with a new version of the same length and date.
+        // Drop the ETag of `ServeDir`, which would not change with a new version of the same length and date.
         response.headers_mut().remove(header::ETAG);
         Ok(response.map(Body::new))
     }
@@ -103,7 +104,7 @@ impl DiskFile {
         if expected.is_some_and(|tags| tags.split(',').any(|tag| Some(tag.trim()) == etag)) {
             headers.insert(header::IF_MATCH, HeaderValue::from_static("*"));
         }
-        // A download must not go on with a part of another version.
+        // Ignore the range if `If-Range` names another version, so that a resumed download never mixes two versions.
         let date = || self.version.modified.map(|time| HttpDate::from(time).to_string());
         let is_same = |known: &HeaderValue| {
             etag.is_some_and(|it| known == it) || date().is_some_and(|it| *known == it)

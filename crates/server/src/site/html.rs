@@ -16,7 +16,7 @@ pub(crate) struct Tag<'a> {
 #[derive(Debug)]
 pub(crate) struct Edit(Range<usize>, String);
 
-/// The start tags of a page, in order. Those in comments and scripts are no tags.
+/// The start tags of a page, in order. Text that looks like a tag within a comment or a script is skipped.
 pub(crate) fn tags(page: &[u8]) -> impl Iterator<Item = Tag<'_>> {
     let mut emitter = DefaultEmitter::<usize>::new_with_span();
     emitter.naively_switch_states(true);
@@ -74,7 +74,7 @@ impl Tag<'_> {
         self.tag.span.start..self.tag.span.end
     }
 
-    /// Whether the page has this text from the tag's `<` on.
+    /// Whether the page's source, starting at this tag's `<`, begins with `html`.
     pub(crate) fn begins(&self, html: &str) -> bool {
         self.page[self.range().start..].starts_with(html.as_bytes())
     }

@@ -74,7 +74,7 @@ fn is_this_machine(client: IpAddr, host: &str) -> bool {
     client.to_canonical().is_loopback() && is_loopback_name(name)
 }
 
-/// Whether a name leads every machine to itself. No other site can register such a name.
+/// Whether a host name always refers to the local machine. No other site can register such a name.
 fn is_loopback_name(name: &str) -> bool {
     let name = name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
     let address = name.trim_matches(['[', ']']).parse().map(|ip: IpAddr| ip.to_canonical());

@@ -1,7 +1,7 @@
-//! Keeps what is made from a folder's files, so that the work is done once for each version of a file.
+//! Caches values that are computed from a folder's files, so that the work is done once for each version of a file.
 //!
-//! A value is dropped only when its file has changed or is gone. So no order of requests can make the server repeat the
-//! work, and slow downloads hold no values beyond the limit.
+//! A value is evicted only when its file has changed or is gone. So no sequence of requests can thrash the cache, and
+//! slow downloads can't keep evicted values alive beyond the memory limit.
 
 use std::collections::HashMap;
 use std::io::{self, ErrorKind};
@@ -14,16 +14,16 @@ use tokio::task::spawn_blocking;
 
 use crate::site::folder::{DiskFile, Version};
 
-/// What a slot takes besides its value, in bytes. This bounds the number of slots.
+/// The fixed charge for a slot, excluding its value, in bytes. This bounds the number of slots.
 const SLOT_BYTES: usize = 1_024;
 
 /// The least time between two searches for the values of files that are gone.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
 
-/// A file, and which of its values is meant.
+/// A file's path, and a number that distinguishes several values computed from that file.
 type Key = (PathBuf, u8);
 
-/// Values of files. They are made one at a time, on a thread that serves no requests.
+/// A cache of values computed from files. They are computed one at a time, on a thread that serves no requests.
 #[derive(Debug)]
 pub(crate) struct Memo<V> {
     most_bytes: usize,
@@ -46,12 +46,12 @@ struct Slot<V> {
     bytes: usize,
 }
 
-/// A value that is made, or will be.
+/// A value that may still be being computed.
 #[derive(Clone, Debug)]
 pub(crate) struct Promise<V>(watch::Receiver<Option<Result<V, ErrorKind>>>);
 
 impl<V: Clone> Promise<V> {
-    /// The value, if it is made.
+    /// The value, if it is ready.
     pub(crate) fn peek(&self) -> Option<V> {
         self.0.borrow().clone()?.ok()
     }
@@ -68,8 +68,10 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         Arc::new(Self { most_bytes, turn: Semaphore::new(1), state })
     }
 
-    /// The value number `kind` of a file. If it is new, `make` gets the free room in bytes, and returns the value with
-    /// its size. An error, or a value that finds no room, reaches those who wait for it and is not kept.
+    /// Returns the cached value for `file` and `kind`, or starts computing it with `make`.
+    ///
+    /// `make` gets the cache's free space in bytes, and returns the value and its size. An error, or a value that does
+    /// not fit, is passed to the callers that are waiting for it, but is not cached.
     pub(crate) fn value(
         self: &Arc<Self>,
         file: &DiskFile,
@@ -91,7 +93,7 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         }
         let memo = Arc::clone(self);
         tokio::spawn(async move {
-            // Without a slot, the value is of no use once its request has ended.
+            // Give up if the channel closes first: the value then has no slot, and no request is waiting for it.
             let _turn = tokio::select! {
                 turn = memo.turn.acquire() => turn,
                 () = sender.closed() => return,
@@ -121,7 +123,8 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         }
     }
 
-    /// Drops the values of files that have changed or are gone. Each build of an application has new names.
+    /// Evicts the values of files that have changed or are gone. They would otherwise pile up, because each build of an
+    /// application has new file names.
     fn sweep(&self) {
         let mut state = self.state();
         if state.swept.is_some_and(|at| at.elapsed() < SWEEP_INTERVAL) {

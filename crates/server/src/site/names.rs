@@ -15,10 +15,12 @@ const HTML: &str = "text/html; charset=utf-8";
 /// hash in 4,096 is shorter. Such a file is merely revalidated.
 const HASH_DIGITS: RangeInclusive<usize> = 14..=16;
 
-/// The kinds of files whose names get a hash in a build. The digits in the name of other data are rather an id.
+/// The extensions of files that get a hash in their name during a build. In the name of any other file, hexadecimal
+/// digits are more likely an id.
 const HASHED: [&str; 9] = ["css", "ico", "js", "mjs", "png", "svg", "txt", "wasm", "woff2"];
 
-/// The kinds of files that shrink, besides text, JSON and XML. Pictures, sounds and most fonts are compressed already.
+/// The extensions of files that compress well, besides text, JSON and XML. Images, audio and most fonts are compressed
+/// already.
 const SHRINKING: [&str; 6] = ["ico", "map", "mjs", "otf", "ttf", "wasm"];
 
 /// The usual kinds of files on a site, besides pictures, sounds, films and fonts.

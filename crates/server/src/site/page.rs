@@ -1,5 +1,6 @@
-//! Prepares a page: writes the server's settings into the elements that are marked for them, and notes what the page's
-//! policy must allow. A page without marks stays as it is, unless its relative links would break at its address.
+//! Prepares a page: writes the server's settings into the elements that are marked for them, and records what the
+//! page's content security policy must allow. A page without such elements stays unchanged, unless its relative links
+//! would break at the URL where it is served.
 
 use std::io::Write;
 
@@ -40,7 +41,7 @@ pub(crate) struct Settings {
     pub(crate) is_relay_only: bool,
 }
 
-/// In which place a page is served.
+/// The role in which a page is served, which decides how its links are adjusted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
     /// `index.html` at the root.
@@ -57,21 +58,22 @@ pub(crate) enum Role {
 #[derive(Debug, Default)]
 pub(crate) struct Page {
     pub(crate) needs: Needs,
-    /// What to send in place of the file. `None` if nothing has changed, except for [`Role::NotFound`].
+    /// The edited page, which is sent instead of the file. `None` if no edit was needed, but always `Some` for
+    /// [`Role::NotFound`].
     pub(crate) changed: Option<Changed>,
 }
 
-/// A changed page. Brotli would save another 300 bytes of the game's 3 kB.
+/// An edited page, plain and in gzip. Brotli would save only another 300 bytes of the game's 3 kB.
 #[derive(Debug)]
 pub(crate) struct Changed {
     pub(crate) plain: Asset,
     pub(crate) gzip: Asset,
 }
 
-/// What decides whether a page works at another address than its own.
+/// What is known about a page's relative links, which may break if the page is served at another URL.
 #[derive(Default)]
 struct Links<'a> {
-    /// Where an element comes before all that load a file.
+    /// The offset at which an inserted element precedes all elements that load a file.
     top: Option<usize>,
     base: Option<Tag<'a>>,
     has_relative: bool,
@@ -163,7 +165,8 @@ impl<'a> Links<'a> {
         }
     }
 
-    /// The edit after which relative links begin at `home`, wherever the page is opened.
+    /// The edit that makes relative links resolve against `home`, wherever the page is opened. `None` if the page needs
+    /// no edit.
     fn base_at(&self, home: &str) -> Option<Edit> {
         let Some(base) = &self.base else {
             let top = self.top.filter(|_| self.has_relative)?;
@@ -175,7 +178,7 @@ impl<'a> Links<'a> {
     }
 }
 
-/// Whether a URL begins at the folder of its page.
+/// Whether a URL is relative to the folder of its page.
 fn is_relative(url: &str) -> bool {
     let first = url.split(['/', '?']).next().unwrap_or_default();
     !url.starts_with(['/', '#']) && !first.contains(':')

@@ -3,14 +3,14 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// Files, and folders with all that is in them. They are looked up at each request, because they may be created or
-/// replaced while the server runs.
+/// The private files and folders. A folder covers everything in it. The paths are looked up at each request, because
+/// they may be created or replaced while the server runs.
 #[derive(Debug)]
 pub(crate) struct PrivateFiles(pub(crate) Vec<PathBuf>);
 
 impl PrivateFiles {
-    /// Whether an existing file is private, under whichever name it was found. So is the compressed copy beside a
-    /// private file, which would be sent in that file's place.
+    /// Whether an existing file is private, even if it was reached through a link. A compressed copy beside a private
+    /// file is private too, because it would be sent in that file's place.
     pub(super) fn contain(&self, file: &Path) -> io::Result<bool> {
         let is_copy = file.extension().is_some_and(|ending| {
             ending.eq_ignore_ascii_case("gz") || ending.eq_ignore_ascii_case("br")
@@ -18,7 +18,7 @@ impl PrivateFiles {
         let original = is_copy.then(|| identity(&file.with_extension("")).ok()).flatten();
         let own = identity(file)?;
         for private in &self.0 {
-            // Some of these files exist only at times.
+            // Some private files don't always exist, such as the log of a store.
             let Ok(its) = identity(private) else { continue };
             if its == own
                 || Some(its) == original
@@ -31,7 +31,7 @@ impl PrivateFiles {
     }
 }
 
-/// What all names of one file have in common.
+/// Identifies a file regardless of the path that leads to it.
 #[cfg(unix)]
 fn identity(path: &Path) -> io::Result<(u64, u64)> {
     use std::os::unix::fs::MetadataExt;

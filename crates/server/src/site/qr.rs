@@ -26,8 +26,8 @@ const WORK_BYTES: usize = 100;
 /// The width of the light frame around the code that ISO/IEC 18004 requires, in modules.
 const QUIET_MODULES: usize = 4;
 
-/// The same text always gives the same picture, so browsers may keep it, for a day, which is longer
-/// than a game. Shared caches may not, because the text identifies the game.
+/// The same text always gives the same picture, so browsers may cache it for a day, which is longer than a game. Shared
+/// caches must not store it, because the text identifies the game.
 const CACHE_CONTROL: &str = "private, max-age=86400, immutable";
 
 /// Responds with the picture, with 400 and the reason, or with 429 if the work exceeds the source's rate limit.

@@ -6,8 +6,8 @@ use std::str::FromStr;
 use thiserror::Error;
 use url::Url;
 
-/// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
-/// no use here or a meaning in HTML.
+/// The characters that are allowed besides ASCII letters and digits. Other URL characters are either not needed here or
+/// special in HTML.
 const ALLOWED_PUNCTUATION: &str = "-._~:/[]%?=";
 
 /// The schemes that an absolute address may have, each with the corresponding WebSocket scheme.
@@ -58,10 +58,11 @@ impl SignallingUrl {
     }
 }
 
-/// The sources of a content security policy with which a page reaches the server at an address: one for the WebSocket,
-/// and one for kept rooms. `None` if the address is at the page's own origin, or invalid.
+/// The sources that a content security policy needs so that a page can reach the server at `address`: one for the
+/// WebSocket, and one for kept rooms. `None` if the address is at the page's own origin, or invalid.
 pub(crate) fn sources(address: &str) -> Option<String> {
-    // An address may leave its scheme to the page. A source without TLS allows the same host with TLS too.
+    // An address that begins with `//` takes the page's scheme. `ws:` covers both cases, because a source without TLS
+    // also allows the same host with TLS.
     let scheme = if address.trim().starts_with("//") { "ws:" } else { "" };
     let url = Url::parse(&format!("{scheme}{}", address.trim())).ok()?;
     let socket = origin(&url.origin().ascii_serialization())?;

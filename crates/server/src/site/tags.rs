@@ -11,16 +11,16 @@ use tokio::time::timeout;
 use crate::site::assets::File;
 use crate::site::memo::Memo;
 
-/// The longest file whose request always waits for the hash, in bytes. Hashing it takes some milliseconds.
+/// For a file of up to this many bytes, a request always waits for the hash, which takes some milliseconds.
 const SHORT_BYTES: u64 = 8 << 20;
 
-/// How long a request waits for the hash of a longer file. The response then has only the file's date.
+/// How long a request waits for the hash of a larger file. After that, the response has the file's date but no ETag.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// The memory for the hashes of short files, and for those of long files: enough for 65,536 files each.
 const ALL_BYTES: usize = 64 << 20;
 
-/// The hashes of a folder's files. Long files have their own queue, so that a film delays no page.
+/// The hashes of a folder's files. Large files have their own queue, so that hashing a video does not delay a page.
 #[derive(Debug)]
 pub(crate) struct Tags {
     short: Arc<Memo<[u8; 32]>>,

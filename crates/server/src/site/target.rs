@@ -1,4 +1,4 @@
-//! The place in the site that a request asks for.
+//! Parses the path of a request into a location within the site.
 
 use axum::http::{HeaderMap, header};
 use percent_encoding::percent_decode_str;
@@ -8,8 +8,8 @@ use crate::site::names::{INDEX, is_usual_file};
 /// The only name that begins with a dot and is served (RFC 8615).
 const WELL_KNOWN: &str = ".well-known";
 
-/// The beginnings of the server's own routes that an option may switch off. A program that asks for one must not get
-/// a page in its place.
+/// The first path segments of the server's own routes that an option may switch off. A program that requests such a
+/// route must not get `index.html` instead.
 const OWN_ROUTES: [&str; 6] = ["counter", "counters", "live", "metrics", "nodes", "peerjs"];
 
 /// A decoded path that stays within the site, and names nothing hidden.
@@ -22,7 +22,7 @@ pub(crate) struct Target {
 }
 
 impl Target {
-    /// `None` if nothing may be served at this path of a URL.
+    /// Parses the percent-encoded path of a URL. Returns `None` if nothing may be served there.
     pub(crate) fn parse(encoded: &str) -> Option<Self> {
         let decoded = percent_decode_str(encoded).decode_utf8().ok()?;
         let segments: Vec<_> = decoded.split('/').filter(|segment| !segment.is_empty()).collect();
@@ -38,21 +38,22 @@ impl Target {
         if self.is_folder { self.index() } else { self.path.clone() }
     }
 
-    /// The name of the page that this place has if it is a folder.
+    /// The path of the `index.html` within this target, if the target is taken as a folder.
     pub(crate) fn index(&self) -> String {
         if self.path.is_empty() { INDEX.to_owned() } else { format!("{}/{INDEX}", self.path) }
     }
 
-    /// Whether a relative URL leads to another file from here than from the root.
+    /// Whether the target is in a subfolder, where relative URLs resolve differently than at the root.
     pub(crate) fn is_nested(&self) -> bool {
         self.file().contains('/')
     }
 
-    /// Whether a request for this place may be for a route of the application, and not for a missing file.
+    /// Whether the request may be for a client-side route of the application, rather than for a missing file.
     pub(crate) fn may_be_route(&self, request: &HeaderMap) -> bool {
         let first = self.path.split('/').next().unwrap_or_default();
         let accepts_anything = request.get(header::ACCEPT).is_some_and(|accept| accept == "*/*");
-        // Scripts accept anything too. Link previews and `curl` differ from them by this header.
+        // Link previews and `curl` accept `*/*`. So does a browser that loads a script, but it also sends
+        // `Sec-Fetch-Dest`.
         let is_visitor = accepts_anything && !request.contains_key("sec-fetch-dest");
         if first == WELL_KNOWN {
             false

@@ -24,12 +24,12 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
     decode(&bytes).ok_or_else(binary)
 }
 
-/// The text without byte order marks; `None` if the bytes are no text.
+/// Decodes text, and removes its byte order marks. Returns `None` if the bytes are not text.
 pub(crate) fn decode(bytes: &[u8]) -> Option<String> {
     into_text(bytes.to_vec())
 }
 
-/// As [`decode`], but UTF-8 stays in its buffer.
+/// Like [`decode`], but reuses the buffer if the text is UTF-8.
 pub(crate) fn into_text(bytes: Vec<u8>) -> Option<String> {
     let mut text = match bytes[..] {
         [0xff, 0xfe, ..] => utf_16(&bytes, u16::from_le_bytes)?,

@@ -69,7 +69,7 @@ pub enum CertificateError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum PemFault {
-    /// It is no text.
+    /// The file is not text.
     #[error(
         "it is binary, not PEM; convert DER with `openssl x509 -inform der` or `openssl pkey -inform \
          der`, and PKCS #12 (.pfx) with `openssl pkcs12 -nodes`"
@@ -84,7 +84,7 @@ pub enum PemFault {
     /// The key needs a password.
     #[error("the key is encrypted; remove its password with `openssl pkey -in FILE -out NEW`")]
     Encrypted,
-    /// The file for the certificate has a key alone, or the reverse.
+    /// The certificate's file holds only a key, or the key's file holds only a certificate.
     #[error("it holds a key where a certificate is needed, or the reverse; are the files swapped?")]
     Swapped,
     /// The file holds a certificate signing request.

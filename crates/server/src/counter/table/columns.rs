@@ -1,9 +1,9 @@
-//! Decides which columns of a table have the names and the counts. Where that is in doubt, the owner must choose.
+//! Decides which columns of a table hold the names and the counts. If that is ambiguous, the owner must choose.
 
 use super::count::is_count;
 use super::rows::Row;
 
-/// The headings of names, as [`key`] spells them. Earlier ones take priority.
+/// The known headings of a name column, normalized by [`key`]. Earlier ones take priority.
 const NAMES: [&str; 10] = [
     "name",
     "counter",
@@ -17,10 +17,10 @@ const NAMES: [&str; 10] = [
     "page",
 ];
 
-/// The headings of what `<seesaw-counter>` counts. Earlier ones take priority.
+/// The known headings for page views, which are what `<seesaw-counter>` counts. Earlier ones take priority.
 const COUNTS: [&str; 5] = ["count", "views", "pageviews", "screenpageviews", "hits"];
 
-/// The headings that stand in where a table has no views. Earlier ones take priority.
+/// Fallback headings, for a table without a column of page views. Earlier ones take priority.
 const OTHER_COUNTS: [&str; 3] = ["visits", "visitors", "value"];
 
 /// The words that may stand around `view` or `hit` in a heading without changing what is counted, as in `Total views`
@@ -28,14 +28,14 @@ const OTHER_COUNTS: [&str; 3] = ["visits", "visitors", "value"];
 const FILLERS: [&str; 12] =
     ["total", "all", "time", "number", "num", "no", "nb", "sum", "of", "page", "count", "s"];
 
-/// The columns that the owner has named, each by its heading or by its number from 1.
+/// The columns that the owner has chosen, each by its heading or by its one-based number.
 #[derive(Debug, Default)]
 pub(super) struct Choice {
     pub(super) name: Option<String>,
     pub(super) count: Option<String>,
 }
 
-/// The columns of a table, from 0.
+/// The zero-based positions of a table's name column and count column.
 #[derive(Clone, Copy)]
 pub(super) struct Columns {
     pub(super) name: usize,
@@ -56,13 +56,14 @@ impl Choice {
         has_heading(row, self.name.as_deref(), &NAMES)
     }
 
-    /// Whether a row has a heading that surely stands above counts.
+    /// Whether a row has a heading that unambiguously marks a column of counts.
     pub(super) fn has_count(&self, row: &Row<'_>) -> bool {
         has_heading(row, self.count.as_deref(), &COUNTS)
             || (self.count.is_none() && !own_names(row).is_empty() && !values(row).is_empty())
     }
 
-    /// Lists the other columns that could have had the counts, if there are any and the owner has not chosen.
+    /// Lists the other candidates for the count column, for a note to the owner. Returns `None` if there are none, or
+    /// if the owner has chosen the column.
     pub(super) fn passed_over(
         &self,
         headings: &Row<'_>,
@@ -84,8 +85,8 @@ impl Choice {
         (self.count.is_none() && !rivals.is_empty()).then(|| listed(headings, &rivals))
     }
 
-    /// The columns of the table with these headings, which may be empty, and this first row. The error lists the
-    /// candidates, and says how to choose.
+    /// Finds the name column and the count column from a table's headings, which may be empty, and its `first` data
+    /// row. The error lists the candidates, and says how to choose.
     pub(super) fn columns(
         &self,
         headings: &Row<'_>,
@@ -131,7 +132,7 @@ fn names(headings: &Row<'_>, first: &Row<'_>, is_name: impl Fn(&str) -> bool) ->
 
 /// The columns that could have the counts.
 fn counts(headings: &Row<'_>, first: &Row<'_>, name: usize) -> Vec<usize> {
-    // A counter's value is its count, but a page's value may be money.
+    // Next to the heading `name` or `counter`, a `value` is a count. Next to a page, it may be an amount of money.
     let own_values = if own_names(headings).contains(&name) { values(headings) } else { vec![] };
     let sure = [headed(headings, &["count"]), own_values, by_priority(headings, &COUNTS)].concat();
     let views = headings.find(means_views);
@@ -151,7 +152,7 @@ fn counts(headings: &Row<'_>, first: &Row<'_>, name: usize) -> Vec<usize> {
     }
 }
 
-/// The columns with the headings that the counter's own lists have for a name.
+/// The columns headed `name` or `counter`, as in the server's own lists of counters.
 fn own_names(headings: &Row<'_>) -> Vec<usize> {
     headed(headings, &["name", "counter"])
 }
@@ -170,11 +171,11 @@ fn means_views(heading: &str) -> bool {
     };
     let key: String = key(heading).collect();
     let around = ["view", "hit"].iter().find_map(|word| key.split_once(word));
-    // A bare `View` heads links rather than numbers.
+    // A column that is headed just `View` usually holds links, not numbers.
     around.is_some_and(|it| it != ("", "") && is_filling(it.0) && is_filling(it.1))
 }
 
-/// Names columns for the owner, each by its heading and its number.
+/// Formats columns for a message to the owner, each with its heading and its number.
 fn listed(titles: &Row<'_>, columns: &[usize]) -> String {
     let named = columns.iter().map(|at| format!("`{}` ({})", titles.cell(*at), at + 1));
     named.collect::<Vec<_>>().join(", ")
@@ -185,7 +186,8 @@ fn by_priority(headings: &Row<'_>, keys: &[&str]) -> Vec<usize> {
     keys.iter().flat_map(|key| headed(headings, &[key])).collect()
 }
 
-/// The columns that the owner's word means. A heading such as `2024` comes before a column's number.
+/// The columns that match the owner's choice `word`. A number such as `2024` is tried as a heading first, and then as a
+/// column number.
 fn chosen(headings: &Row<'_>, word: &str, width: usize) -> Vec<usize> {
     let number = word.parse::<usize>().ok().filter(|number| (1..=width).contains(number));
     let meanings = [
@@ -203,12 +205,12 @@ fn has_heading(row: &Row<'_>, chosen: Option<&str>, known: &[&str]) -> bool {
     }
 }
 
-/// The columns that have one of these headings. The path `/page` is no heading.
+/// The columns whose normalized heading is one of `keys`. A path such as `/page` never counts as a heading.
 fn headed(row: &Row<'_>, keys: &[&str]) -> Vec<usize> {
     row.find(|cell| !cell.starts_with('/') && keys.iter().any(|it| key(cell).eq(it.chars())))
 }
 
-/// A heading without case, spaces and punctuation.
+/// Normalizes a heading: lowercases it, and drops spaces and punctuation.
 fn key(heading: &str) -> impl Iterator<Item = char> {
     heading.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase)
 }

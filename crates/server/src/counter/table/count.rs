@@ -7,7 +7,8 @@ use crate::counter::limits::LARGEST_VALUE;
 /// The characters that group the digits of a number.
 const GROUPING: [char; 8] = [',', '.', ' ', '\u{a0}', '\u{202f}', '\u{2009}', '\'', '’'];
 
-/// Parses a whole number or `retire`. A separator that can group thousands does so. Any other starts decimals.
+/// Parses a whole number or `retire`. A `.` or `,` is read as a thousands separator where possible, and otherwise as a
+/// decimal point.
 pub(super) fn correction(cell: &str) -> Option<Correction> {
     if cell.eq_ignore_ascii_case("retire") {
         return Some(Correction::Retire);

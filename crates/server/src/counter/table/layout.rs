@@ -1,4 +1,4 @@
-//! Tells the rows that count from what surrounds them in a file: titles, comments, headings, totals and other tables.
+//! Separates a file's data rows from everything else in it: titles, comments, headings, totals and other tables.
 
 use super::columns::{Choice, Columns};
 use super::count::is_count;
@@ -10,20 +10,21 @@ const OPEN_QUOTE: &str =
 
 /// What a row is.
 pub(super) enum Kind {
-    /// The first row that counts in a table.
+    /// The first data row of a table.
     First(Columns),
     Further(Columns),
-    /// It does not count, for this reason.
+    /// A row that is not imported, with the reason.
     Skipped(Reason),
 }
 
-/// Where in the file the last row was.
+/// The part of the file to which the previous row belonged.
 #[derive(Clone, Copy)]
 enum Place {
-    /// Above the first row of a table that is read.
+    /// Above the first data row of a table.
     Above,
     Within(Columns),
-    /// In a table of something else, which begins in `line`. `is_apart` if a gap is above it.
+    /// In an unrelated table, which begins at `line` and is skipped. `is_apart` says whether a gap or known headings
+    /// clearly separate it from the imported table, whose columns are `read`.
     Other {
         line: u32,
         is_apart: bool,
@@ -31,12 +32,12 @@ enum Place {
     },
 }
 
-/// Takes the rows of a file in order.
+/// Classifies the rows of a file, which must be passed in order.
 pub(super) struct Layout<'a> {
     choice: &'a Choice,
     /// Whether a cell is a page's address or the name of a counter.
     is_name: &'a dyn Fn(&str) -> bool,
-    /// The line of the first known headings, or 0.
+    /// The line number of the first row with known headings, or 0 if there is no such row.
     known_from: u32,
     headings: Row<'a>,
     place: Place,
@@ -57,7 +58,7 @@ impl<'a> Layout<'a> {
         &self.headings
     }
 
-    /// The error says why the row is in doubt.
+    /// Classifies the next row. The error says why the row is malformed or ambiguous.
     pub(super) fn take(&mut self, row: &Row<'a>) -> Result<Kind, String> {
         if row.has_open_quote {
             return Err(OPEN_QUOTE.into());
@@ -104,7 +105,7 @@ impl<'a> Layout<'a> {
         } else if row.has_hash() {
             is_whole || (!names.is_empty() && row.cells.len() <= self.headings.cells.len())
         } else {
-            // A misspelt name begins the table too, and is refused there.
+            // A row with a misspelt name also begins the table, so that it is refused rather than silently skipped.
             let is_misspelt = |cell: &str| !is_label(cell) && cell.contains(char::is_alphabetic);
             !names.is_empty()
                 || (!counts.is_empty()
@@ -112,7 +113,7 @@ impl<'a> Layout<'a> {
                     && !self.choice.has_name(row))
         };
         if is_first {
-            // A title is narrower than its table.
+            // If the supposed headings have fewer cells than this row, they were only a title.
             if !is_below_known && self.headings.cells.len() < row.cells.len() && counts.len() < 2 {
                 self.headings = Row::default();
             }
@@ -146,7 +147,7 @@ impl<'a> Layout<'a> {
             return Err(OPEN_QUOTE.into());
         }
         let name = row.cell(columns.name);
-        // A title or a spreadsheet's `#N/A` begins like a comment, but not like a row that was commented out.
+        // A leading `#` does not always comment a row out: a page title or a spreadsheet's `#N/A` begins with one too.
         let is_out = columns.name == 0
             || (columns.count == 0 && is_count(row.cell(0).trim_start_matches(['#', ' '])));
         if row.has_hash() && (is_out || row.find(self.is_name).is_empty()) {
@@ -192,12 +193,14 @@ fn is_known(choice: &Choice, row: &Row<'_>) -> bool {
         && row.find(|cell| cell.starts_with('/') || cell.contains("://")).is_empty()
 }
 
-/// A lone `#` beside other cells is the heading of the rows' numbers.
+/// Whether a row is a comment. A lone `#` beside other cells is not a comment, but the heading of a column of row
+/// numbers.
 fn is_comment(row: &Row<'_>) -> bool {
     row.has_hash() && (row.cell(0) != "#" || row.filled() == 1)
 }
 
-/// Whether a cell is a report's word, such as `Grand total` or `(not set)`, and not a misspelt name or path.
+/// Whether a cell is a label that reports use, such as `Grand total` or `(not set)`, rather than a misspelt name or
+/// path.
 fn is_label(cell: &str) -> bool {
     let is_like_name = cell.starts_with(|it: char| it.is_ascii_lowercase() || it.is_ascii_digit())
         || cell.contains(['/', '-', '_']);

@@ -1,17 +1,17 @@
-//! Groups the line numbers of a file by a text, such as a counter's name. A file can have millions of lines that each
-//! have another text, so neither a line nor a text gets an allocation of its own.
+//! Groups the line numbers of a file by a string, such as a counter's name. A file can have millions of lines with
+//! distinct strings, so the strings are interned and all line numbers share one vector.
 
 use serde::{Serialize, Serializer};
 use string_interner::{DefaultStringInterner, DefaultSymbol, Symbol};
 
-/// Lines, each under a text. The texts are numbered from 0, in the order in which they first came.
+/// Line numbers, each filed under a string. The strings are numbered from 0, in order of first appearance.
 #[derive(Default)]
 pub(super) struct LinesByText {
     texts: DefaultStringInterner,
     lines: Vec<(DefaultSymbol, u32)>,
 }
 
-/// One text with all its lines. It is serialized as the list of the lines.
+/// One string with all its line numbers. It is serialized as the list of those numbers.
 #[derive(Clone, Copy)]
 pub(super) struct Group<'a> {
     pub(super) number: usize,
@@ -31,7 +31,7 @@ impl LinesByText {
         self.texts.get(text).map(Symbol::to_usize)
     }
 
-    /// Searches all lines, so it is meant for an error message.
+    /// The first line of the string with this number. This is a linear search, meant only for error messages.
     pub(super) fn first_line_of(&self, number: usize) -> u32 {
         let found = self.lines.iter().find(|(symbol, _)| symbol.to_usize() == number);
         found.expect("each text came with a line").1

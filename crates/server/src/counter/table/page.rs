@@ -7,18 +7,19 @@ use ::counter::limits::TEXT_BYTES;
 use percent_encoding::percent_decode_str;
 use url::{Position, Url};
 
-/// The bytes that the end of a cut name takes at most: an ellipsis and eight digits.
+/// The maximum length of the suffix of a truncated name, in bytes: an ellipsis and eight digits.
 const ENDING_BYTES: usize = 11;
 
-/// What tells pages apart besides their path: parameters of the query, and `#` for the fragment.
+/// The parts of a URL that distinguish pages besides the path: names of query parameters, and `#` for the fragment.
 #[derive(Debug, Default)]
 pub(super) struct Keep(Vec<String>);
 
 /// A page's path or URL.
 pub(super) struct Page {
-    /// The name for its visits, before it is [`shortened`].
+    /// The name of the counter for the page's visits, before it is [`shortened`].
     pub(super) name: String,
-    /// The parts of [`Page::left_out`], each ended by a null character. An address can have millions.
+    /// The items of [`Page::left_out`], each terminated by a null character. They share one string, because a URL can
+    /// have millions of them.
     left_out: String,
 }
 
@@ -50,13 +51,14 @@ impl Page {
         Some(Self { name, left_out })
     }
 
-    /// The parts of the address that the name does not have, as [`Keep`] calls them.
+    /// The parts of the URL that were omitted from the name, spelled as in [`Keep`].
     pub(super) fn left_out(&self) -> impl Iterator<Item = &str> {
         self.left_out.split_terminator('\0')
     }
 }
 
-/// A name that the server has room for. A longer one is cut, and ends with a hash (FNV-1a) of all of it.
+/// Fits a name into the server's length limit. A longer name is truncated, and ends with a hash (FNV-1a) of the full
+/// name.
 pub(super) fn shortened(name: &str) -> Cow<'_, str> {
     if name.len() <= TEXT_BYTES {
         return name.into();
@@ -66,7 +68,8 @@ pub(super) fn shortened(name: &str) -> Cow<'_, str> {
     format!("{beginning}…{:x}", name.bytes().fold(0x811c_9dc5, step)).into()
 }
 
-/// The one spelling of a path and of the kept parameters of its query.
+/// Normalizes a path and its query. Parameters that are not in `keep` are dropped, and their names are appended to
+/// `left_out`.
 fn route(text: &str, keep: &Keep, left_out: &mut String) -> String {
     let (path, query) = text.split_once('?').unwrap_or((text, ""));
     let path = decoded(path);
@@ -84,7 +87,8 @@ fn route(text: &str, keep: &Keep, left_out: &mut String) -> String {
     format!("/{}{}{}", parts.join("/"), if kept.is_empty() { "" } else { "?" }, kept.join("&"))
 }
 
-/// A text keeps its escapes if they are not UTF-8, or stand for a control character.
+/// Decodes percent escapes. Returns `text` unchanged if the result would be invalid UTF-8 or contain a control
+/// character.
 fn decoded(text: &str) -> Cow<'_, str> {
     let decoded = percent_decode_str(text).decode_utf8().ok();
     decoded.filter(|decoded| !decoded.contains(char::is_control)).unwrap_or(text.into())

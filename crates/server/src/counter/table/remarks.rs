@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::lines::{Group, LinesByText};
 
-/// A sentence about a row. Each row may have another subject, so the words around the subject are added only when the
-/// answer is written.
+/// A sentence about a row, stored as a template and its subject. Every row may have a different subject, so the full
+/// sentence is built only when the response is written.
 pub(super) struct Reason {
     wording: Wording,
     subject: String,
@@ -60,13 +60,13 @@ impl From<&str> for Reason {
 /// Reasons, each with the lines that it applies to.
 #[derive(Default)]
 pub(super) struct Remarks {
-    /// A text is one digit for the wording, followed by the subject.
+    /// Each string is one digit for the wording, followed by the subject.
     lines: LinesByText,
     /// The wording of each text, by its number.
     wordings: Vec<Wording>,
 }
 
-/// A reason and its lines, as the answer lists them.
+/// A reason and its lines, as the response lists them.
 #[derive(Serialize)]
 pub(super) struct Remark<'a> {
     pub(super) reason: String,
@@ -74,7 +74,7 @@ pub(super) struct Remark<'a> {
 }
 
 impl Remarks {
-    /// Adds a line. Lines must come in their order.
+    /// Adds a line. Lines must be added in ascending order.
     pub(super) fn add(&mut self, line: u32, Reason { wording, subject }: Reason) {
         if self.lines.add(&format!("{}{subject}", wording as u8), line) == self.wordings.len() {
             self.wordings.push(wording);

@@ -1,5 +1,5 @@
-//! What an import does with each row, and the answer that tells the owner. The answer can be twenty times as long as
-//! the file, so it is written piece by piece and never held in memory.
+//! Records what an import does with each row, and writes the response for the owner. The response can be twenty times
+//! as long as the file, so it is streamed and never held in memory.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -14,7 +14,7 @@ use super::remarks::{Reason, Remark, Remarks};
 use super::rows::Row;
 use crate::counter::limits::LARGEST_VALUE;
 
-/// The account of a file. Each row is either in a counter or skipped.
+/// The result of reading a file. Each row either contributes to a counter or is skipped.
 #[derive(Default)]
 pub(crate) struct Report {
     tables: Vec<Table>,
@@ -25,7 +25,7 @@ pub(crate) struct Report {
     /// take nearly twice the memory.
     sums: Vec<i64>,
     is_retired: Vec<bool>,
-    /// How many counters the tables above the present one have.
+    /// The number of counters in the file's earlier tables.
     earlier: usize,
     /// How many sums are not zero.
     needed: usize,
@@ -52,7 +52,7 @@ impl Report {
         self.skipped.add(line, reason);
     }
 
-    /// Tells the owner something about a row that counts.
+    /// Adds a note for the owner about an imported row.
     pub(super) fn note(&mut self, line: u32, reason: Reason) {
         self.notes.add(line, reason);
     }
@@ -62,7 +62,7 @@ impl Report {
         self.names.number_of(name.as_str()).is_some_and(|number| number < self.earlier)
     }
 
-    /// Adds a row to its counter. The error says why it does not go with an earlier one.
+    /// Adds a row to its counter. The error says how the row conflicts with an earlier row.
     pub(super) fn add(
         &mut self,
         line: u32,
@@ -94,7 +94,7 @@ impl Report {
         self.needed
     }
 
-    /// Puts the report in order after the last row. `None` if no row counts.
+    /// Sorts the report after the last row. Returns `None` if the file had no data row.
     pub(super) fn finish(mut self) -> Option<Self> {
         self.names.sort_by_text();
         self.skipped.finish();
@@ -102,9 +102,11 @@ impl Report {
         (!self.sums.is_empty()).then_some(self)
     }
 
-    /// The corrections for the node. Retiring a counter or setting it to zero changes nothing unless the counter has counts.
-    /// Such rows are left out, because no limit bounds their number. For a counter with counts, `counted` returns the
-    /// node's own copy of the name, so that a repeated import takes no memory for names.
+    /// The corrections for the node.
+    ///
+    /// `counted` returns the node's own copy of a name if that counter has counts, so a repeated import takes no memory
+    /// for names. Rows that retire or zero a counter without counts are omitted: they change nothing, and no limit
+    /// bounds their number.
     pub(crate) fn corrections(
         &self,
         counted: impl Fn(&CounterName) -> Option<CounterName>,
@@ -119,7 +121,7 @@ impl Report {
         self.names.groups().filter_map(correction).collect()
     }
 
-    /// Writes the answer, which is `Import` in `openapi.json`.
+    /// Writes the response, which is `Import` in `openapi.json`.
     pub(crate) fn write_json(&self, dry_run: bool, out: impl Write) -> io::Result<()> {
         let column = |(number, heading)| Column {
             number,

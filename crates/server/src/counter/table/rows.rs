@@ -14,11 +14,11 @@ const SAMPLE_ROWS: usize = 1_000;
 #[derive(Clone, Default)]
 pub(super) struct Row<'a> {
     pub(super) line: u32,
-    /// Without the spaces around each, and without empty ones at the end.
+    /// The trimmed cells, without trailing empty ones.
     pub(super) cells: Vec<String>,
     /// Whether an empty row or a comment is above it.
     pub(super) follows_gap: bool,
-    /// Whether a quote that is not closed has taken in further cells or lines.
+    /// Whether an unclosed quote has swallowed further cells or lines.
     pub(super) has_open_quote: bool,
     text: &'a str,
     delimiter: char,
@@ -41,19 +41,20 @@ impl<'a> Row<'a> {
         self.cells.iter().filter(|cell| !cell.is_empty()).count()
     }
 
-    /// Whether it begins like a comment. A page's title may do so too.
+    /// Whether the row begins with `#`. It is then a comment, or has a page title that begins that way.
     pub(super) fn has_hash(&self) -> bool {
         self.cell(0).starts_with('#')
     }
 
-    /// If the row has several lines: the cell that each would have in a column if quotes meant nothing.
+    /// Splits each line of a multi-line row without regard to quotes, and yields the line's cell in `column`. Yields
+    /// nothing for a row of one line.
     pub(super) fn unquoted(&self, column: usize) -> impl Iterator<Item = &'a str> {
         let text = if self.text.contains('\n') { self.text } else { "" };
         text.lines().filter_map(move |line| line.split(self.delimiter).nth(column).map(str::trim))
     }
 }
 
-/// The delimiter that divides the most rows.
+/// Guesses the delimiter: the candidate that splits the most rows into several cells.
 pub(super) fn delimiter(text: &str) -> u8 {
     let is_divided = |row: &Row<'_>| row.cells.len() > 1 && !row.has_hash();
     let fit = |it: &u8| rows(text, *it).take(SAMPLE_ROWS).filter(is_divided).count();
@@ -79,7 +80,8 @@ pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
         let empty_at_end = record.iter().rev().take_while(|cell| cell.trim().is_empty()).count();
         let cells = record.iter().take(ROW_CELLS.min(record.len() - empty_at_end));
         let line = start.line() + empty_lines as u64;
-        // The library accepts any quotes. A cell that needs them must stand in the text as CSV writes it.
+        // The `csv` crate accepts unbalanced quotes. So check that each cell with a delimiter or a line break appears
+        // properly quoted in the raw text.
         let is_quoted = |cell: &str| text.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
         let is_open = |cell: &str| {
             cell.contains([delimiter, '\n'])

@@ -1,4 +1,5 @@
-//! Writes a back-up, which is a store itself. It gets its name only when it is whole and on the disk.
+//! Writes a backup, which has the same format as a store. The backup is written to a temporary file, and renamed once
+//! it is complete and durable.
 
 use std::path::{Path, PathBuf};
 
@@ -10,7 +11,7 @@ use super::{Fault, builder, catch_damage, sync_name};
 use crate::kept::error::RoomsError;
 use crate::kept::index::Room;
 
-/// A back-up under way. Its file is removed if this is dropped.
+/// A backup in progress. Dropping it removes the temporary file.
 pub(in crate::kept) struct Backup {
     database: Database,
     unfinished: TempPath,
@@ -18,7 +19,8 @@ pub(in crate::kept) struct Backup {
 }
 
 impl Backup {
-    /// Begins a back-up of `store` at `path`. With `replaces`, an earlier back-up may be there.
+    /// Begins a backup of `store` at `path`. Fails if `path` exists, unless `replaces` is set and the file is an
+    /// earlier backup.
     pub(in crate::kept) fn begin(
         path: &Path,
         store: &Path,
@@ -31,7 +33,7 @@ impl Backup {
                 }
                 check_is_backup(path, store)?;
             }
-            // Only its owner can read a temporary file.
+            // `tempfile` creates the file so that only its owner can read it.
             let unfinished = tempfile::Builder::new()
                 .prefix(path.with_added_extension("unfinished-").file_name().unwrap_or_default())
                 .tempfile_in(path.parent().unwrap_or(path))?
@@ -43,7 +45,7 @@ impl Backup {
         catch_damage(begin).map_err(|fault| unwritten(path, fault))
     }
 
-    /// Returns how many rooms are left out as too large.
+    /// Adds rooms to the backup. Returns how many were omitted because they are too large.
     pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
         add_rooms(&self.database, rooms).map_err(|fault| unwritten(&self.path, fault))
     }
@@ -60,7 +62,7 @@ impl Backup {
     }
 }
 
-/// A back-up is a cleanly closed store of rooms, other than the store that is copied.
+/// Checks that `path` is safe to replace: it must be a cleanly closed store of rooms, and not `store` itself.
 fn check_is_backup(path: &Path, store: &Path) -> Result<(), Fault> {
     if !path.is_file() || store.canonicalize().ok() == Some(path.canonicalize()?) {
         return Err(Fault::NoBackup);

@@ -1,28 +1,29 @@
-//! How much the disk lets the rooms grow, and whether it counts as full. The file does not shrink when rooms are
-//! deleted, so its free pages count as space too.
+//! Estimates the disk space that is left for rooms, and decides whether the disk counts as full. The file does not
+//! shrink when rooms are deleted, so its free pages count as space too.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// How much space rooms leave free, for compactions and for the server's other files.
+/// The disk space that is reserved for compactions and for the server's other files.
 const SPARE_BYTES: u64 = 4 << 20;
 
 /// A disk is full if the rooms can't grow by this many bytes.
 const LEAST_BYTES: u64 = 64 << 10;
 
-/// Counting the file's pages reads all of them. A count that takes longer than this is followed by a pause of ten times
-/// the excess, so a large store spends most of its time on requests.
+/// Counting the file's pages reads all of them. If a count exceeds this duration, the next count is delayed by ten
+/// times the excess, so that a large store spends most of its time on requests.
 const QUICK_COUNT: Duration = Duration::from_millis(250);
 
 /// The disk of a store's file.
 pub(super) struct Disk {
     file: PathBuf,
-    /// The file's free pages at the last count, less what the rooms may have taken since.
+    /// The size of the file's free pages at the last count, minus what the rooms may have used since.
     reusable_bytes: u64,
     /// Whether the file has changed since the last count.
     is_changed: bool,
     next_count: Instant,
-    /// The space that was too little for a change, until another change has found space.
+    /// The space that was available when a change was last refused for lack of space. Cleared when the rooms grow
+    /// again.
     lacking: Option<u64>,
 }
 
@@ -48,7 +49,8 @@ impl Disk {
         self.space() < self.lacking.unwrap_or(0) + LEAST_BYTES
     }
 
-    /// Whether to count the file's pages before the rooms grow by `bytes`. If so, the count is taken as begun.
+    /// Whether the file's pages should be counted before the rooms grow by `bytes`. Returning `true` clears
+    /// `is_changed`, so the caller must then do the count.
     pub(super) fn begins_count(&mut self, bytes: u64) -> bool {
         let is_short = self.space() < bytes.max(self.lacking.unwrap_or(0)) + LEAST_BYTES;
         is_short && Instant::now() >= self.next_count && std::mem::take(&mut self.is_changed)
@@ -78,11 +80,11 @@ impl Disk {
 
 struct Usage {
     free_bytes: u64,
-    /// What the file takes of the disk. The file is longer, because it has holes.
+    /// The disk space that the file occupies. The file is sparse, so this is less than its length.
     file_bytes: u64,
 }
 
-/// `None` if the system does not tell it.
+/// The disk's free space and the file's size on disk, or `None` if the system does not report them.
 #[cfg(unix)]
 fn usage(file: &Path) -> Option<Usage> {
     use std::os::unix::fs::MetadataExt;

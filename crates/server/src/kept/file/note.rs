@@ -1,5 +1,5 @@
-//! The note `FILE.unused` beside a store whose server has moved to NATS. A nightly back-up that was not told of the move
-//! finds the note, and fails. It would otherwise go on copying old rooms.
+//! Marks a store as unused, with the file `FILE.unused`, once its server has moved to NATS. A nightly backup that still
+//! reads the store then fails, instead of silently copying outdated rooms.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -13,7 +13,7 @@ use crate::kept::error::RoomsError;
 const TEXT: &str = "with `--nats` the rooms are in JetStream, and this store is not used; `seesaw-server rooms restore \
                     --nats URL FILE` adds its rooms there";
 
-/// Leaves the note, if there is a store.
+/// Writes the note, if the store's file exists.
 pub(in crate::kept) fn leave(store: &Path) {
     if store.is_file() {
         warn!(file = %store.display(), "{TEXT}");

@@ -1,5 +1,5 @@
-//! A file as redb's storage, whose changes stay in memory. redb verifies its checksums only in a database that it may
-//! write to.
+//! A storage backend for redb that reads a file, but keeps all writes in memory. It lets redb check a file without
+//! modifying it, although redb verifies checksums only in a writable database.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
@@ -31,7 +31,8 @@ struct Content {
 }
 
 impl Overlay {
-    /// The file as it was when it had `header`. `reads` learns of each read for as long as it exists.
+    /// Opens a view of the file as of the commit in `header`. Each read is reported to `reads`, until the caller drops
+    /// that `Arc`.
     pub(super) fn open(path: &Path, header: Header, reads: &Arc<Progress>) -> io::Result<Self> {
         let file = File::open(path)?;
         let Header { page, length } = header;
@@ -56,7 +57,7 @@ impl StorageBackend for Overlay {
         }
         let distance =
             |to: u64, from| usize::try_from(to.saturating_sub(from)).unwrap_or(usize::MAX);
-        // Windows refuses to read the header during a commit.
+        // Don't read the header from the file, which Windows refuses during a commit. `writes` has a copy of it.
         let skipped = distance(HEADER_BYTES as u64, offset).min(out.len());
         file.seek(SeekFrom::Start(offset + skipped as u64))?;
         file.chain(io::repeat(0)).read_exact(&mut out[skipped..])?;

@@ -1,5 +1,5 @@
-//! Reads a store or a back-up as it is at one moment, after checking all of it. A server may run meanwhile, and the file
-//! is never changed.
+//! Checks a whole store or backup, and reads a consistent snapshot of it. A server may run meanwhile, and the file is
+//! never changed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::kept::progress::Progress;
 
 pub(in crate::kept) struct Snapshot {
     path: PathBuf,
-    /// What the operator has called the file, if it is a back-up.
+    /// For a backup, the name that the operator has given on the command line. Errors show it instead of `path`.
     backup_name: Option<PathBuf>,
     checked: ReadTransaction,
     _database: Database,
@@ -30,7 +30,7 @@ impl Snapshot {
         catch_damage(|| Self::check(path)).map_err(|fault| fault.at(path))
     }
 
-    /// Opens a back-up that the operator has called `name`.
+    /// Opens the backup at `path`. Errors refer to it as `name`.
     pub(in crate::kept) fn open_backup(path: &Path, name: &Path) -> Result<Self, RoomsError> {
         let snapshot = catch_damage(|| Self::check(path)).map_err(|fault| fault.at_backup(name))?;
         Ok(Self { backup_name: Some(name.to_owned()), ..snapshot })
@@ -77,7 +77,8 @@ impl Snapshot {
         Ok(rooms.map(move |room| self.check_unchanged().and(room).map_err(explain)))
     }
 
-    /// Without a pin, a server that has started meanwhile may have overwritten what was read.
+    /// Fails if the snapshot is not pinned and the file has changed. A server has then started, and may have
+    /// overwritten the pages that were read.
     fn check_unchanged(&self) -> Result<(), Fault> {
         if self.pin.is_some() || Header::read(&self.path)? == self.header {
             Ok(())

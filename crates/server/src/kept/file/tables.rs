@@ -46,7 +46,7 @@ pub(super) fn check_format(transaction: &ReadTransaction) -> Result<bool, Fault>
     }
 }
 
-/// Makes an empty database a store.
+/// Creates the tables and the format marker in an empty database.
 pub(super) fn initialize(database: &Database) -> Result<(), Fault> {
     let transaction = database.begin_write()?;
     Tables::open(&transaction)?.numbers.insert(FORMAT_KEY, u64::from(FORMAT))?;
@@ -90,7 +90,7 @@ pub(super) fn add_rooms(database: &Database, rooms: &[Room]) -> Result<u64, Faul
     Ok(transact(database, add)?.0)
 }
 
-/// What all rooms count towards the store's limit.
+/// The total size of all rooms, as it counts towards the store's limit.
 pub(super) fn stored_bytes(transaction: &ReadTransaction) -> Result<u64, Fault> {
     Ok(transaction.open_table(NUMBERS)?.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value()))
 }
@@ -118,7 +118,7 @@ fn piece(
     Ok(Piece { id: entry.id, bytes: bytes.value().to_vec() })
 }
 
-/// How many bytes of the file are in use. This reads all of them.
+/// The number of bytes in use in the file. This is slow, because it reads them all.
 pub(super) fn used_bytes(database: &Database) -> Result<u64, Fault> {
     // The pages that a commit has replaced are freed by the next commit.
     begin(database)?.commit()?;
@@ -159,7 +159,7 @@ impl<'a> Tables<'a> {
         })
     }
 
-    /// What the rooms count towards the store's limit.
+    /// The total size of all rooms, as it counts towards the store's limit.
     pub(super) const fn bytes(&self) -> u64 {
         self.bytes
     }
@@ -172,7 +172,7 @@ impl<'a> Tables<'a> {
         Ok(())
     }
 
-    /// Serves a request. The answer holds only if the transaction is committed.
+    /// Serves a request. The response is valid only once the transaction is committed.
     pub(super) fn serve(
         &mut self,
         request: &mut RoomRequest,
@@ -196,8 +196,8 @@ impl<'a> Tables<'a> {
         Ok(Ok(plan.into_response(pieces)))
     }
 
-    /// Deletes the expired rooms among the next few rooms from `start`. Returns how many it deleted, and where to go on
-    /// if there may be more rooms.
+    /// Checks the next few rooms from `start`, and deletes the expired ones. Returns the number of deleted rooms, and
+    /// the `start` for the next call, which is `None` when no rooms are left.
     pub(super) fn sweep(
         &mut self,
         start: Bound<RoomKey>,

@@ -30,7 +30,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 /// How long the thread waits for requests before it does its regular work.
 const LONGEST_WAIT: Duration = Duration::from_secs(1);
 
-/// For how long after a fault the store writes nothing.
+/// How long writes are suspended after a fault.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Starts the thread. It closes the store and ends when the last sender is dropped.
@@ -119,7 +119,8 @@ impl Worker {
                 self.disk.set_lacking(answers.is_some());
             }
         } else if self.store.database.is_some() || self.lacks_space() {
-            // The write that failed may have been the store's own, and this opens the store again.
+            // Writes are suspended, so serve only reads. The failed write may have come from the store's own
+            // maintenance, which leaves the database closed; this attempt reopens it.
             answers = self.attempt(&mut jobs, false);
         }
         self.statistics.set_full(self.disk.is_full());
@@ -173,8 +174,8 @@ impl Worker {
         Some(answers)
     }
 
-    /// Takes the next step of the search for expired rooms. After a fault, the search starts again soon, which also
-    /// opens the store again while no request does.
+    /// Takes the next step of the search for expired rooms. A failed step is retried soon, which also reopens the
+    /// database if no request has done so.
     fn sweep(&mut self) {
         let start = self.sweep.start;
         let system_s = system_s();
@@ -203,7 +204,7 @@ impl Worker {
         Some(outcome)
     }
 
-    /// After a fault this closes the database, and returns `None`.
+    /// Runs `work` on the database. After a fault, closes the database and returns `None`.
     fn with_database<T>(
         &mut self,
         work: impl FnOnce(&Database, &Rules) -> Result<T, Fault>,

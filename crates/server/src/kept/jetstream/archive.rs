@@ -1,4 +1,4 @@
-//! The stream as the commands `rooms back-up` and `rooms restore` use it, while nodes may change it.
+//! Access to the stream for the commands `rooms back-up` and `rooms restore`. Nodes may change the stream meanwhile.
 
 use std::iter;
 use std::time::Duration;
@@ -32,7 +32,7 @@ pub(in crate::kept) struct Archive {
 }
 
 impl Archive {
-    /// With `creates`, a missing stream is created.
+    /// Connects to NATS and opens the stream. If `creates` is set, a missing stream is created.
     pub(in crate::kept) fn open(settings: &Settings, creates: bool) -> Result<Self, RoomsError> {
         let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build();
         let runtime = runtime.map_err(unusable)?;
@@ -56,7 +56,8 @@ impl Archive {
         &self.stream.name
     }
 
-    /// All rooms that exist now. Each is whole as it is at some later moment.
+    /// Iterates over all rooms. Each room is read in a consistent state, but different rooms are read at different
+    /// times.
     pub(in crate::kept) fn rooms(&self) -> impl Iterator<Item = Result<Room, RoomsError>> {
         let listed = stream::iter(0..=u8::MAX).then(|shard| self.stream.list(shard));
         let keys = listed.map_ok(|rooms| stream::iter(rooms.into_keys().map(Ok))).try_flatten();
@@ -65,7 +66,8 @@ impl Archive {
                 .map_err(|it| it.1)
                 .and_then(|keys| try_join_all(keys.into_iter().map(|key| self.read(key)))),
         );
-        // No read is under way between two groups, so a slow disk of the back-up causes no timeout.
+        // Each group is read completely before it is yielded, so that no read times out while the backup waits for a
+        // slow disk.
         iter::from_fn(move || self.runtime.block_on(groups.next())).flat_map(|group| match group {
             Ok(rooms) => rooms.into_iter().filter(|room| !room.pieces.is_empty()).map(Ok).collect(),
             Err(fault) => vec![Err(unusable(fault))],

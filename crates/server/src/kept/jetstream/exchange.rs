@@ -29,7 +29,7 @@ impl<'a> Exchange<'a> {
         Self { node, request, reader, is_uploaded: false, garbage: Vec::new() }
     }
 
-    /// Returns the answer, once its change is in the stream.
+    /// Serves the request, and retries after conflicts. Returns the response once the change is in the stream.
     pub(super) async fn run(&mut self) -> Result<Answer, Fault> {
         let node = self.node;
         let room = self.request.room;
@@ -48,7 +48,7 @@ impl<'a> Exchange<'a> {
                     node.statistics.set_full(true);
                     space = Space::ReadOnly;
                 }
-                // Newer versions of NATS answer no write while their disk is full.
+                // Newer versions of NATS don't respond to writes while their disk is full.
                 Err(Fault::Unconfirmed) => {
                     node.statistics.set_full(true);
                     if self.request.wants_change() {
@@ -68,7 +68,7 @@ impl<'a> Exchange<'a> {
         self.garbage
     }
 
-    /// Returns `None` if the request must be planned again.
+    /// Makes one attempt to serve the request. Returns `None` if the request must be planned again.
     async fn attempt(&mut self, space: Space) -> Result<Option<Answer>, Fault> {
         let node = self.node;
         let before = self.reader.index().await?;
@@ -84,8 +84,8 @@ impl<'a> Exchange<'a> {
             Ok(plan) => plan,
             Err(refusal) => return Ok(Some(Err(refusal))),
         };
-        // Reading comes first, so that nothing can fail after the change. A piece that is added again is read too,
-        // because the answer confirms it.
+        // Read before writing, so that nothing can fail after the change. If the request adds a piece that the index
+        // already lists, read that piece too, because the response confirms that it is stored.
         let added = self.request.body.add.as_ref().map(|piece| (piece.id, piece.bytes.len()));
         let repeated = before.index.pieces.iter().filter(|it| Some((it.id, it.bytes)) == added);
         let wanted: Vec<_> = plan.unknown.iter().chain(repeated).copied().collect();
@@ -101,7 +101,8 @@ impl<'a> Exchange<'a> {
         Ok(Some(Ok(plan.into_response(pieces))))
     }
 
-    /// Makes a change. Returns `false` if the room is no longer as it was `before`.
+    /// Uploads the new piece, if any, and replaces the room's index. Returns `false` if the room has changed since
+    /// `before` was read.
     async fn write(&mut self, before: &Version, update: &RoomUpdate) -> Result<bool, Fault> {
         let Node { stream, statistics, .. } = self.node;
         let RoomRequest { room, body, upload, .. } = &*self.request;
@@ -111,7 +112,7 @@ impl<'a> Exchange<'a> {
             stream.upload(room, &entry, &piece.bytes).await?;
             self.is_uploaded = true;
         }
-        // After an error, the index may list the upload, which must then stay.
+        // Stop treating the upload as garbage: if the next call fails, the index may list the upload all the same.
         let unlisted = std::mem::take(&mut self.garbage);
         let replaced = stream.replace_index(room, before.sequence, &update.index).await;
         let replaced = replaced.map(|sequence| sequence.is_some());

@@ -8,7 +8,7 @@ use async_nats::jetstream::{self, ErrorCode};
 
 use crate::kept::index::FORMAT;
 
-/// How a region reaches the one stream of its realm.
+/// Advice for a leaf node, which must use the hub's stream because a realm has only one.
 const AT_A_LEAF: &str = "a leaf node must have no JetStream of its own, and must name the hub's JetStream domain in \
                          `default_js_domain`, as in deploy/nats";
 

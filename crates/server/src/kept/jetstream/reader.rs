@@ -1,4 +1,5 @@
-//! Reads the pieces of a room that other nodes may change meanwhile, and tells a compacted piece from a lost piece.
+//! Reads the pieces of a room that other nodes may change meanwhile. A missing piece may have been compacted or lost,
+//! and this module distinguishes the two cases.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use super::fault::Fault;
 use super::stream::{Stream, Version};
 use crate::kept::index::{Entry, RoomKey};
 
-/// How often work on a room begins anew. It does so only because another change has succeeded, and each node changes a
-/// room for one request at a time.
+/// The maximum number of attempts at one operation on a room. A conflict means that another change has succeeded, and
+/// each node makes only one change to a room at a time.
 pub(super) const ATTEMPTS: usize = 64;
 
 /// How many pieces of one room are read at once. Other rooms then get their share of the node's reads.
@@ -21,11 +22,11 @@ const READS: usize = 16;
 pub(super) struct Reader<'a> {
     stream: &'a Stream,
     room: RoomKey,
-    /// By [`Entry::upload`].
+    /// The contents of the pieces read so far, by [`Entry::upload`].
     contents: BTreeMap<u64, Vec<u8>>,
     /// The pieces that the last read did not find.
     missed: Vec<Entry>,
-    /// The pieces that were missed, were still listed afterwards, and were then missed again.
+    /// The pieces that two reads in a row did not find, although the index still listed them in between.
     lost: Vec<Entry>,
 }
 
@@ -42,7 +43,8 @@ impl<'a> Reader<'a> {
         Ok(version)
     }
 
-    /// Reads those pieces of the last index that are still unread. After `false`, the index must be read again.
+    /// Reads the `wanted` pieces that have not been read yet. Returns `false` if one is missing, in which case the
+    /// caller must read the index again.
     pub(super) async fn read(&mut self, wanted: &[Entry]) -> Result<bool, Fault> {
         self.contents.retain(|upload, _| wanted.iter().any(|entry| entry.upload == *upload));
         let unread: Vec<_> =
@@ -82,7 +84,8 @@ impl<'a> Reader<'a> {
         entries.iter().map(take).collect()
     }
 
-    /// Stores what is left of a damaged room, unless the room has changed. Pages then learn which pieces are gone.
+    /// Replaces the index of a damaged room with `left`, which lists only the surviving pieces. Pages then learn which
+    /// pieces are gone. Does nothing if the room has changed meanwhile.
     pub(super) async fn mend(&self, left: &Version) -> Result<(), Fault> {
         if self.stream.replace_index(&self.room, left.sequence, &left.index).await?.is_some() {
             warn!(

@@ -18,13 +18,13 @@ use crate::kept::index::FORMAT;
 /// How many servers of a cluster hold the stream by default. With three, one may fail.
 const REPLICAS: usize = 3;
 
-/// The least `max_bytes` that is tried for a new stream.
+/// A new stream's `max_bytes` is not reduced further once it is this small.
 const LEAST_BYTES: i64 = 64 << 10;
 
-/// How long a stream in another region may take to answer, before this region creates a stream.
+/// How long to wait for a response from a stream in another region, before creating a stream in this region.
 const FAR_ANSWER: Duration = Duration::from_secs(1);
 
-/// What the operator asks of the stream.
+/// The replication and the size that the operator has configured for the stream.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Shape {
     /// `None` for three in a cluster, and otherwise one.
@@ -33,14 +33,14 @@ pub(crate) struct Shape {
     pub(crate) bytes: u64,
 }
 
-/// Describes the stream, which must be a store of rooms.
+/// Fetches the stream's info. Fails if the stream is not a store of rooms in this format.
 pub(super) async fn open(stream: &Stream) -> Result<Info, Fault> {
     let info = stream.info().await?;
     let is_ours = info.config.description == Some(description());
     if is_ours { Ok(info) } else { Err(Fault::Foreign(stream.name.clone())) }
 }
 
-/// Describes the stream, which is created if there is none.
+/// Fetches the stream's info, after creating the stream if it does not exist.
 pub(super) async fn open_or_create(stream: &Stream, shape: Shape) -> Result<Info, Fault> {
     match open(stream).await {
         Err(Fault::NoStream(_)) => {}
@@ -57,8 +57,8 @@ pub(super) async fn open_or_create(stream: &Stream, shape: Shape) -> Result<Info
     }
 }
 
-/// Creates the stream, and adapts it to what NATS refuses. The stream gets a limit only if the account requires one,
-/// because NATS reserves that much space.
+/// Creates the stream. If NATS refuses the configuration, adjusts it and tries again. The stream gets a size limit only
+/// if the account requires one, because NATS reserves that much space.
 async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
     let mut config = Config {
         name: stream.name.clone(),
@@ -74,12 +74,13 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
             ErrorCode::STREAM_REPLICAS_NOT_SUPPORTED
                 if shape.replicas.is_none() && config.num_replicas > 1 =>
             {
-                // One copy may be larger than each of three.
+                // Reset the size limit too, because a single replica may get more space than each of three.
                 config.num_replicas = 1;
                 config.max_bytes = 0;
             }
             ErrorCode::STREAM_MAX_BYTES_REQUIRED if config.max_bytes == 0 => {
-                // Rooms fill seven eighths of a stream. NATS multiplies the limit, which must not overflow there.
+                // Rooms may fill only seven eighths of a stream. The clamp prevents an overflow when NATS multiplies
+                // the limit.
                 config.max_bytes = (shape.bytes.clamp(1, 1 << 50).div_ceil(7) * 8).cast_signed();
             }
             ErrorCode::STORAGE_RESOURCES_EXCEEDED | ErrorCode::STREAM_MAX_STREAM_BYTES_EXCEEDED
@@ -105,8 +106,8 @@ pub(super) async fn update(stream: &Stream, setting: &str, value: Value) -> Resu
     Ok(())
 }
 
-/// Whether this many streams take the rooms' messages, and say so in time. Each stream answers the probe with a refusal,
-/// so nothing is stored.
+/// Whether at least `count` streams listen on the rooms' subjects and respond to a probe in time. The probe names a
+/// stream that does not exist, so each stream responds with a refusal and stores nothing.
 pub(super) async fn has_listeners(
     stream: &Stream,
     count: usize,
@@ -130,7 +131,7 @@ pub(super) fn is_in_old_cluster(stream: &Stream, config: &Config) -> bool {
     config.num_replicas > 1 && !stream.client.is_server_compatible(2, 10, 27)
 }
 
-/// What the operator should change.
+/// Warnings for the operator about settings and versions of NATS that can lose rooms or limit their space.
 pub(super) fn warnings(stream: &Stream, config: &Config, shape: Shape) -> Vec<&'static str> {
     let forgets = !config.max_age.is_zero()
         || config.storage != StorageType::File

@@ -38,7 +38,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// How many messages a node reads at once. NATS disconnects a client that has 64 MB waiting for it.
 const READS: usize = 32;
 
-/// What a piece adds to the stream for each chunk, beside its content: a subject, and a part of the room's index.
+/// The stream's overhead for each chunk of a piece: a subject, and a part of the room's index.
 const CHUNK_OVERHEAD_BYTES: usize = 512;
 
 /// A room's index as it was read.
@@ -66,9 +66,9 @@ pub(super) struct Stream {
     pub(super) name: String,
     pub(super) prefix: String,
     reads: Semaphore,
-    /// The stream's limit, as NATS has last told it.
+    /// The stream's size limit, as NATS last reported it.
     max_bytes: AtomicU64,
-    /// Each upload under way holds a permit for each of its bytes.
+    /// Counts the bytes that are being uploaded: each upload holds one permit per byte.
     uploads: Semaphore,
 }
 
@@ -136,7 +136,7 @@ impl Stream {
         self.max_bytes.load(Ordering::Relaxed) / 8 * 7
     }
 
-    /// A clock that is missing or damaged begins at zero, which only keeps rooms for longer.
+    /// Reads the stream's clock. A missing or damaged clock restarts at zero, which only delays the expiry of rooms.
     pub(super) async fn served(&self) -> Result<Served, Fault> {
         let message = self.message(&self.served_subject()).await?;
         Ok(message.map_or_else(Served::default, |it| {
@@ -164,8 +164,8 @@ impl Stream {
         })
     }
 
-    /// Replaces the index with the number `sequence`, and returns the new number. Returns `None` if the room has another
-    /// index by now. After an error, the index may have been replaced.
+    /// Replaces a room's index, on the condition that the current index has the number `sequence`. Returns the new
+    /// sequence number, or `None` if the condition fails. After an error, the index may or may not have been replaced.
     pub(super) async fn replace_index(
         &self,
         room: &RoomKey,
@@ -173,8 +173,8 @@ impl Stream {
         index: &Index,
     ) -> Result<Option<u64>, Fault> {
         let mut message = PublishMessage::build().payload(index.encode().into());
-        // A cluster of NATS 2.9 checks a condition above zero only before it replicates a message, so it would take two
-        // concurrent successors of one index. Their common id makes it drop the second as a duplicate.
+        // A NATS 2.9 cluster checks a nonzero expected sequence only before it replicates a message, so it could accept
+        // two concurrent replacements of one index. Giving both the same id makes it drop the second as a duplicate.
         if sequence > 0 {
             message = message.message_id(format!("{}-{sequence}", hex::encode(room)));
         }
@@ -241,7 +241,8 @@ impl Stream {
         Ok(())
     }
 
-    /// Purging the subject would need no read, but takes time in proportion to the whole stream.
+    /// Removes a chunk by looking up its sequence number. Purging its subject would save that lookup, but takes time in
+    /// proportion to the whole stream.
     pub(super) async fn remove_chunk(&self, subject: &str) -> Result<(), Fault> {
         if let Some(message) = self.message(subject).await? {
             self.remove(message.sequence).await?;
@@ -268,7 +269,7 @@ impl Stream {
     pub(super) async fn list(&self, shard: u8) -> Result<BTreeMap<RoomKey, Vec<String>>, Fault> {
         let start = format!("{}.{shard:02x}.", self.prefix);
         let mut subjects = self.messages.info_with_subjects(format!("{start}>")).await?;
-        // Without a leader, a server answers that may lack the newest rooms.
+        // Without a leader, the response comes from a server that may lack the newest rooms.
         if subjects.info.cluster.as_ref().is_some_and(|cluster| cluster.leader.is_none()) {
             return Err(Fault::NoLeader);
         }

@@ -1,5 +1,5 @@
-//! Removes expired rooms from the stream, and chunks that no index lists, and mends rooms that have lost a message. Every
-//! node does so, and needs no lock.
+//! Periodic cleanup of the stream: removes expired rooms and chunks that no index lists, and repairs rooms that have
+//! lost a message. Every node runs this cleanup, without a lock.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -72,7 +72,8 @@ impl<'a> Sweeper<'a> {
         Ok(())
     }
 
-    /// `chunks` are the subjects that the room had before its index is read here. Returns those that it does not list.
+    /// Repairs the room if it is damaged, or deletes it if it has expired. `chunks` are the room's chunk subjects, as
+    /// listed before this call. Returns the chunks that the room's index does not refer to.
     async fn sweep_room(
         &self,
         room: RoomKey,

@@ -1,4 +1,4 @@
-//! Looks at the stream every few seconds: sets it up, follows its size, and keeps its clock going.
+//! Checks the stream every few seconds: creates and configures it, tracks its size, and advances its clock.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -13,20 +13,21 @@ use super::stream::Served;
 use super::{Node, RETRY_INTERVAL};
 use crate::kept::time::TICK;
 
-/// The time between two looks at a stream that works.
+/// The time between two checks while the stream works.
 const INTERVAL: Duration = Duration::from_secs(2);
 
-/// What a node remembers between two looks.
+/// The state that a node keeps between two checks.
 pub(super) struct Watch<'a> {
     node: &'a Node,
     shape: Shape,
-    /// The option is applied once, so that nodes with different options do not take turns for ever.
+    /// The value of `--keep-replicas`, until it is applied. It is applied only once, so that nodes with different
+    /// values do not keep overwriting each other's setting.
     unapplied_replicas: Option<usize>,
-    /// Whether NATS has refused to change what the stream discards.
+    /// Whether an attempt to change the stream's discard policy has failed. It is not tried again.
     is_policy_fixed: bool,
     has_rival: bool,
     warned: Vec<&'static str>,
-    /// The stream's clock, and since when this node has seen it stand there.
+    /// The last value of the stream's clock, and when this node first saw that value.
     seen: Option<(Served, Instant)>,
 }
 
@@ -43,7 +44,7 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Looks for ever, and logs each new reason why the stream can't be used.
+    /// Checks the stream in an endless loop, and logs each new reason why it can't be used.
     pub(super) async fn run(mut self) {
         let mut logged = String::new();
         loop {
@@ -61,12 +62,12 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Takes one look, and listens for a second stream until the next look is due.
+    /// Checks the stream once. Then, until the next check is due, probes for a rival stream on the same subjects.
     async fn look(&mut self) -> Result<(), Fault> {
         let Node { stream, statistics, .. } = self.node;
         let asked_at = statistics.bytes.get();
         let info = setup::open_or_create(stream, self.shape).await?;
-        // The answer may lack what this node has added since it asked.
+        // The reported size may not include what this node has added while the request was in flight.
         let estimate = statistics.bytes.get();
         let told = info.state.bytes;
         let added = estimate.saturating_sub(asked_at);
@@ -91,7 +92,7 @@ impl<'a> Watch<'a> {
         Ok(())
     }
 
-    /// Changes the settings that are this server's to choose, and warns of the others.
+    /// Corrects the stream's replica count and discard policy, and warns of other unsuitable settings.
     async fn adjust(&mut self, mut config: Config) -> Result<Config, Fault> {
         let stream = &self.node.stream;
         if let Some(replicas) = self.unapplied_replicas.filter(|it| *it != config.num_replicas) {
@@ -117,7 +118,8 @@ impl<'a> Watch<'a> {
         Ok(config)
     }
 
-    /// Advances the stream's clock once it has stood still for a [`TICK`]. So it runs no faster with more nodes.
+    /// Advances the stream's clock if it has not changed for a [`TICK`]. That condition keeps the clock from running
+    /// faster when there are more nodes.
     pub(super) async fn keep_time(&mut self, now: Instant) -> Result<(), Fault> {
         let served = self.node.stream.served().await?;
         self.node.served_s.store(served.seconds, Ordering::Relaxed);

@@ -89,12 +89,12 @@ impl Realm {
         self.lock().cluster_input(input);
     }
 
-    /// A message of another node arrived.
+    /// Handles a message from another node.
     pub(crate) fn received_from(&self, from: NodeId, message: NodeMessage<RawPayload>) {
         self.lock().cluster_input(ClusterInput::Received { from, message });
     }
 
-    /// Another node has charged a source for a guess at a join code.
+    /// Records a guess at a join code that another node has reported.
     pub(crate) fn received_guess(&self, guess: Guess) {
         let state = &mut *self.lock();
         state.broker.note_guess(state.now, guess);
@@ -114,9 +114,9 @@ impl Realm {
 }
 
 impl State {
-    /// Connects a client, at once or when its id is claimed.
+    /// Connects a client. In a cluster, the client may have to wait until this node has claimed its id.
     pub(super) fn connect(&mut self, socket: SocketId, source: Source, params: ConnectParams) {
-        // A client that has timed out does not hold its id any more.
+        // Run the timeouts first, so that a client that has timed out no longer holds its id.
         self.input(Input::Tick);
         let id = self.broker.id_to_claim(&params);
         let (Some(nodes), Some(id)) = (&mut self.nodes, id) else {
@@ -161,7 +161,7 @@ impl State {
         }
     }
 
-    /// Time has passed.
+    /// Handles the timeouts that are due in the broker and in the cluster.
     pub(super) fn tick(&mut self) {
         self.input(Input::Tick);
         self.cluster_input(ClusterInput::Tick);

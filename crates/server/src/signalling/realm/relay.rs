@@ -51,7 +51,7 @@ impl Realm {
         if Frame::is_meant(message) { self.lock().relay(socket, message) } else { Ok(false) }
     }
 
-    /// A frame of another node's client arrived.
+    /// Delivers a frame from a client of another node.
     pub(crate) fn received_parcel(&self, parcel: &Parcel) {
         let mut state = self.lock();
         if !state.deliver(parcel) {
