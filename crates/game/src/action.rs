@@ -56,6 +56,7 @@ pub enum Control {
     /// As the host: another player hosts from now on.
     HandOver(PlayerId),
     /// As the host: refuse newcomers (`true`) or admit them again (`false`). Members can always return.
+    #[doc(alias = "lock")]
     CloseDoor(bool),
     /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new. It is also
     /// called [`Control::REPLACE_INVITATION`].

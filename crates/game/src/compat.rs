@@ -1,8 +1,10 @@
-//! The interface of a [`Session`] for programs that were written against an earlier release. It only converts types.
-//! `tests/released_example.rs` is such a program.
+//! The interface of a [`Session`] for programs that were written against an earlier release. It only converts types and
+//! keeps former names. `tests/released_example.rs` is such a program.
 
 mod input;
 mod output;
+
+use core::time::Duration;
 
 use protocol::time::Instant;
 use room::engine::{Driven, Task};
@@ -10,15 +12,21 @@ use room::engine::{Driven, Task};
 pub use self::input::Input;
 pub use self::output::{Event, Output};
 use crate::action::Action;
+use crate::party::Fouls;
 use crate::session::Session;
 
 /// The former name of [`max_presses`](crate::max_presses).
 pub use crate::pace::max_presses as most_presses;
 pub use room::Deafness;
 
+impl Fouls {
+    /// The former name of [`Fouls::MAX_COST`].
+    pub const MOST: Duration = Self::MAX_COST;
+}
+
 /// The interface with one type for all inputs. A new shell uses an [`Engine`](room::engine::Engine) instead.
 impl Session {
-    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    /// Handles an input that happened at `now`. `now` must not decrease from one call to the next.
     pub fn handle_input(&mut self, now: Instant, input: Input) {
         match room::Input::try_from(input) {
             Ok(input) => Driven::handle_input(self, now, input),
@@ -37,11 +45,12 @@ impl Session {
     /// until it gets `None`, after [`Session::new`] and after every input.
     #[inline]
     pub fn poll_output(&mut self) -> Option<Output> {
-        Some(match self.poll_task()? {
+        let output = match self.poll_task()? {
             Task::Command(command) => Output::Command(command),
             Task::Event(event) => Output::Event(Event::flatten(event)),
             Task::Frame { .. } => unreachable!("only a transport makes frames"),
-        })
+        };
+        Some(output)
     }
 }
 

@@ -24,7 +24,7 @@ pub use room::limits::{
 
 // A change of host.
 
-/// How many terms a host remembers in which others have hosted alone.
+/// How many lone terms a host remembers. A lone term is one in which another player hosted without any guest.
 pub const LONE_TERMS: usize = 16;
 
 // Rounds.
@@ -38,14 +38,14 @@ pub const COUNTDOWN: Duration = Duration::from_secs(3);
 /// A player that comes this long before the start of a round still plays it.
 pub const LAST_ENTRY: Duration = Duration::from_secs(1);
 
-/// For how long after the host of a parted group has arrived, the members who follow it still get a countdown for the
-/// round that runs. They only have to connect, which takes at most [`LINK_TIMEOUT`]. Later arrivals wait for the next
-/// round.
+/// How long a meeting of two partitioned groups lasts, from the arrival of the other group's host. Members who arrive
+/// in that time get a countdown for the running round. They only have to connect, which takes at most [`LINK_TIMEOUT`].
+/// Later arrivals wait for the next round.
 pub(crate) const MEETING: Duration = Duration::from_secs(10);
 
 /// A page counts only as many presses as its host would have accepted this long ago, because the page's clock may be
-/// ahead of the host's. So a count also never uses up its hash chain, of which its seal needs one element. The other half
-/// of [`PRESS_BURST`](protocol::limits::PRESS_BURST) is left for an uneven pace.
+/// ahead of the host's. So a count also never uses up its hash chain, of which its seal needs one element. The other
+/// half of [`PRESS_BURST`](protocol::limits::PRESS_BURST) is left for an uneven pace.
 pub(crate) const PACE_MARGIN: Duration = Duration::from_millis(500);
 
 /// A player closes its count this long after the round's end. A key event with a time stamp before
@@ -66,6 +66,7 @@ pub const TALLY: Duration = Duration::from_secs(3);
 
 /// For how long a result stays provisional for a connected player whose count is missing. By then a stalled link has
 /// recovered or was closed ([`RELAYED_TIMEOUT`]). Without this bound one player could withhold every result.
+#[doc(alias = "FINAL_TIMEOUT")]
 pub const FINAL_PATIENCE: Duration = Duration::from_secs(12);
 
 /// The furthest that a round's start may lie in the future: the countdown, plus a margin for the difference of two
@@ -74,7 +75,8 @@ pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 
 // Pauses.
 
-/// For how long the host is waited for when all other players are ready to go on.
+/// How long the game waits for the host when all other players are ready to go on.
+#[doc(alias = "HOST_TIMEOUT")]
 pub const HOST_PATIENCE: Duration = Duration::from_secs(10);
 
 /// How far ahead the deadline of a pause can be at most: the longest pause, and the margin of
@@ -99,14 +101,14 @@ pub const PROMPT_REPORTS: usize = 16;
 /// invitation would not help. An honest game gets here only after twice as many players as can be connected.
 pub const CROWDED: usize = 2 * PLAYERS;
 
-/// The most rounds that a replica holds at once: those of the match, and of another one that a parted
+/// The most rounds that a replica holds at once: those of the match, and of another one that a partitioned
 /// group may have begun. The latest ones are kept.
 pub const ROUNDS_HELD: usize = 2 * ROUNDS as usize;
 
 /// How long a page keeps its own entries of a round after its state has lost them. Without them, a host
 /// could show the page another match and then the first one again, and the page would contradict its
 /// first count. After this time the others have begun another match, since one takes 80 seconds by
-/// default. The entries are not kept for longer, because a player whose group was parted for several
+/// default. The entries are not kept for longer, because a player whose group was partitioned for several
 /// matches may have to play rounds with the same numbers again.
 pub const OWN_ENTRIES: Duration = Duration::from_secs(90);
 
@@ -179,7 +181,7 @@ pub const FIRST_MATCH: u16 = u16::MAX / 2;
 /// its matches.
 pub const CATCH_UP_MATCHES: u16 = 1;
 
-// Allowances for what this player sends.
+// Rate limits on what this player sends.
 
 /// How many votes a player may send at once, and each second after that: at most half of [`VOTES`]. A button on which
 /// somebody holds the Enter key is clicked thirty times a second.
@@ -194,7 +196,7 @@ pub const GESTURE_INTERVAL: Duration = Duration::from_millis(100);
 /// The most gestures in one message. At 19 bytes each at most, they fit into one packet.
 pub const GESTURES_PER_MESSAGE: usize = 43;
 
-// Allowances for what a peer sends. They apply per link, or per player for expensive requests.
+// Rate limits on what a peer sends. They apply per link, or per player for expensive requests.
 
 /// How many hashes take as long as the verification of a signature.
 pub const HASHES_PER_SIGNATURE: usize = 200;

@@ -9,7 +9,7 @@ pub enum Mutant {
     Merge,
     /// A player seals its count while the round still runs.
     Seal,
-    /// Every player that loses the host claims its place, whether it is first in line or not.
+    /// Every player that loses the host claims its place, whether it is first in the line of succession or not.
     Successor,
     /// A clock treats the host's reading as the time at which the ping was sent.
     Clock,

@@ -61,6 +61,7 @@ impl Session {
 
     /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
     /// ended. It is later than the last input.
+    #[doc(alias = "poll_timeout")]
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
         self.room.next_wake()
@@ -120,7 +121,7 @@ impl Session {
     }
 
     /// The times at which this player plays the round that runs; `None` if it does not play. They differ from those of
-    /// the stage only if its group has met a parted group that began the same round at another time.
+    /// the stage only if its group has met a partitioned group that began the same round at another time.
     #[must_use]
     pub fn playing_time(&self) -> Option<core::ops::Range<GameTime>> {
         self.game.replication.own_span().map(|span| span.starts_at..span.ends_at)

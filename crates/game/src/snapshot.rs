@@ -47,7 +47,7 @@ pub struct Snapshot {
     pub players: Vec<PlayerSnapshot>,
     /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a final, the [double pot](crate::party::pot).
     pub pot: u64,
-    /// The players whose presses in this round are left out, because their pages have contradicted themselves. On the
+    /// The players whose presses in this round are excluded, because their pages have contradicted themselves. On the
     /// podium, such players of the whole match.
     pub contradicted: Vec<PlayerId>,
     /// At a result and on the podium, the number of late presses. A press is late if it arrived after the host called
@@ -67,6 +67,7 @@ pub struct Snapshot {
     /// match.
     pub wins: Vec<(PlayerId, u8)>,
     /// Whether the host lets nobody new in.
+    #[doc(alias = "locked")]
     pub door_closed: bool,
     /// The teams, in the order of [`Team::ALL`]; `None` in a match without teams. They are those of
     /// the round, and on the podium those of the match.

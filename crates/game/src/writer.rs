@@ -84,7 +84,7 @@ impl Writer {
 
     /// Whether a host would accept one more press of this player, who has `played` the round for so long.
     /// `page_age` is the time since the page was loaded.
-    pub(crate) fn has_room_for(
+    pub(crate) fn has_capacity_for(
         &self,
         direction: Direction,
         state: &GameState,

@@ -16,7 +16,7 @@ const REACTION_MS: (u64, u64) = (200, 420);
 const LAPSE_MS: (u64, u64) = (500, 1_300);
 
 /// How many stops the most careless players notice late, in percent.
-const MOST_CARELESS: u64 = 50;
+const MAX_CARELESSNESS: u64 = 50;
 
 /// The attention of one player.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ impl Attention {
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut rng = Rng::new(seed);
-        Self { carelessness: rng.below(MOST_CARELESS + 1), rng, rest: None }
+        Self { carelessness: rng.below(MAX_CARELESSNESS + 1), rng, rest: None }
     }
 
     /// How long to delay a press that is due `since_start` into the round. `None` if the press is made on time.

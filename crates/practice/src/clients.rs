@@ -137,8 +137,8 @@ pub struct Clients {
     paths_blocked: bool,
     /// The clients without a network.
     offline: BTreeSet<usize>,
-    /// The clients that are parted from all others.
-    parted: BTreeSet<usize>,
+    /// The clients that are partitioned from all others.
+    partitioned: BTreeSet<usize>,
     /// The player whose channels open after the peer's first message.
     opens_late: Option<PlayerId>,
 }
@@ -165,7 +165,7 @@ impl Clients {
             cut_path: None,
             paths_blocked: false,
             offline: BTreeSet::new(),
-            parted: BTreeSet::new(),
+            partitioned: BTreeSet::new(),
             opens_late: None,
         }
     }
@@ -331,9 +331,9 @@ impl Clients {
         self.carry_out_all(client);
     }
 
-    /// Delivers at most `at_most` of the inputs that are on their way. Returns false once none is left.
-    pub fn deliver(&mut self, at_most: usize) -> bool {
-        for _ in 0..at_most {
+    /// Delivers at most `max_inputs` of the inputs that are on their way. Returns false once none is left.
+    pub fn deliver(&mut self, max_inputs: usize) -> bool {
+        for _ in 0..max_inputs {
             let Some((client, input)) = self.loopback.poll_input() else { return false };
             if self.offline.contains(&client) && matches!(input, Input::Received { .. }) {
                 continue;

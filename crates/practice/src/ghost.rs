@@ -131,8 +131,8 @@ impl Ghost {
         for &Press { tick, .. } in &self.presses {
             let at = u64::from(tick) * TICK_MS;
             presses += 1;
-            let most = game::max_presses(Duration::from_millis(at));
-            if tick < before || at >= end || presses > most {
+            let max_presses = game::max_presses(Duration::from_millis(at));
+            if tick < before || at >= end || presses > max_presses {
                 return Err(GhostError::Impossible);
             }
             before = tick;

@@ -39,6 +39,7 @@ pub struct Loopback {
 
 impl Loopback {
     /// Carries out what a client's session asks of the network. Other commands are ignored.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, client: usize, command: Command) {
         match command {
             Command::OpenSocket { socket, address, .. } => self.open(client, socket, address),

@@ -85,6 +85,7 @@ impl Practice {
     }
 
     /// Carries out what the player's session asks of the network.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, command: Command) {
         carry_out(&mut self.loopback, PLAYER, self.key, command);
     }
@@ -102,6 +103,7 @@ impl Practice {
 
     /// When the bots next want a [`Self::tick`].
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         self.bots.iter().filter_map(Bot::next_wake).min()
     }

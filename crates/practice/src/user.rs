@@ -59,8 +59,8 @@ impl User {
     pub fn start_round(&mut self) -> Duration {
         let pace = self.pace * self.around_hundred(FORM);
         self.pause_ms = 100 * 10_000 / pace;
-        let (shortest, longest) = REACTION_MS;
-        Duration::from_millis(self.rng.between(shortest, longest))
+        let (min_ms, max_ms) = REACTION_MS;
+        Duration::from_millis(self.rng.between(min_ms, max_ms))
     }
 
     /// The next press, and the pause after it.

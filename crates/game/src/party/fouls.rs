@@ -19,7 +19,7 @@ impl Fouls {
     pub const COST: Duration = Duration::from_secs(1);
 
     /// The most that one stop can cost: the shortest green.
-    pub const MOST: Duration = Duration::from_secs(2);
+    pub const MAX_COST: Duration = Duration::from_secs(2);
 
     /// Judges a press, and returns whether it counts.
     pub fn judge(&mut self, lights: Lights, since_start: Duration) -> bool {
@@ -31,7 +31,7 @@ impl Fouls {
         if self.hold.start != green {
             self.hold = green..green;
         }
-        let end = (self.hold.end + Self::COST).min(green + Self::MOST);
+        let end = (self.hold.end + Self::COST).min(green + Self::MAX_COST);
         self.cost += end - self.hold.end;
         self.hold.end = end;
         self.presses = self.presses.saturating_add(1);
@@ -83,8 +83,8 @@ mod tests {
         let mut fouls = Fouls::default();
         for stop in lights.stops().take(2) {
             assert!((0..5).all(|_| !fouls.judge(lights, stop.red)));
-            assert_eq!(fouls.held_for(stop.green), Some(Fouls::MOST));
+            assert_eq!(fouls.held_for(stop.green), Some(Fouls::MAX_COST));
         }
-        assert_eq!((fouls.presses(), fouls.cost()), (10, 2 * Fouls::MOST));
+        assert_eq!((fouls.presses(), fouls.cost()), (10, 2 * Fouls::MAX_COST));
     }
 }

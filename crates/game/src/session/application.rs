@@ -91,10 +91,10 @@ impl Application for Game {
                 }
             }
             Change::WasDeaf(span) => {
-                self.with_rounds(room, |it, context, _| it.extend_deadlines(span, context))
+                self.with_rounds(room, |rounds, context, _| rounds.extend_deadlines(span, context))
             }
             Change::Signed(statement, signed_by) => {
-                self.play(room, |it, _, _| it.sign(statement, signed_by));
+                self.run_rounds(room, |rounds, _, _| rounds.sign(statement, signed_by));
             }
             Change::Stopping => self.reveal(room, None),
             Change::Leaving(link) => replication.flush_reliably(link, view.role, out),
@@ -178,9 +178,9 @@ impl Game {
     }
 
     /// As the host: compares states with a guest that has arrived. If a newcomer makes the game crowded, closes the
-    /// door. That keeps places free for the players whom the host invites anew.
+    /// door. That keeps places free for the players whom the host invites again.
     fn admit(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
-        self.with_rounds(room, |it, context, _| it.record_arrival(link, context));
+        self.with_rounds(room, |rounds, context, _| rounds.record_arrival(link, context));
         let (view, out) = room.split();
         let holds_pause = self.rounds.holds_pause(self.replication.state());
         self.replication.expect_news(link, was_member, holds_pause, &view);

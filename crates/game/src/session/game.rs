@@ -37,7 +37,7 @@ impl Game {
     pub(super) fn act(&mut self, room: &mut Room, action: Action) {
         match action {
             Action::Press { direction, at } => {
-                self.play(room, |rounds, context, _| rounds.press(direction, at, context));
+                self.run_rounds(room, |rounds, context, _| rounds.press(direction, at, context));
             }
             Action::Control(control) => self.handle_control(room, control),
             Action::Busy(is_busy) => self.set_busy(is_busy),
@@ -86,7 +86,9 @@ impl Game {
             | Control::EndMatch
             | Control::CloseDoor(_)
             | Control::Settings(_) => {
-                self.play(room, |it, context, out| it.handle_control(&control, context, out));
+                self.run_rounds(room, |rounds, context, out| {
+                    rounds.handle_control(&control, context, out)
+                });
             }
         }
     }
@@ -105,7 +107,7 @@ impl Game {
     }
 
     /// Lets the rounds act, and routes their events.
-    pub(super) fn play<E: IntoIterator<Item = rounds::Event>>(
+    pub(super) fn run_rounds<E: IntoIterator<Item = rounds::Event>>(
         &mut self,
         room: &mut Room,
         act: impl FnOnce(&mut Rounds, &rounds::Context, &mut Outbox) -> E,
@@ -115,7 +117,7 @@ impl Game {
 
     /// Lets the rounds do all that is due.
     pub(super) fn advance_rounds(&mut self, room: &mut Room) {
-        self.with_rounds(room, |it, context, _| it.expire(context));
+        self.with_rounds(room, |rounds, context, _| rounds.expire(context));
         while let Some(event) = self.with_rounds(room, Rounds::poll) {
             self.route_rounds(room, event);
         }
@@ -123,14 +125,15 @@ impl Game {
 
     /// Reveals this player's hidden presses of all rounds but one.
     pub(super) fn reveal(&mut self, room: &mut Room, except: Option<RoundId>) {
-        while let Some(event) = self.with_rounds(room, |it, context, _| it.reveal(except, context))
+        while let Some(event) =
+            self.with_rounds(room, |rounds, context, _| rounds.reveal(except, context))
         {
             self.route_rounds(room, event);
         }
     }
 
     pub(super) fn call_again(&mut self, room: &mut Room) {
-        self.play(room, |it, context, _| it.call_again(context));
+        self.run_rounds(room, |rounds, context, _| rounds.call_again(context));
     }
 
     /// As the host: tells a guest that the scores are final, if they are.

@@ -53,13 +53,19 @@ impl Game {
             }
             Message::Presence { pause, players } => self.rounds.receive_votes(*pause, players),
             Message::Vote { pause, vote } => {
-                self.play(room, |it, context, _| it.receive_vote(link, *pause, *vote, context));
+                self.run_rounds(room, |rounds, context, _| {
+                    rounds.receive_vote(link, *pause, *vote, context)
+                });
             }
             Message::Gesture(gesture) => {
-                self.play(room, |it, context, _| it.receive_gesture(link, *gesture, context));
+                self.run_rounds(room, |rounds, context, _| {
+                    rounds.receive_gesture(link, *gesture, context)
+                });
             }
             Message::Gestures(gestures) => {
-                self.play(room, |it, context, _| it.receive_gestures(gestures, context));
+                self.run_rounds(room, |rounds, context, _| {
+                    rounds.receive_gestures(gestures, context)
+                });
             }
             // The room handles all others.
             _ => {}
@@ -78,8 +84,8 @@ impl Game {
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
-                self.with_rounds(room, |it, context, _| {
-                    it.receive_seal_hash(link, round, hash, context);
+                self.with_rounds(room, |rounds, context, _| {
+                    rounds.receive_seal_hash(link, round, hash, context);
                 });
             }
             (Notice::FinalScores { hash, .. }, Relation::Host) => {
@@ -153,13 +159,13 @@ impl Game {
         let is_waking = room.is_waking();
         let (view, out) = room.split();
         let must_call_again =
-            self.replication.screen_guests(origin, delta, is_waking, &view, out)?;
-        // A catch-up may come from a parted group. Of that group's stage and this host's, the merge keeps the greater.
+            self.replication.screen_from_guest(origin, delta, is_waking, &view, out)?;
+        // A catch-up may come from a partitioned group. Of that group's stage and this host's, the merge keeps the greater.
         let lesser_stage = (origin.delivery == Delivery::CatchUp)
             .then(|| delta.stage.as_ref().min(self.replication.state().stage()).cloned());
         let is_refuted = room.merge_received(self, origin.link, delta).is_err();
         if let Some(other) = lesser_stage {
-            self.play(room, |it, context, _| it.join_groups(other.as_ref(), context));
+            self.run_rounds(room, |rounds, context, _| rounds.join_groups(other.as_ref(), context));
         }
         if must_call_again {
             self.call_again(room);
@@ -171,7 +177,7 @@ impl Game {
     fn merge_from_host(&mut self, room: &mut Room, link: LinkId, delta: &mut Delta) -> bool {
         let mut has_lied = room.screen_from_host(self.state(), delta);
         let (view, out) = room.split();
-        has_lied |= self.replication.screen_hosts(delta, &view);
+        has_lied |= self.replication.screen_from_host(delta, &view);
         if has_lied {
             view.peers.report(link, RefusalReason::Impossible, out);
         }

@@ -170,7 +170,7 @@ impl Replication {
                 return changes;
             }
             self.replicated.state().complete(&mut changes);
-            for (_, guest) in self.remotes.iter_mut().filter(|&(&id, _)| from != Some(id)) {
+            for (_, guest) in self.remotes.iter_mut().filter(|&(&link, _)| from != Some(link)) {
                 guest.deltas.extend(&changes);
             }
         }
@@ -182,16 +182,16 @@ impl Replication {
         let players = if view.role.is_host() { view.presence().players().len() } else { 0 };
         let interval = live_interval(players);
         let state = self.replicated.state();
-        for (&id, remote) in self.remotes.iter_mut() {
+        for (&link, remote) in self.remotes.iter_mut() {
             let due = remote.deltas.take_due(view.now, interval);
             if let Some(at) = due.rest_at {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
-                out.send_delta(id, remote.features.readable(state.delta(&keys)));
+                out.send_delta(link, remote.features.readable(state.delta(&keys)));
             }
             if let Some(keys) = due.live {
-                live_counts::send(id, state, keys.as_slice(), out);
+                live_counts::send(link, state, keys.as_slice(), out);
             }
         }
         if view.role.is_host() {
@@ -207,10 +207,10 @@ impl Replication {
 
     /// Sends all of a link's queued changes on the control channel, before the link is closed. Adds the counts of the
     /// running round, since the last second's live messages may be lost. A guest adds only its own counts.
-    pub(super) fn flush_reliably(&mut self, id: LinkId, role: Role, out: &mut Outbox) {
+    pub(super) fn flush_reliably(&mut self, link: LinkId, role: Role, out: &mut Outbox) {
         let state = self.replicated.state();
         let (Some(remote), Relation::Host | Relation::Guest) =
-            (self.remotes.get_mut(&id), role.relation_to(id))
+            (self.remotes.get_mut(&link), role.relation_to(link))
         else {
             return;
         };
@@ -219,17 +219,17 @@ impl Replication {
             let counts = state.section(Section::Counts(span.round));
             keys.extend(&counts.written_by(&|player| role.is_host() || player == self.me));
         }
-        out.send_delta(id, remote.features.readable(state.delta(&keys)));
+        out.send_delta(link, remote.features.readable(state.delta(&keys)));
     }
 }
 
 /// Links.
 impl Replication {
-    pub(super) fn add(&mut self, id: LinkId, view: &View) {
-        let Some(peer) = view.peers.get(id) else { return };
+    pub(super) fn add(&mut self, link: LinkId, view: &View) {
+        let Some(peer) = view.peers.get(link) else { return };
         let deltas = DeltaQueue::new(view.now);
         self.remotes.insert(
-            id,
+            link,
             Remote {
                 player: peer.player(),
                 features: peer.features(),
@@ -239,14 +239,14 @@ impl Replication {
         );
     }
 
-    pub(super) fn record_feature(&mut self, id: LinkId, feature: Feature) {
-        if let Some(remote) = self.remotes.get_mut(&id) {
+    pub(super) fn record_feature(&mut self, link: LinkId, feature: Feature) {
+        if let Some(remote) = self.remotes.get_mut(&link) {
             remote.features = remote.features.with(feature);
         }
     }
 
-    pub(super) fn remove(&mut self, id: LinkId) {
-        self.remotes.remove(&id);
+    pub(super) fn remove(&mut self, link: LinkId) {
+        self.remotes.remove(&link);
     }
 
     /// This player hosts from now on.
@@ -257,9 +257,9 @@ impl Replication {
     /// Called when this player has stepped down, before it tells its guests. Guests accept counts only from their host,
     /// so the counts are flushed now. A last delta then tells the guests the new term.
     pub(super) fn end_hosting(&mut self, role: Role, out: &mut Outbox) {
-        let guests = self.remotes.keys().copied().filter(|&id| role != Role::Guest(id));
-        for id in guests.collect::<Vec<_>>() {
-            self.flush_reliably(id, Role::Host, out);
+        let guests = self.remotes.keys().copied().filter(|&link| role != Role::Guest(link));
+        for link in guests.collect::<Vec<_>>() {
+            self.flush_reliably(link, Role::Host, out);
         }
         let mut changes = Changes { stage: true, ..Changes::default() };
         self.state().complete(&mut changes);
@@ -267,17 +267,17 @@ impl Replication {
     }
 
     /// This player follows the host on a link. A former host may no longer relay the entries of others.
-    pub(super) fn follow(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
-        if let Some(host) = self.remotes.get_mut(&id) {
+    pub(super) fn follow(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
+        if let Some(host) = self.remotes.get_mut(&link) {
             host.deltas.retain_written_by(self.me);
             host.anti_entropy.set_catching_up(false);
         }
-        self.send_digest(now, id, out);
+        self.send_digest(now, link, out);
     }
 
     /// As the host: sends a new member the game along with its membership. A member may have to host at any moment.
-    pub(super) fn welcome(&mut self, id: LinkId, view: &View) {
-        let (Some(guest), Some(peer)) = (self.remotes.get_mut(&id), view.peers.get(id)) else {
+    pub(super) fn welcome(&mut self, link: LinkId, view: &View) {
+        let (Some(guest), Some(peer)) = (self.remotes.get_mut(&link), view.peers.get(link)) else {
             return;
         };
         for section in [Section::Stage, Section::Members, Section::Profiles] {
@@ -307,14 +307,14 @@ impl Replication {
         }
     }
 
-    pub(super) fn set_congested(&mut self, id: LinkId, is_congested: bool) {
-        if let Some(remote) = self.remotes.get_mut(&id) {
+    pub(super) fn set_congested(&mut self, link: LinkId, is_congested: bool) {
+        if let Some(remote) = self.remotes.get_mut(&link) {
             remote.deltas.set_congested(is_congested);
         }
     }
 
-    pub(super) fn is_congested(&self, id: LinkId) -> bool {
-        self.remotes.get(&id).is_some_and(|remote| remote.deltas.is_congested())
+    pub(super) fn is_congested(&self, link: LinkId) -> bool {
+        self.remotes.get(&link).is_some_and(|remote| remote.deltas.is_congested())
     }
 }
 

@@ -131,7 +131,7 @@ pub(super) struct Rounds {
     finality: Finality,
     votes: Votes,
     gestures: Gestures,
-    /// As the host: its last meeting with a parted group.
+    /// As the host: its last meeting with a partitioned group.
     meeting: Option<Meeting>,
     /// How many stages this player has called since it became the host.
     step: u32,
@@ -190,7 +190,7 @@ impl Rounds {
         let direction = rules::direction(key, record.settings, since_start);
         rhythm.press(key, pressed_at);
         let page_age = pressed_at.saturating_since(self.loaded_at);
-        if !writer.has_room_for(direction, state, since_start, page_age) {
+        if !writer.has_capacity_for(direction, state, since_start, page_age) {
             return None;
         }
         if at + limits::HIDDEN_FINISH < span.ends_at {

@@ -102,8 +102,8 @@ fn a_player_may_send_counts_of_its_present_and_former_incarnations_only() {
 #[test]
 fn a_guest_passes_on_no_more_presses_than_hands_can_make() {
     let second = GameTime::from_micros(1_000_000);
-    let most = PRESSES_PER_SECOND + PRESS_BURST;
-    for (positive, is_admitted) in [(most, true), (most + 1, false)] {
+    let max_presses = PRESSES_PER_SECOND + PRESS_BURST;
+    for (positive, is_admitted) in [(max_presses, true), (max_presses + 1, false)] {
         let count =
             Count { replica: replica(3, 0), positive, negative: 0, elements: Default::default() };
         assert_eq!(admitted(second, vec![count]) == [count], is_admitted, "{positive}");
@@ -128,7 +128,7 @@ fn round_delta(round: RoundDelta) -> Delta {
 
 /// With the seal alone, the host would declare a result without that player's presses.
 #[test]
-fn a_count_that_seems_too_fast_is_left_out_together_with_its_seal() {
+fn a_count_that_seems_too_fast_is_dropped_together_with_its_seal() {
     let [fast, slow] = [3, 4].map(|player| replica(player, 0));
     let seal = |replica| Seal { replica, unused: 1, element: Element::default() };
     let delta = |counts, seals| round_delta(RoundDelta { counts, seals, ..RoundDelta::new(ROUND) });
@@ -170,7 +170,7 @@ fn counts_are_of_rounds_that_have_begun() {
     assert_eq!(answer, [Ok(true), Ok(true), Ok(false)], "the guest has only answered");
 }
 
-/// A guest that comes back from a parted group brings members of it, and knows whom its host removed.
+/// A guest that comes back from a partitioned group brings members of it, and knows whom its host removed.
 #[test]
 fn a_guest_brings_entries_of_members_only() {
     let brought = Member { player: replica(5, 0).player, seat: 4, request: None };

@@ -133,10 +133,10 @@ impl Clients {
         self.offline.remove(&client);
     }
 
-    /// Parts the network: from now on no message passes between `group` and the other clients. All of them still reach
+    /// Partitions the network: from now on no message passes between `group` and the other clients. All of them still reach
     /// the signalling server. An empty group ends the partition.
     pub fn part(&mut self, group: &[usize]) {
-        self.parted = group.iter().copied().collect();
+        self.partitioned = group.iter().copied().collect();
     }
 
     /// Cuts the path between two clients, until ICE is restarted on their link.

@@ -82,14 +82,15 @@ impl Clients {
         })
     }
 
-    fn is_parted(&self, client: usize, link: LinkId) -> bool {
-        let crosses = |other| self.parted.contains(&other) != self.parted.contains(&client);
-        !self.parted.is_empty() && self.loopback.peer(client, link).is_some_and(crosses)
+    fn is_partitioned(&self, client: usize, link: LinkId) -> bool {
+        let crosses =
+            |other| self.partitioned.contains(&other) != self.partitioned.contains(&client);
+        !self.partitioned.is_empty() && self.loopback.peer(client, link).is_some_and(crosses)
     }
 
     fn send(&mut self, client: usize, link: LinkId, channel: Channel, mut bytes: Vec<u8>) {
         let is_cut = self.is_cut(client, link)
-            || self.is_parted(client, link)
+            || self.is_partitioned(client, link)
             || self.offline.contains(&client);
         let record = &mut self.clients[client];
         protocol::wire::decode(&bytes, false).expect("a session sends what it can read");

@@ -16,7 +16,7 @@ fn assert_at_result(clients: &Clients, what: &str) {
     }
 }
 
-/// It was next in line, so it takes the host's place until it meets the host.
+/// It was next in the line of succession, so it takes the host's place until it meets the host.
 #[test]
 fn a_phone_that_slept_through_the_start_of_a_round_does_not_start_it_again() {
     for mut clients in [Clients::connected(4), at_result(4)] {

@@ -58,7 +58,7 @@ fn a_link_whose_path_dies_goes_on_after_a_restart_of_ice() {
         clients.forget(guest);
         clients.cut_path(host, guest);
         clients.pass(10 * SECOND);
-        assert_eq!(clients.link(guest, host), link, "the link was made anew");
+        assert_eq!(clients.link(guest, host), link, "the link was made again");
         assert_eq!(clients.snapshot(guest).connection, CONNECTED);
         let changed = |event: &Event| matches!(event, Event::HostChanged { .. });
         assert!(!clients.events(guest).iter().any(changed), "the host changed");

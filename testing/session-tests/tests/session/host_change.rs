@@ -317,7 +317,7 @@ fn a_host_that_was_away_for_a_moment_hosts_again_after_the_round_but_not_each_ti
     }
 }
 
-/// The first in line vanishes together with the host, so another player claims later.
+/// The first in the line of succession vanishes together with the host, so another player claims later.
 #[test]
 fn a_host_that_is_reloaded_hosts_again_whoever_has_taken_its_place() {
     let mut clients = Clients::connected(4);

@@ -96,9 +96,9 @@ fn bytes_a_press(players: usize) -> f64 {
 
 #[test]
 fn a_press_takes_few_bytes() {
-    for (players, most) in [(2, 12.0), (8, 8.0), (100, 4.0)] {
+    for (players, max_bytes) in [(2, 12.0), (8, 8.0), (100, 4.0)] {
         let bytes = bytes_a_press(players);
-        assert!(bytes < most, "{players} players: {bytes:.1} bytes");
+        assert!(bytes < max_bytes, "{players} players: {bytes:.1} bytes");
     }
 }
 

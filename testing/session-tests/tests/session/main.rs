@@ -13,7 +13,7 @@ mod idle_traffic;
 mod live_delivery;
 mod live_pace;
 mod meetings;
-mod parted_groups;
+mod partitioned_groups;
 mod party;
 mod party_balance;
 mod pauses;

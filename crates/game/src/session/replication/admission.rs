@@ -40,9 +40,9 @@ impl Replication {
         view: &View,
     ) -> Result<Origin, RefusalReason> {
         let is_from_host = view.role.host_link() == Some(link);
-        let most_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
+        let max_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
         let remote = self.remotes.get_mut(&link);
-        let delivery = remote.and_then(|it| it.anti_entropy.record_push(is_last, most_parts));
+        let delivery = remote.and_then(|it| it.anti_entropy.record_push(is_last, max_parts));
         let delivery = delivery.ok_or(RefusalReason::OutOfPlace)?;
         Ok(Origin {
             link,
@@ -53,7 +53,7 @@ impl Replication {
 
     /// As a guest: leaves out of the host's delta the game's entries that can't be true. Returns whether the host is to
     /// blame for any.
-    pub(crate) fn screen_hosts(&mut self, delta: &mut Delta, view: &View) -> bool {
+    pub(crate) fn screen_from_host(&mut self, delta: &mut Delta, view: &View) -> bool {
         let game_time = (view.clock.samples() > 0).then(|| view.clock.shared(view.now));
         let belief = Belief { held: self.replicated.state(), game_time, now: view.now };
         belief.admit(delta, &mut self.numbers)
@@ -63,7 +63,7 @@ impl Replication {
     /// stage once more after the merge, or why the guest is to blame.
     ///
     /// A catch-up delta may hold what a partitioned group did. The incumbent drops its removals of connected players.
-    pub(crate) fn screen_guests(
+    pub(crate) fn screen_from_guest(
         &mut self,
         Origin { link, delivery, meets_incumbent }: Origin,
         delta: &mut Delta,
@@ -77,7 +77,7 @@ impl Replication {
                 self.leave_out_lone_stage(delta, view.peers.has_any_besides(guest.player()));
             delta.removals.retain(|it| !(meets_incumbent && view.presence().contains(it.player)));
         }
-        if !self.admit_guests(link, delta, delivery, is_waking, view, out)? {
+        if !self.admit_from_guest(link, delta, delivery, is_waking, view, out)? {
             *delta = Delta::default();
         }
         // The guest chose its stage's tag. If that tag also belonged to another roster, guests that still hold that
@@ -89,9 +89,9 @@ impl Replication {
 
     /// As the host: leaves out of a guest's delta what the guest may not write. Returns whether the rest may be
     /// merged, or why the guest is to blame.
-    pub(super) fn admit_guests(
+    pub(super) fn admit_from_guest(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         delta: &mut Delta,
         delivery: Delivery,
         is_waking: bool,
@@ -99,7 +99,7 @@ impl Replication {
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
         let held = self.replicated.state();
-        let Some((peer, term)) = view.peers.get(id).zip(held.host_term()) else {
+        let Some((peer, term)) = view.peers.get(link).zip(held.host_term()) else {
             return Ok(false);
         };
         let now = view.clock.latest(view.now);
@@ -121,12 +121,14 @@ impl Replication {
         match guard.admit(delta, delivery) {
             Ok(()) => {}
             // An honest guest that has followed another host may report what this host has yet to learn.
-            Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(id) => return Ok(false),
+            Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(link) => {
+                return Ok(false);
+            }
             // The peer hosts too, and forwards its guests' entries until it learns of this host's term.
             Err(_) if peer.claims_to_host() => return Ok(false),
             // The peer may have become the host. Its claim comes on the control channel, which may be slower.
             Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
-                view.peers.report(id, reason, out);
+                view.peers.report(link, reason, out);
                 return Ok(false);
             }
             Err(reason) => return Err(reason),
@@ -144,12 +146,13 @@ impl Replication {
     /// alone while this host had other guests or a held pause, the stages of that term do not count.
     pub(crate) fn expect_news(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         was_member: bool,
         holds_pause: bool,
         view: &View,
     ) {
-        let (Some(remote), Some(guest)) = (self.remotes.get_mut(&id), view.peers.get(id)) else {
+        let (Some(remote), Some(guest)) = (self.remotes.get_mut(&link), view.peers.get(link))
+        else {
             return;
         };
         let Some(Claim { term, .. }) = guest.claim() else { return };

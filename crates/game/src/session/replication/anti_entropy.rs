@@ -107,7 +107,7 @@ impl AntiEntropy {
     }
 
     /// As a guest in a large game: whether to pull the running round's counts now. If so, restarts the interval.
-    pub(crate) fn take_counts(&mut self, now: Instant) -> bool {
+    pub(crate) fn try_pull_counts(&mut self, now: Instant) -> bool {
         let is_due =
             !self.is_pulling && self.counts_at.is_none_or(|at| at + limits::COUNTS_INTERVAL <= now);
         if is_due {
@@ -125,9 +125,9 @@ impl AntiEntropy {
 
     /// Records a push. Returns its kind of delivery, or `None` if no pull is pending or there are too many parts. The
     /// last part completes the pull, and with it a catch-up.
-    pub(crate) fn record_push(&mut self, is_last: bool, most_parts: u32) -> Option<Delivery> {
+    pub(crate) fn record_push(&mut self, is_last: bool, max_parts: u32) -> Option<Delivery> {
         self.parts += 1;
-        if !self.is_pulling || self.parts > most_parts {
+        if !self.is_pulling || self.parts > max_parts {
             return None;
         }
         let delivery = if self.is_catching_up { Delivery::CatchUp } else { Delivery::Answer };
@@ -240,7 +240,7 @@ mod tests {
         let mut digests = |number: u32| (0..number).any(|_| peer.record_lead(true));
         assert!(!digests(limits::DIGESTS_AHEAD - 1));
         assert!(digests(1));
-        assert!(!digests(limits::DIGESTS_AHEAD - 1), "it begins anew");
+        assert!(!digests(limits::DIGESTS_AHEAD - 1), "it begins again");
         peer.record_lead(false);
         assert!(!peer.record_lead(true));
     }
@@ -261,7 +261,7 @@ mod tests {
     fn counts_are_not_asked_for_while_a_pull_waits() {
         let mut peer = AntiEntropy::default();
         peer.start_pull();
-        assert!(!peer.take_counts(START));
+        assert!(!peer.try_pull_counts(START));
     }
 
     #[test]

@@ -43,16 +43,21 @@ impl Replication {
     }
 
     /// Whether the peer of a link has said that it holds the present state.
-    pub(crate) fn is_equal_to(&self, id: LinkId) -> bool {
-        self.remotes.get(&id).is_some_and(|remote| remote.anti_entropy.has_heard())
+    pub(crate) fn is_equal_to(&self, link: LinkId) -> bool {
+        self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.has_heard())
     }
 
     /// Whether a checksum or a digest is due on a link.
-    pub(crate) fn is_comparison_due(&mut self, id: LinkId, view: &View, out: &mut Outbox) -> bool {
-        if view.role.relation_to(id) == Relation::Other {
+    pub(crate) fn is_comparison_due(
+        &mut self,
+        link: LinkId,
+        view: &View,
+        out: &mut Outbox,
+    ) -> bool {
+        if view.role.relation_to(link) == Relation::Other {
             return false;
         }
-        let Some(remote) = self.remotes.get_mut(&id) else { return false };
+        let Some(remote) = self.remotes.get_mut(&link) else { return false };
         let guest = if view.role.is_host() { remote.player } else { self.me };
         let offset = if has_many(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
         let due = remote.anti_entropy.next_comparison(view.now, offset);
@@ -61,16 +66,16 @@ impl Replication {
     }
 
     /// Sends a checksum, or a digest if more than counts differed the last time.
-    pub(crate) fn compare(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
-        let remote = self.remotes.get_mut(&id).filter(|remote| remote.anti_entropy.is_near());
-        let Some(remote) = remote else { return self.send_digest(now, id, out) };
+    pub(crate) fn compare(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
+        let remote = self.remotes.get_mut(&link).filter(|remote| remote.anti_entropy.is_near());
+        let Some(remote) = remote else { return self.send_digest(now, link, out) };
         remote.anti_entropy.record_summary_sent(now);
-        out.send(id, Message::Checksum(self.replicated.checksum()));
+        out.send(link, Message::Checksum(self.replicated.checksum()));
     }
 
-    pub(crate) fn send_digest(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
-        out.send(id, Message::Digest(self.replicated.digest().clone()));
-        if let Some(remote) = self.remotes.get_mut(&id) {
+    pub(crate) fn send_digest(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
+        out.send(link, Message::Digest(self.replicated.digest().clone()));
+        if let Some(remote) = self.remotes.get_mut(&link) {
             remote.anti_entropy.record_summary_sent(now);
         }
     }
@@ -79,26 +84,26 @@ impl Replication {
     /// which the peer learns what to pull. That does not postpone the next comparison.
     pub(crate) fn receive_checksum(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         theirs: Checksum,
         view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
         let ours = self.replicated.checksum();
         if ours.rest != theirs.rest {
-            out.send(id, Message::Digest(self.replicated.digest().clone()));
-            self.remotes.get_mut(&id)?.anti_entropy.record_peers_change();
+            out.send(link, Message::Digest(self.replicated.digest().clone()));
+            self.remotes.get_mut(&link)?.anti_entropy.record_peers_change();
             return None;
         }
         let round = if ours.counts == theirs.counts { None } else { self.state().round_span() };
         let differing = round.map(|span| Section::Counts(span.round));
-        self.pull(id, [ours, theirs], differing.into_iter().collect(), view, out)
+        self.pull(link, [ours, theirs], differing.into_iter().collect(), view, out)
     }
 
     /// The peer says what it holds in each section.
     pub(crate) fn receive_digest(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         digest: &Digest,
         view: &View,
         out: &mut Outbox,
@@ -106,26 +111,26 @@ impl Replication {
         let ours = self.replicated.checksum();
         let theirs = self.replicated.checksum_of(digest);
         let differing = self.replicated.differing_from(digest);
-        self.pull(id, [ours, theirs], differing, view, out)
+        self.pull(link, [ours, theirs], differing, view, out)
     }
 
     /// Records a comparison with a host or a guest, and pulls the differing sections that this peer may write. A guest
     /// that has been ahead of its host for too long starts over instead.
     fn pull(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         [ours, theirs]: [Checksum; 2],
         mut sections: Vec<Section>,
         view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
-        let relation = view.role.relation_to(id);
+        let relation = view.role.relation_to(link);
         let state = self.replicated.state();
         let is_alone = self.remotes.len() == 1;
         if relation == Relation::Other {
             return None;
         }
-        let peer = &mut self.remotes.get_mut(&id)?.anti_entropy;
+        let peer = &mut self.remotes.get_mut(&link)?.anti_entropy;
         peer.record_summary_received(ours == theirs, ours.rest == theirs.rest);
         if is_alone {
             peer.catch_up_alone();
@@ -143,7 +148,7 @@ impl Replication {
         if is_host
             && has_many(view.presence())
             && running.is_some_and(|it| sections.contains(&it))
-            && !peer.take_counts(view.now)
+            && !peer.try_pull_counts(view.now)
         {
             sections.retain(|&section| Some(section) != running);
         }
@@ -164,7 +169,7 @@ impl Replication {
             // ask everybody for everything: another player may know more of a reloaded player's earlier
             // incarnation.
             out.send(
-                id,
+                link,
                 Message::Pull { sections, everything: is_trusted || !state.is_in_round() },
             );
         }
@@ -175,7 +180,7 @@ impl Replication {
     /// invite code. Any member is answered: a new host may pull before this player follows it, and won't ask again.
     pub(crate) fn answer(
         &self,
-        id: LinkId,
+        link: LinkId,
         sections: &[Section],
         everything: bool,
         view: &View,
@@ -183,8 +188,8 @@ impl Replication {
         let state = self.state();
         let remote = self
             .remotes
-            .get(&id)
-            .filter(|it| state.is_member(it.player) || view.role.host_link() == Some(id))?;
+            .get(&link)
+            .filter(|it| state.is_member(it.player) || view.role.host_link() == Some(link))?;
         let mut keys = Changes::default();
         for &section in sections.iter().take(SECTIONS_IN_PULL) {
             keys.extend(&state.section(section));
@@ -206,12 +211,12 @@ impl Replication {
     }
 
     /// As the host: whether a guest may know what this host does not, and has not said it yet.
-    pub(crate) fn is_catching_up(&self, id: LinkId) -> bool {
-        self.remotes.get(&id).is_some_and(|remote| remote.anti_entropy.is_catching_up())
+    pub(crate) fn is_catching_up(&self, link: LinkId) -> bool {
+        self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.is_catching_up())
     }
 
-    pub(crate) fn set_catching_up(&mut self, id: LinkId, is_catching_up: bool) {
-        if let Some(remote) = self.remotes.get_mut(&id) {
+    pub(crate) fn set_catching_up(&mut self, link: LinkId, is_catching_up: bool) {
+        if let Some(remote) = self.remotes.get_mut(&link) {
             remote.anti_entropy.set_catching_up(is_catching_up);
         }
     }

@@ -1,6 +1,6 @@
 //! The times at which a round was first called on this page.
 //!
-//! Two parted groups may play the same round at different times. When they meet, one stage replaces the other. Each
+//! Two partitioned groups may play the same round at different times. When they meet, one stage replaces the other. Each
 //! player still plays at the times of its own group, so that nobody's round is cut short or prolonged.
 
 use core::time::Duration;

@@ -56,7 +56,14 @@ fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
     let link = owners.room.link(1);
     let (replication, view) = owners.replication();
     let admit = |it: &mut Replication, mut delta| {
-        it.admit_guests(link, &mut delta, Delivery::Control, false, &view, &mut Outbox::default())
+        it.admit_from_guest(
+            link,
+            &mut delta,
+            Delivery::Control,
+            false,
+            &view,
+            &mut Outbox::default(),
+        )
     };
     assert_eq!(admit(replication, renaming(1)), Ok(true));
     assert_eq!(admit(replication, renaming(2)), Err(RefusalReason::ForeignProfile));

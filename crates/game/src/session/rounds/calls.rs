@@ -34,12 +34,12 @@ impl Rounds {
             Control::Ready(false) => self.vote(Vote::NotReady, context, out),
             Control::Hold => self.vote(Vote::Hold, context, out),
             Control::React(reaction) => self.react(reaction, context).into_iter().collect(),
-            _ => self.control(control, context).into_iter().collect(),
+            _ => self.call_requested(control, context).into_iter().collect(),
         }
     }
 
     /// Calls the stage that a control asks for, if any. A click that comes too late changes nothing.
-    pub(super) fn control(&mut self, control: &Control, context: &Context) -> Option<Event> {
+    pub(super) fn call_requested(&mut self, control: &Control, context: &Context) -> Option<Event> {
         let state = context.state();
         let presence = context.presence();
         let now = context.game_time();
@@ -79,7 +79,7 @@ impl Rounds {
         None
     }
 
-    /// Lets latecomers into the round that is counted down, and a parted group into the round that runs.
+    /// Lets latecomers into the round that is counted down, and a partitioned group into the round that runs.
     pub(super) fn amend_round(&mut self, span: Span, context: &Context) -> Option<Event> {
         let record = match context.game_time() {
             _ if !context.role.is_host() => None,

@@ -121,7 +121,7 @@ impl Finality {
             return None;
         };
         if self.shown.as_ref().is_none_or(|shown| shown.version != context.replication.version()) {
-            self.shown = Some(self.look(record, context));
+            self.shown = Some(self.summarise(record, context));
         }
         let shown = self.shown.as_ref()?;
         let is_new = self.declared != Some(shown.hash) && shown.may_be_declared(context, out);
@@ -132,17 +132,17 @@ impl Finality {
         if self.recorded.replace(hash) != Some(hash) {
             self.corrections.record(context.state());
         }
-        let has_news = self.gaps.judge(context) || is_new;
+        let has_news = self.gaps.mark_complete(context) || is_new;
         (has_news && context.role.is_host()).then_some(Event::Declared)
     }
 
-    fn look(&mut self, record: &StageRecord, context: &Context) -> Shown {
+    fn summarise(&mut self, record: &StageRecord, context: &Context) -> Shown {
         let state = context.state();
         let scores = Scores::of(context.state());
         let rounds =
             (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
         let mut rounds = rounds.filter(|&round| record.has_result(round));
-        self.gaps.find(rounds.clone(), state);
+        self.gaps.find_open(rounds.clone(), state);
         let round = rounds.next_back();
         let known = self.shown.as_ref().map(|shown| shown.last).filter(|&(it, _)| it == round);
         let players = round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
@@ -168,7 +168,7 @@ impl Shown {
     /// Whether this page may decide that these scores are final, and it is time.
     fn may_be_declared(&self, context: &Context, out: &mut Outbox) -> bool {
         match context.role {
-            Role::Host => !self.may_be_parted(context) && !self.awaits_counts(context, out),
+            Role::Host => !self.may_be_partitioned(context) && !self.awaits_counts(context, out),
             // An older host declares nothing, so its guest judges by what it can see.
             Role::Guest(link) => {
                 context.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
@@ -199,7 +199,7 @@ impl Shown {
     }
 
     /// Whether the players who vanished without a seal may have played on as a group of their own.
-    fn may_be_parted(&self, context: &Context) -> bool {
+    fn may_be_partitioned(&self, context: &Context) -> bool {
         let presence = context.presence();
         let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
         let left = absent.clone().filter(|&&player| presence.has_left(player)).count();

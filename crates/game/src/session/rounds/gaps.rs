@@ -47,7 +47,7 @@ impl Gaps {
     }
 
     /// Finds the open counts of these rounds, which are in order.
-    pub(super) fn find(&mut self, rounds: impl Iterator<Item = RoundId>, state: &GameState) {
+    pub(super) fn find_open(&mut self, rounds: impl Iterator<Item = RoundId>, state: &GameState) {
         self.open.clear();
         for round in rounds {
             for player in self.players(round, state) {
@@ -58,7 +58,7 @@ impl Gaps {
     }
 
     /// Marks the counts that this page knows to be complete. Returns whether that changed anything.
-    pub(super) fn judge(&mut self, context: &Context) -> bool {
+    pub(super) fn mark_complete(&mut self, context: &Context) -> bool {
         let host = context.role.host_link().and_then(|link| context.peers.get(link));
         let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
         // A host announces its features after its final scores, so it may only have seemed older.

@@ -55,7 +55,7 @@ impl Gestures {
     }
 
     /// Queues a gesture for sending. A warm-up replaces the player's previous one. A full queue drops the gesture.
-    fn keep(&mut self, player: PlayerId, gesture: Gesture) {
+    fn enqueue(&mut self, player: PlayerId, gesture: Gesture) {
         if matches!(gesture, Gesture::WarmUp { .. }) {
             self.waiting.retain(|&(other, held)| {
                 other != player || !matches!(held, Gesture::WarmUp { .. })
@@ -93,11 +93,11 @@ impl Rounds {
     /// As the host: a guest shows a gesture.
     pub(crate) fn receive_gesture(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         gesture: Gesture,
         context: &Context,
     ) -> Option<Event> {
-        self.pass_on(context.peers.get(id)?.player(), gesture, context)
+        self.pass_on(context.peers.get(link)?.player(), gesture, context)
     }
 
     /// The host reports gestures of others.
@@ -118,7 +118,7 @@ impl Rounds {
         if !is_allowed(player, gesture, context) {
             return None;
         }
-        self.gestures.keep(player, gesture);
+        self.gestures.enqueue(player, gesture);
         self.gestures.show(player, gesture)
     }
 
@@ -149,8 +149,8 @@ impl Rounds {
             }
         } else if context.role.is_host() {
             let message = Message::Gestures(gestures);
-            for id in context.peers.links() {
-                out.send_live(id, &message);
+            for link in context.peers.links() {
+                out.send_live(link, &message);
             }
         }
     }
@@ -179,12 +179,12 @@ mod tests {
         for (player, gesture) in
             [(ana, warm_up(1)), (ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))]
         {
-            gestures.keep(player, gesture);
+            gestures.enqueue(player, gesture);
         }
         let waiting = [(ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))];
         assert_eq!(gestures.waiting, waiting);
         for _ in 0..3 * PLAYERS {
-            gestures.keep(ben, react);
+            gestures.enqueue(ben, react);
         }
         assert_eq!(gestures.waiting.len(), 2 * PLAYERS);
     }

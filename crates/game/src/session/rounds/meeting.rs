@@ -1,4 +1,4 @@
-//! Who plays the round when two parted groups meet. The match continues at the round of the group that got further,
+//! Who plays the round when two partitioned groups meet. The match continues at the round of the group that got further,
 //! and the host calls that round again for both groups:
 //!
 //! - If both groups count the round down or play it, it gets the later of the two starts.
@@ -61,7 +61,7 @@ impl Rounds {
         )
     }
 
-    /// Lets the players of a parted group into the round, if they play it too. `other` is that group's stage, or this
+    /// Lets the players of a partitioned group into the round, if they play it too. `other` is that group's stage, or this
     /// host's own if that group's has replaced it.
     pub(crate) fn join_groups(
         &mut self,

@@ -34,13 +34,13 @@ pub(super) struct Votes {
     /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
     is_busy: bool,
     /// How many votes this player may still send.
-    allowance: TokenBucket,
+    rate_limit: TokenBucket,
 }
 
 impl Votes {
     pub(super) const fn new(now: Instant) -> Self {
-        let allowance = TokenBucket::new(limits::OWN_VOTES, now);
-        Self { pause: None, ready: Vec::new(), held: None, is_busy: false, allowance }
+        let rate_limit = TokenBucket::new(limits::OWN_VOTES, now);
+        Self { pause: None, ready: Vec::new(), held: None, is_busy: false, rate_limit }
     }
 
     /// Counts a vote. Returns whether it changes anything.
@@ -83,7 +83,7 @@ impl Rounds {
     /// The player wants the pause to end, or to go on.
     pub(super) fn vote(&mut self, vote: Vote, context: &Context, out: &mut Outbox) -> Vec<Event> {
         if let Some(pause) = context.state().stage().and_then(StageRecord::pause_id)
-            && self.votes.allowance.take(context.now, 1)
+            && self.votes.rate_limit.take(context.now, 1)
         {
             match context.role {
                 Role::Host => return self.count_vote(context.me(), pause, vote, context),
@@ -118,12 +118,12 @@ impl Rounds {
     /// As the host: a guest votes.
     pub(crate) fn receive_vote(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         pause: RoundId,
         vote: Vote,
         context: &Context,
     ) -> Vec<Event> {
-        let Some(guest) = context.peers.get(id) else { return Vec::new() };
+        let Some(guest) = context.peers.get(link) else { return Vec::new() };
         self.count_vote(guest.player(), pause, vote, context)
     }
 

@@ -8,7 +8,7 @@ use crate::action::Direction;
 const TOLERANCE: u64 = 2_000;
 
 /// The fewest pauses that are enough to judge a rhythm.
-const FEWEST_PAUSES: u32 = 50;
+const MIN_PAUSES: u32 = 50;
 
 /// The presses of a player in a round, as far as they show its rhythm.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +35,7 @@ impl Rhythm {
     /// Whether more than three quarters of the pauses were as long as the one before. Even when a keyboard
     /// reports its keys only each 8 ms, hands reach less than half.
     pub(super) fn is_mechanical(&self) -> bool {
-        self.pauses >= FEWEST_PAUSES && self.equal * 4 > self.pauses * 3
+        self.pauses >= MIN_PAUSES && self.equal * 4 > self.pauses * 3
     }
 }
 
@@ -68,7 +68,7 @@ mod tests {
     fn rounded_time_stamps_and_few_presses_show_nothing() {
         assert!(!is_mechanical(1_000, 100_000));
         let mut rhythm = Rhythm::default();
-        for press in 0..FEWEST_PAUSES {
+        for press in 0..MIN_PAUSES {
             assert!(!rhythm.is_mechanical());
             rhythm.press(
                 Direction::Left,

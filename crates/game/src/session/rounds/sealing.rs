@@ -50,7 +50,7 @@ struct Revealed {
 
 impl Sealing {
     /// Resets the state, unless it already belongs to this round.
-    fn of(&mut self, span: Span) -> &mut Self {
+    fn for_round(&mut self, span: Span) -> &mut Self {
         let round = Some(span.round);
         let ends_at = Some(span.ends_at);
         if (self.round, self.ends_at) != (round, ends_at) {
@@ -62,7 +62,7 @@ impl Sealing {
     /// A host that was stalled waits longer for hashes and seals. A guest does not, because the others wait for its count.
     pub(super) fn extend_deadlines(&mut self, stalled_for: Duration, context: &Context) {
         if let Some(span) = context.state().round_span().filter(|_| context.role.is_host()) {
-            self.of(span).stalled_for +=
+            self.for_round(span).stalled_for +=
                 stalled_for.min(context.game_time().saturating_since(span.ends_at));
         }
     }
@@ -118,13 +118,13 @@ impl Rounds {
         if let Some(event) = self.close_count(round, context) {
             return Some(event);
         }
-        if self.sealing.of(span).revealed.is_none() {
+        if self.sealing.for_round(span).revealed.is_none() {
             let hash = self.writer(round).and_then(Writer::seal_hash);
             self.sealing.record(context.me(), hash);
             let host_link = hash.and(context.role.host_link());
-            if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
+            if let Some(link) = host_link.filter(|&link| self.sealing.sent_on != Some(link)) {
                 self.sealing.sent_on = host_link;
-                context.peers.notify(id, &Notice::CountClosed { round, hash }, out);
+                context.peers.notify(link, &Notice::CountClosed { round, hash }, out);
             }
             let deadline = context.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
             if deadline > context.now && !self.has_all_hashes(context) {
@@ -133,8 +133,8 @@ impl Rounds {
             }
             self.record_reveal(round, context);
             if context.role.is_host() {
-                for id in context.peers.links() {
-                    context.peers.notify(id, &Notice::Reveal { round, hash }, out);
+                for link in context.peers.links() {
+                    context.peers.notify(link, &Notice::Reveal { round, hash }, out);
                 }
             }
         }
@@ -144,14 +144,14 @@ impl Rounds {
     /// Records the hash of the final count of a guest, or of this player's host.
     pub(crate) fn receive_seal_hash(
         &mut self,
-        id: LinkId,
+        link: LinkId,
         round: RoundId,
         hash: Option<SealHash>,
         context: &Context,
     ) {
         let span = context.state().round_span().filter(|span| span.round == round);
-        if let (Some(span), Some(sender)) = (span, context.peers.get(id)) {
-            self.sealing.of(span).record(sender.player(), hash);
+        if let (Some(span), Some(sender)) = (span, context.peers.get(link)) {
+            self.sealing.for_round(span).record(sender.player(), hash);
         }
     }
 
@@ -201,6 +201,6 @@ impl Rounds {
 
 /// The player who hosts, if it is this one or is connected with it.
 fn connected_host(context: &Context) -> Option<PlayerId> {
-    let host = context.role.host_link().and_then(|id| context.peers.get(id));
+    let host = context.role.host_link().and_then(|link| context.peers.get(link));
     host.map(Peer::player).or(context.role.is_host().then_some(context.me()))
 }

@@ -1,7 +1,7 @@
 //! The stages that may follow on the present one, as functions of the state and of who is connected. They
 //! return the record of a stage, which [`Rounds::call`](super::Rounds::call) stamps with the host's term.
 //!
-//! When parted groups meet, the match continues at the stage of the group that got further. But suppose that Ben was
+//! When partitioned groups meet, the match continues at the stage of the group that got further. But suppose that Ben was
 //! cut off alone and moved the match on by himself, and that Ana stays the host when the two meet. The match stays at
 //! Ana's stage if she has other guests, or if somebody has asked her to wait before she starts the next stage.
 //! [`meeting`](super::meeting) says who plays a round that runs when the groups meet.

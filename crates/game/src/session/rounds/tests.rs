@@ -38,7 +38,8 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
 fn counting_down() -> (Rounds, Owners) {
     let mut owners = Owners::new(0, 2);
     let mut rounds = Rounds::new(owners.room.now);
-    let Some(Event::Call(record)) = rounds.control(&Control::Start, &owners.rounds_context())
+    let Some(Event::Call(record)) =
+        rounds.call_requested(&Control::Start, &owners.rounds_context())
     else {
         panic!("no call")
     };
@@ -79,9 +80,9 @@ fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
 }
 
 #[test]
-fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_anew() {
+fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_again() {
     let (mut rounds, owners) = counting_down();
-    assert_eq!(rounds.control(&Control::CloseDoor(false), &owners.rounds_context()), None);
+    assert_eq!(rounds.call_requested(&Control::CloseDoor(false), &owners.rounds_context()), None);
     let before = rounds.step;
     rounds.begin_hosting();
     assert_eq!((before, rounds.step), (1, 0));

@@ -1,4 +1,4 @@
-//! What a host takes over from the stage of a parted group.
+//! What a host takes over from the stage of a partitioned group.
 
 use core::time::Duration;
 

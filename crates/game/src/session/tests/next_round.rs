@@ -63,8 +63,8 @@ fn an_absence_allows_more_presses_only_in_the_round_that_follows_it() {
     let guest = script.connect(Side::Answerer, &hello(1, None));
     script.skip_to_round(NEXT_ROUND, 2);
     let mut earlier = presses(ROUND, 1, 0);
-    let most = pace::max_presses(script.snapshot().round_length());
-    earlier.rounds[0].counts[0].negative = u32::try_from(most + 1).unwrap();
+    let max_presses = pace::max_presses(script.snapshot().round_length());
+    earlier.rounds[0].counts[0].negative = u32::try_from(max_presses + 1).unwrap();
     script.receive(guest, Message::Delta(earlier));
     assert_eq!(script.refusals(), [RefusalReason::TooFast]);
 

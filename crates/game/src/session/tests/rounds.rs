@@ -47,8 +47,8 @@ fn a_host_passes_gestures_on_in_one_bounded_message_an_interval() {
         Message::Gestures(gestures) => Some(gestures.len()),
         _ => None,
     });
-    let most = limits::GESTURES_PER_MESSAGE;
-    assert!(lengths.eq([1, most, 7 * 8 - 1 - most]));
+    let max_gestures = limits::GESTURES_PER_MESSAGE;
+    assert!(lengths.eq([1, max_gestures, 7 * 8 - 1 - max_gestures]));
 }
 
 #[test]
@@ -158,7 +158,7 @@ fn a_team_counts_those_who_pressed_and_in_the_running_round_its_whole_roster() {
 }
 
 #[test]
-fn players_who_all_want_one_team_are_dealt_anew_only_in_a_lobby_of_several() {
+fn players_who_all_want_one_team_are_dealt_again_only_in_a_lobby_of_several() {
     let Script { session, .. } = Script::guest(1, 3);
     let on_the_right = |stage, team, players: &[_]| {
         let mut record = one_team(stage);

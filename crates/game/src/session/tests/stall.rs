@@ -84,7 +84,7 @@ fn a_stalled_host_listens_for_seals_before_it_calls_the_result() {
 }
 
 #[test]
-fn a_stalled_host_does_not_lose_patience_with_a_missing_count() {
+fn a_stalled_host_does_not_time_out_on_a_missing_count() {
     let mut script = Script::host(2);
     script.merge(&writer(replica(1), 1).entries());
     script.merge(&calling(record(1, Stage::Result)));

@@ -181,7 +181,7 @@ fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
 }
 
 #[test]
-fn a_lobby_that_a_lone_host_has_called_is_left_out() {
+fn a_lobby_that_a_lone_host_has_called_is_dropped() {
     let mut script = Script::host(2);
     script.replication().record_lone_term(term(0, 1));
     let link = catching_up(&mut script);

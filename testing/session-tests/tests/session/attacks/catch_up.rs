@@ -161,7 +161,7 @@ fn a_guest_that_was_away_brings_a_stage_that_cannot_be() {
     }
 }
 
-/// A group that was parted from this host let a player in, removed it, and began the next match.
+/// A group that was partitioned from this host let a player in, removed it, and began the next match.
 #[test]
 fn an_honest_guest_that_was_away_brings_what_its_group_did() {
     let mut clients = playing();

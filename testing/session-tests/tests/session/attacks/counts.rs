@@ -25,7 +25,7 @@ fn one_second_in() -> Clients {
 }
 
 /// The most presses that hands can have made after one second.
-const MOST: u32 = PRESSES_PER_SECOND + PRESS_BURST;
+const MAX_PRESSES: u32 = PRESSES_PER_SECOND + PRESS_BURST;
 
 fn send(clients: &mut Clients, positive: u32, negative: u32) {
     let delta = counts(ROUND, vec![count(replica(2), positive, negative)]);
@@ -36,15 +36,15 @@ fn send(clients: &mut Clients, positive: u32, negative: u32) {
 #[test]
 fn one_press_more_than_hands_can_make() {
     let mut clients = one_second_in();
-    send(&mut clients, MOST / 2, MOST / 2);
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST), "this many are possible");
+    send(&mut clients, MAX_PRESSES / 2, MAX_PRESSES / 2);
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES), "this many are possible");
     clients.forget(0);
-    send(&mut clients, MOST / 2 + 1, MOST / 2);
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST));
+    send(&mut clients, MAX_PRESSES / 2 + 1, MAX_PRESSES / 2);
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
     assert_eq!(refusals(&clients, 0), [RefusalReason::TooFast]);
     clients.pass(Duration::from_millis(20));
-    send(&mut clients, MOST / 2 + 1, MOST / 2);
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST) + 1, "20 ms make one more");
+    send(&mut clients, MAX_PRESSES / 2 + 1, MAX_PRESSES / 2);
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES) + 1, "20 ms make one more");
 }
 
 /// Its clock may have stood still while its guests played on.
@@ -75,11 +75,11 @@ fn a_press_that_does_not_follow_from_its_chain() {
 #[test]
 fn all_presses_of_one_hand_and_then_all_of_the_other() {
     let mut clients = one_second_in();
-    send(&mut clients, MOST, 0);
-    send(&mut clients, 0, MOST);
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST));
+    send(&mut clients, MAX_PRESSES, 0);
+    send(&mut clients, 0, MAX_PRESSES);
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
     let mut clients = one_second_in();
-    let halves = vec![count(replica(2), MOST, 0), count(replica(2), 0, MOST)];
+    let halves = vec![count(replica(2), MAX_PRESSES, 0), count(replica(2), 0, MAX_PRESSES)];
     let message = live(clients.session(0).state(), &counts(ROUND, halves));
     clients.forge(2, 0, Channel::Live, &message);
     assert_eq!(presses(&clients, 0, player(2)), 0);
@@ -95,22 +95,22 @@ fn presses_of_many_incarnations_in_one_message() {
     bring(&mut clients, guest, counts(ROUND, many.clone()));
     let delta = entries::committed(counts(ROUND, many));
     try_forge(&mut clients, guest, Channel::Control, &Message::Delta(delta));
-    assert!(presses(&clients, 0, player(2)) <= u64::from(MOST));
+    assert!(presses(&clients, 0, player(2)) <= u64::from(MAX_PRESSES));
 }
 
 #[test]
 fn as_many_presses_again_in_each_incarnation() {
     let mut clients = one_second_in();
-    send(&mut clients, MOST / 2, MOST / 2);
+    send(&mut clients, MAX_PRESSES / 2, MAX_PRESSES / 2);
     clients.vanish(2);
     clients.pass(Duration::from_millis(2_600));
     let guest = impostor(&mut clients, 2, 1);
     let second = Replica { player: player(2), incarnation: 1 };
-    let delta = counts(ROUND, vec![count(second, MOST, MOST)]);
+    let delta = counts(ROUND, vec![count(second, MAX_PRESSES, MAX_PRESSES)]);
     bring(&mut clients, guest, delta.clone());
     let message = live(clients.session(0).state(), &delta);
     try_forge(&mut clients, guest, Channel::Live, &message);
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST));
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
 }
 
 #[test]
@@ -127,8 +127,8 @@ fn more_presses_by_reconnecting_again_and_again() {
         clients.vanish(guest);
         clients.pass(Duration::from_millis(10));
     }
-    let most = u64::from(PRESSES_PER_SECOND) * 1_110 / 1_000 + u64::from(PRESS_BURST);
-    assert!(presses(&clients, 0, player(2)) <= most, "{}", presses(&clients, 0, player(2)));
+    let max_presses = u64::from(PRESSES_PER_SECOND) * 1_110 / 1_000 + u64::from(PRESS_BURST);
+    assert!(presses(&clients, 0, player(2)) <= max_presses, "{}", presses(&clients, 0, player(2)));
 }
 
 /// The guest is caught up; the host asks again, because a digest differs.
@@ -139,10 +139,14 @@ fn more_presses_in_an_answer_than_in_a_message() {
     let guest = impostor(&mut clients, 2, 1);
     bring(&mut clients, guest, Delta::default());
     let own = Replica { player: player(2), incarnation: 1 };
-    bring(&mut clients, guest, counts(ROUND, vec![count(own, MOST / 2, MOST / 2 + 1)]));
+    bring(
+        &mut clients,
+        guest,
+        counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2 + 1)]),
+    );
     assert_eq!(presses(&clients, 0, player(2)), 0);
-    bring(&mut clients, guest, counts(ROUND, vec![count(own, MOST / 2, MOST / 2)]));
-    assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST));
+    bring(&mut clients, guest, counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2)]));
+    assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
 }
 
 #[test]
@@ -151,7 +155,11 @@ fn more_presses_in_a_catch_up_than_in_a_message() {
     clients.vanish(2);
     let guest = impostor(&mut clients, 2, 1);
     let own = Replica { player: player(2), incarnation: 1 };
-    bring(&mut clients, guest, counts(ROUND, vec![count(own, MOST / 2, MOST / 2 + 1)]));
+    bring(
+        &mut clients,
+        guest,
+        counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2 + 1)]),
+    );
     assert_eq!(presses(&clients, 0, player(2)), 0);
 }
 
@@ -177,13 +185,15 @@ fn an_honest_guest_keeps_the_presses_that_it_made_elsewhere() {
 /// the round began here. If it knows of a host, it has the length of a round on top.
 #[test]
 fn one_press_more_than_a_newcomer_can_have_made() {
-    for (knows_host, most) in [(false, MOST), (true, MOST + 15 * PRESSES_PER_SECOND)] {
+    for (knows_host, max_presses) in
+        [(false, MAX_PRESSES), (true, MAX_PRESSES + 15 * PRESSES_PER_SECOND)]
+    {
         let mut clients = one_second_in();
         let newcomer = clients.join_mute(config(7, Opening::Join));
         let host_term = knows_host.then(|| term(&clients));
         clients.greet(newcomer, 0, &hello(key(7), 0, host_term));
         let writer = Writer::new(ROUND, replica(7), &Secret([9; 32]), 60 * SECOND);
-        for (made, held) in [(most + 1, 0), (most, most)] {
+        for (made, held) in [(max_presses + 1, 0), (max_presses, max_presses)] {
             let commitments = vec![entries::commitment(&writer)];
             let counts = writer.count(made - 40, 40).into_iter().collect();
             let round = RoundDelta { commitments, counts, ..RoundDelta::new(ROUND) };

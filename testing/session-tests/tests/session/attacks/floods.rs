@@ -45,12 +45,12 @@ fn assert_refused(channel: Channel, message: &Message, bound: Rate, answers: usi
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let received = flood(&mut clients, guest, channel, message, 20_000);
-    let most = usize::try_from(bound.burst).expect("small");
-    assert!(received <= most + 1, "{received} times {message:?}");
+    let burst = usize::try_from(bound.burst).expect("small");
+    assert!(received <= burst + 1, "{received} times {message:?}");
     assert!(told(&clients, 0).contains(&Refusal::Flood), "{message:?}");
     // Others are told that the guest is gone.
     let sent = clients.sent(0).len();
-    assert!(sent <= answers * most + 16, "{sent} messages for {message:?}");
+    assert!(sent <= answers * burst + 16, "{sent} messages for {message:?}");
 }
 
 #[test]
@@ -137,9 +137,9 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
             .map(|sent| protocol::peer::encode(&sent.message).expect("it was sent").len())
             .sum::<usize>();
     }
-    let most = usize::try_from(limits::ANSWER_BYTES.burst).expect("small");
-    assert!(bytes <= most, "{bytes}");
-    assert!(bytes > most - most / 16, "another bound came first, at {bytes} bytes");
+    let burst = usize::try_from(limits::ANSWER_BYTES.burst).expect("small");
+    assert!(bytes <= burst, "{bytes}");
+    assert!(bytes > burst - burst / 16, "another bound came first, at {bytes} bytes");
 }
 
 /// Each can cost the host 8,192 hashes.
@@ -211,7 +211,7 @@ fn a_guest_has_the_host_flood_the_others_with_seals() {
             clients.pass(Duration::from_millis(50));
         }
     }
-    assert!(clients.link(0, guest).is_some(), "it stays within its allowance");
+    assert!(clients.link(0, guest).is_some(), "it stays within its rate limit");
     assert_followed(&clients);
 }
 

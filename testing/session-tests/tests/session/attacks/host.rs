@@ -40,8 +40,9 @@ fn the_host_writes_one_press_more_than_hands_can_make() {
     let record = clients.session(1).state().stage().cloned().expect("a round runs");
     let Stage::Round { starts_at, .. } = record.stage else { panic!("{record:?}") };
     let time = now.saturating_since(starts_at) + record.settings.round_length();
-    let most = u32::try_from(time.as_millis()).expect("seconds") * PRESSES_PER_SECOND / 1_000;
-    let most = most + PRESS_BURST;
+    let max_presses =
+        u32::try_from(time.as_millis()).expect("seconds") * PRESSES_PER_SECOND / 1_000;
+    let max_presses = max_presses + PRESS_BURST;
     // The guest helps the host, with a commitment for a round that is longer.
     let returned = Replica { player: player(2), incarnation: 1 };
     let secret = Secret([9; 32]);
@@ -49,22 +50,27 @@ fn the_host_writes_one_press_more_than_hands_can_make() {
     let round =
         RoundDelta { commitments: vec![entries::commitment(&writer)], ..RoundDelta::new(ROUND) };
     tells(&mut clients, Delta { rounds: vec![round], ..Delta::default() });
-    for (presses_in_all, seen) in [(most + 1, 1), (most, u64::from(most))] {
-        let count = writer.count(presses_in_all - 1 - 400, 400).expect("a minute has room for it");
+    for (presses_in_all, seen) in [(max_presses + 1, 1), (max_presses, u64::from(max_presses))] {
+        let count =
+            writer.count(presses_in_all - 1 - 400, 400).expect("a minute has capacity for it");
         tells(&mut clients, counts(ROUND, vec![count]));
         assert_eq!(presses(&clients, 1, player(2)), seen, "{presses_in_all}");
-        assert_eq!(refusals(&clients, 1).is_empty(), presses_in_all == most, "it is shown");
+        assert_eq!(refusals(&clients, 1).is_empty(), presses_in_all == max_presses, "it is shown");
     }
 }
 
 #[test]
 fn the_host_writes_presses_of_more_incarnations_than_a_player_can_have() {
     let mut clients = playing();
-    let most = u16::try_from(INCARNATIONS).expect("a few");
-    for incarnation in 1..=most {
+    let max_incarnations = u16::try_from(INCARNATIONS).expect("a few");
+    for incarnation in 1..=max_incarnations {
         let own = Replica { player: player(2), incarnation };
         tells(&mut clients, entries::committed(counts(ROUND, vec![count(own, 1, 0)])));
-        assert_eq!(refusals(&clients, 1).is_empty(), incarnation < most, "{incarnation}");
+        assert_eq!(
+            refusals(&clients, 1).is_empty(),
+            incarnation < max_incarnations,
+            "{incarnation}"
+        );
     }
 }
 
@@ -198,7 +204,7 @@ fn the_host_moves_a_guests_clock_by_a_minute() {
 
 /// The host lies, or the clock of one of the two machines has stood still.
 #[test]
-fn a_guest_reads_the_clock_anew_on_another_link_if_it_stays_another_one() {
+fn a_guest_reads_the_clock_again_on_another_link_if_it_stays_another_one() {
     let mut clients = Clients::connected(2);
     clients.pass(SECOND);
     let before = clients.link(1, 0);
@@ -356,7 +362,7 @@ fn the_host_invents_presses_again_and_again() {
         clients.forge(0, 1, Channel::Live, &message);
     }
     clients.pass(SECOND);
-    assert!(clients.snapshot(1).is_host(), "the first in line has left it and taken over");
+    assert!(clients.snapshot(1).is_host(), "the successor has left it and taken over");
     assert!(!clients.snapshot(0).is_host());
     for client in 0..3 {
         assert_eq!(presses(&clients, client, player(2)), 1);

@@ -77,7 +77,7 @@ fn a_member_has_a_stranger_sign_a_removal() {
     assert!(state(&clients, 0).is_member(player(1)));
 }
 
-/// It may have hosted a parted group, so the removal counts.
+/// It may have hosted a partitioned group, so the removal counts.
 #[test]
 fn a_member_removes_an_absent_player_unnoticed() {
     let mut clients = Clients::connected(4);

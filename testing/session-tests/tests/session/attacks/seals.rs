@@ -1,5 +1,5 @@
 //! Presses after the result. A page that has closed its count contradicts itself with them, and its count is
-//! left out everywhere. A page that has not closed it may have been cut off, so its presses count as late ones.
+//! excluded everywhere. A page that has not closed it may have been cut off, so its presses count as late ones.
 
 use std::time::Duration;
 
@@ -58,7 +58,7 @@ fn the_host_adds_presses_after_the_result() {
 
 /// It has kept a second commitment for the purpose.
 #[test]
-fn a_guest_begins_its_count_anew_after_the_result() {
+fn a_guest_begins_its_count_again_after_the_result() {
     let mut clients = at_the_result();
     let guest = returning_guest(&mut clients);
     let writer = Writer::new(ROUND, replica(2), &Secret([9; 32]), 15 * SECOND);
@@ -208,8 +208,12 @@ fn the_host_shows_an_honest_guest_another_match_and_takes_it_back() {
         for client in 0..3 {
             let contradicted = state(&clients, client).contradicted(ROUND).next();
             assert_eq!(contradicted, None, "client {client}, {pause:?}");
-            let most = if pause.is_none() { 2 } else { 1 };
-            assert_eq!(presses(&clients, client, player(1)), most, "client {client}, {pause:?}");
+            let expected = if pause.is_none() { 2 } else { 1 };
+            assert_eq!(
+                presses(&clients, client, player(1)),
+                expected,
+                "client {client}, {pause:?}"
+            );
         }
     }
 }
@@ -226,7 +230,7 @@ fn the_host_shows_an_honest_guest_the_end_of_a_round_that_nobody_else_plays() {
     }
 }
 
-/// Groups that were parted for long can have played the same matches one after the other. What its former
+/// Groups that were partitioned for long can have played the same matches one after the other. What its former
 /// group did is lost, and the player plays them again.
 #[test]
 fn an_honest_guest_plays_a_round_that_it_has_played_with_another_group() {

@@ -111,13 +111,13 @@ fn strangers_have_the_host_make_connections_without_end() {
     for index in 0..1_000 {
         offer(&mut clients, 0, Address::Player { game: GAME, player: player(1_000 + index) }, "c");
     }
-    let most = usize::try_from(limits::STRANGERS.burst).expect("small");
-    assert_eq!(clients.open_links(0), 1 + most);
+    let burst = usize::try_from(limits::STRANGERS.burst).expect("small");
+    assert_eq!(clients.open_links(0), 1 + burst);
     let guest = Address::Player { game: GAME, player: player(1) };
     for connection in 0..1_000 {
         offer(&mut clients, 0, guest, &connection.to_string());
     }
-    assert!(clients.open_links(0) <= 2 + most, "a later offer replaces the one before");
+    assert!(clients.open_links(0) <= 2 + burst, "a later offer replaces the one before");
     clients.pass(SECOND);
     let returned = clients.reload(1, Opening::Join, SECOND);
     let newcomer = clients.join(config(7, Opening::Join), SECOND);

@@ -147,7 +147,7 @@ fn a_guest_floods_the_host_with_claims() {
     assert_eq!(told(&clients, 0).len(), 1, "it is told why");
 }
 
-/// Two groups that were parted must become one, so one of their hosts has to step down.
+/// Two groups that were partitioned must become one, so one of their hosts has to step down.
 #[test]
 fn a_host_without_the_first_address_follows_the_host_of_another_group() {
     let mut clients = Clients::connected(4);

@@ -1,4 +1,4 @@
-//! Two groups that the network has parted play the same round, and meet while it runs.
+//! Two groups that the network has partitioned play the same round, and meet while it runs.
 
 use std::time::Duration;
 
@@ -19,8 +19,8 @@ fn is_one_group(clients: &Clients) -> bool {
     (0..4).all(sees_all)
 }
 
-/// Four clients in a lobby with these settings, parted into [`GROUPS`] with a host each.
-fn parted(settings: Settings) -> Clients {
+/// Four clients in a lobby with these settings, partitioned into [`GROUPS`] with a host each.
+fn partitioned(settings: Settings) -> Clients {
     let mut clients = Clients::connected(4);
     clients.control(0, Control::Settings(settings.with_round_secs(30).with_pause_secs(None)));
     clients.part(&GROUPS[1]);
@@ -64,7 +64,7 @@ fn play(clients: &mut Clients, first: usize, lag: u32, what: &str) {
 fn two_groups_that_meet_in_the_same_round_both_finish_it_and_every_press_counts() {
     for (first, lag) in [0, 1].into_iter().flat_map(|it| [0, 7, 40, 110].map(|lag| (it, lag))) {
         let what = format!("group {first} began {lag} steps earlier");
-        let mut clients = parted(Settings::default());
+        let mut clients = partitioned(Settings::default());
         play(&mut clients, first, lag, &what);
         for client in 0..4 {
             let snapshot = clients.snapshot(client);
@@ -82,7 +82,7 @@ fn two_groups_that_meet_in_the_same_round_both_finish_it_and_every_press_counts(
 
 #[test]
 fn the_players_of_two_groups_that_meet_keep_their_teams() {
-    let mut clients = parted(Settings::default().with_teams(true));
+    let mut clients = partitioned(Settings::default().with_teams(true));
     let teams = |clients: &Clients| {
         [0, 1, 2, 3].map(|it| clients.snapshot(it).player(player(it)).and_then(|me| me.team))
     };
