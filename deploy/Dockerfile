@@ -13,8 +13,8 @@ FROM scratch AS copied
 WORKDIR /folders/data
 COPY seesaw-server /
 
-# A downloaded binary may have lost its execute permission. BuildKit can restore it with `--chmod`, but the classic
-# builder rejects that option. So ONBUILD defers the step until another stage builds on this one. The next stage does
+# A downloaded binary may have lost its execute permission. BuildKit can restore it while copying, but the classic
+# builder rejects the option. So ONBUILD defers the step until another stage builds on this one. The next stage does
 # so only under BuildKit, which sets BUILDPLATFORM.
 FROM copied AS copied-executable
 ONBUILD COPY --chmod=0755 seesaw-server /

@@ -58,8 +58,11 @@ fn provide_app(root: &Path) -> Result<(), String> {
         }
         build_app(root)?;
     }
-    let advice = "there is no app in dist/ to put into the server: run `cargo xtask app`";
-    root.join("dist/index.html").is_file().then_some(()).ok_or_else(|| advice.to_owned())
+    if !root.join("dist/index.html").is_file() {
+        let advice = "there is no app in dist/ to put into the server: run `cargo xtask app`";
+        return Err(advice.to_owned());
+    }
+    Ok(())
 }
 
 fn build_app(root: &Path) -> Result<(), String> {
@@ -81,8 +84,11 @@ fn build_app(root: &Path) -> Result<(), String> {
     {
         println!("cargo::warning={warning}");
     }
-    let reason = String::from_utf8_lossy(&output.stderr);
-    output.status.success().then_some(()).ok_or_else(|| format!("can't build the app:\n{reason}"))
+    if !output.status.success() {
+        let reason = String::from_utf8_lossy(&output.stderr);
+        return Err(format!("can't build the app:\n{reason}"));
+    }
+    Ok(())
 }
 
 fn variable(name: &str) -> PathBuf {

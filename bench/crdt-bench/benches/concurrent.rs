@@ -161,7 +161,9 @@ fn measure_writes<S: Subject>(criterion: &mut Criterion, writers: u32) {
                         let mut writer = subject.writer(index);
                         scope.spawn(move || {
                             let started = ThreadTime::now();
-                            (0..share).for_each(|_| S::increment(&mut writer));
+                            for _ in 0..share {
+                                S::increment(&mut writer);
+                            }
                             started.elapsed()
                         })
                     })

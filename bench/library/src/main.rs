@@ -65,7 +65,11 @@ fn Items() -> Html {
     let short = add(10);
     let long = add(1_000);
     let tick = room.edit_callback(Shopping::tick);
-    let burst = move |_| (0..40).for_each(|_| tick.emit(added.borrow()[random(length)]));
+    let burst = move |_| {
+        for _ in 0..40 {
+            tick.emit(added.borrow()[random(length)]);
+        }
+    };
     let churn = room.edit_callback(|list, _| list.churn());
     html! {
         <>

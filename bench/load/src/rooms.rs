@@ -108,7 +108,9 @@ async fn ask(
     };
     http::Request::new("POST", server, ROUTE).send(&mut stream, body).await?;
     let answer = http::Response::read(&mut stream).await?;
-    *connection = (answer.header("connection") != Some("close")).then_some(stream);
+    if answer.header("connection") != Some("close") {
+        *connection = Some(stream);
+    }
     Response::decode(&answer.body).with_context(|| format!("the status is {}", answer.status))
 }
 

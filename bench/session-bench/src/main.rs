@@ -133,7 +133,9 @@ fn host_and_presses(players: usize, presses: usize) -> (Alone, Vec<Input>) {
     let clients = playing(players);
     let mut guest = Alone::new(&clients, 1);
     let mut host = Alone::new(&clients, 0);
-    (0..=presses).for_each(|_| guest.later().press());
+    for _ in 0..=presses {
+        guest.later().press();
+    }
     let link = clients.link(0, 1).expect("they are connected");
     let mut presses =
         guest.counts().map(|bytes| Input::Received { link, channel: Channel::Live, bytes });

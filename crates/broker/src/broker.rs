@@ -365,8 +365,12 @@ impl<P> Broker<P> {
                 Kind::Leave
             }
         };
-        let needs_one = matches!(message.kind, Kind::Offer | Kind::Answer | Kind::Candidate);
-        if let (Some(src), Some(dst), true) = (message.src, message.dst, needs_one) {
+        let needs_notification =
+            matches!(message.kind, Kind::Offer | Kind::Answer | Kind::Candidate);
+        if needs_notification
+            && let Some(src) = message.src
+            && let Some(dst) = message.dst
+        {
             self.notify(notification, &dst, &src);
         }
     }

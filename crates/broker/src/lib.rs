@@ -15,7 +15,8 @@
 //!
 //! let mut broker: Broker<&str> = Broker::new(Config::default());
 //! let now = Instant::from_micros(0);
-//! let (alice, bob) = (SocketId(1), SocketId(2));
+//! let alice = SocketId(1);
+//! let bob = SocketId(2);
 //! let source = Source::from(IpAddr::from(Ipv4Addr::LOCALHOST));
 //! for (socket, id, token) in [(alice, "alice", "s3cr3t"), (bob, "bob", "t0k3n")] {
 //!     let params = ConnectParams::new(id, token);

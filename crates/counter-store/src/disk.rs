@@ -74,7 +74,9 @@ impl Disk {
         let State { files, names, synced_names, .. } = &mut *state;
         synced_names.clone_from(names);
         files.retain(|file, _| names.values().any(|named| named == file));
-        files.values_mut().for_each(|file| file.lose_power(choose));
+        for file in files.values_mut() {
+            file.lose_power(choose);
+        }
         state.last_step = None;
         state.life += 1;
     }

@@ -70,8 +70,10 @@ fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
         error => error,
     })?;
     // A log that is written while it is read may look damaged.
-    let is_doubtful = content.logged.is_damaged && log != bytes(files, Part::Log)?;
-    Ok((!is_doubtful).then_some(content))
+    if content.logged.is_damaged && log != bytes(files, Part::Log)? {
+        return Ok(None);
+    }
+    Ok(Some(content))
 }
 
 fn in_memory(database: &[u8], log: &[u8]) -> Result<Content, StoreError> {

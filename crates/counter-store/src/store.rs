@@ -85,9 +85,16 @@ impl<F: Files> Store<F> {
     /// A file can't be written. A crash before the next successful commit leaves none of the rows or all.
     pub fn commit(&mut self, rows: Vec<Row>) -> Result<(), StoreError> {
         if self.log.is_some() && !self.needs_log {
+            // The database must record that it needs the log before any commit relies on the log.
             self.take_over(&[], Then::Log)?;
         }
-        let Some(mut log) = self.log.take_if(|_| self.needs_log) else {
+        if !self.needs_log {
+            // There is no usable log, so write to the database.
+            return self.take_over(&rows, Then::Log);
+        }
+
+        // Take the log out, so that it is not used again if appending fails.
+        let Some(mut log) = self.log.take() else {
             return self.take_over(&rows, Then::Log);
         };
         let has_room = log.append(&rows)?;

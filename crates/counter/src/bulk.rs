@@ -101,6 +101,8 @@ pub(crate) fn packed(all: Vec<Counts>) -> Vec<Bulk> {
         bytes += size(&counts);
         last.push(counts);
     }
-    messages.extend((!last.is_empty()).then_some(Bulk::Counts(last)));
+    if !last.is_empty() {
+        messages.push(Bulk::Counts(last));
+    }
     messages
 }

@@ -64,7 +64,8 @@ impl Counter {
             counter.entries.raise(entry);
         }
         counter.entries.raise((node, counter.committed()));
-        (counter.told_own, counter.told_value) = (counter.own(), counter.value());
+        counter.told_own = counter.own();
+        counter.told_value = counter.value();
         counter
     }
 
@@ -118,7 +119,9 @@ impl Counter {
         }
         let mut first = HandOffs::new(now, new_end(self.node));
         let answer = first.exchange(now, view, others, hands)?;
-        self.hand_offs = first.is_changed().then(|| Box::new(first));
+        if first.is_changed() {
+            self.hand_offs = Some(Box::new(first));
+        }
         Ok(answer)
     }
 

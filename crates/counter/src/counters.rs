@@ -110,12 +110,19 @@ impl Counters {
         for (name, rows) in saved.counters {
             this.insert(Counter::new(now, name, node, rows));
         }
-        let is_many = most.is_some()
+
+        // A heartbeat can name only a limited number of plain names. Anything more is compared through trees.
+        let needs_trees = most.is_some()
             || this.all.len() > COUNTERS
             || this.by_name.keys().any(|name| name.kind() == Kind::Text);
-        this.named = if is_many { this.configured.min(COUNTERS) } else { this.all.len() };
-        this.trees = is_many.then(Default::default);
-        (0..this.all.len()).for_each(|id| this.refresh(id));
+        this.named = if needs_trees { this.configured.min(COUNTERS) } else { this.all.len() };
+        if needs_trees {
+            this.trees = Some(Default::default());
+        }
+        for id in 0..this.all.len() {
+            this.refresh(id);
+        }
+
         let mut keys = vec![BTreeMap::new(); this.named + 1];
         for (key, used) in saved.keys {
             keys[this.keys_of(this.by_name.get(&key.0).copied())].insert(key, used);
@@ -191,7 +198,8 @@ impl Counters {
         let keys = self.keys_of(known);
         let key = key.map(|key| (name.clone(), key));
         if let Some(key) = &key {
-            if let (true, Some(id)) = (self.keys[keys].is_repeated(key, amount)?, known) {
+            let is_retry = self.keys[keys].is_repeated(key, amount)?;
+            if is_retry && let Some(id) = known {
                 return Ok(id);
             }
             self.keys[keys].make_room(now)?;
@@ -243,8 +251,12 @@ impl Counters {
         let is_shared = known.is_none_or(|id| id >= self.named);
         // If the shared slots are used up, hide the client's pending amount, so that no new slot is reserved for it.
         let is_crowded = is_shared && self.shared_slots >= SHARED_SLOTS;
-        let modest = is_crowded.then(|| ClientView { amount: Value::default(), ..view.clone() });
-        let view = modest.as_ref().unwrap_or(view);
+        let view = if is_crowded {
+            &ClientView { amount: Value::default(), ..view.clone() }
+        } else {
+            view
+        };
+
         let Some(id) = known else { return self.first_hand_off(now, name, view, hands) };
         if view.amount != Value::default() {
             self.takes_room(known)?;
@@ -324,8 +336,13 @@ impl Counters {
 
     /// Expires old idempotency keys and slots.
     pub(crate) fn expire(&mut self, now: Instant) {
-        self.keys.iter_mut().for_each(|keys| keys.expire(now));
-        let is_crowded = mem::take(&mut self.shared_slots) >= SHARED_SLOTS;
+        for keys in &mut self.keys {
+            keys.expire(now);
+        }
+
+        let is_crowded = self.shared_slots >= SHARED_SLOTS;
+        // The pass below counts the remaining shared slots again.
+        self.shared_slots = 0;
         self.reserving.retain(|id| {
             let counter = &mut self.all[*id];
             let is_shared = *id >= self.named;
@@ -353,7 +370,9 @@ impl Counters {
     /// Begins a commit, and adds what it must write to `writes`.
     pub(crate) fn stage(&mut self, writes: &mut Vec<Row>) {
         self.in_flight = mem::take(&mut self.changed);
-        self.in_flight.iter().for_each(|id| self.all[*id].stage(writes));
+        for id in &self.in_flight {
+            self.all[*id].stage(writes);
+        }
         for (id, correction) in mem::take(&mut self.corrections) {
             if let Some(entry) = self.all[id].correcting(correction) {
                 writes.push(rows::entry(self.all[id].name(), entry));
@@ -367,7 +386,9 @@ impl Counters {
 
     /// Makes the staged changes visible once their commit is durable. Returns whether they include a correction.
     pub(crate) fn commit(&mut self) -> bool {
-        self.keys.iter_mut().for_each(Keys::commit);
+        for keys in &mut self.keys {
+            keys.commit();
+        }
         for id in mem::take(&mut self.in_flight) {
             let counter = &mut self.all[id];
             let before = counter.entries().len();
@@ -388,7 +409,9 @@ impl Counters {
 
     /// Undoes a failed commit, and all changes made since it began.
     pub(crate) fn roll_back(&mut self) {
-        self.keys.iter_mut().for_each(Keys::roll_back);
+        for keys in &mut self.keys {
+            keys.roll_back();
+        }
         self.changed.append(&mut self.in_flight);
         self.corrections.clear();
         for (id, entry) in mem::take(&mut self.correcting) {

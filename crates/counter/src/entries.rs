@@ -46,10 +46,9 @@ impl Entries {
     pub(crate) fn raise(&mut self, (node, value): Entry) -> bool {
         let is_raised = self.counts.raise(node, value.p, value.n);
         if is_raised {
-            let at_most = |sum: u128| u64::try_from(sum).unwrap_or(u64::MAX);
-            let p = at_most(self.counts.positive());
-            let n = at_most(self.counts.negative());
-            self.sum = Value { p, n };
+            let saturate = |sum: u128| u64::try_from(sum).unwrap_or(u64::MAX);
+            self.sum =
+                Value { p: saturate(self.counts.positive()), n: saturate(self.counts.negative()) };
         }
         is_raised
     }

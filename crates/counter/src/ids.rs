@@ -71,8 +71,10 @@ pub struct RequestId(pub u64);
 fn parse(text: &str) -> Result<u128, InvalidId> {
     // `from_str_radix` accepts a sign and fewer digits too.
     let is_id = text.len() == 32 && text.bytes().all(|digit| digit.is_ascii_hexdigit());
-    let id = is_id.then(|| u128::from_str_radix(text, 16).ok()).flatten();
-    id.ok_or(InvalidId)
+    if !is_id {
+        return Err(InvalidId);
+    }
+    u128::from_str_radix(text, 16).map_err(|_| InvalidId)
 }
 
 /// The number of a counter while its node runs. A retired counter keeps its number.

@@ -68,8 +68,15 @@ impl Keys {
     /// # Errors
     /// The key was used for a different amount.
     pub(crate) fn is_repeated(&self, key: &Key, amount: Value) -> Result<bool, Refusal> {
-        let quoted = || self.used.get(&(key.0.clone(), format!("\"{}\"", key.1).parse().ok()?));
-        match self.used.get(key).or_else(|| self.has_quoted.then(quoted).flatten()) {
+        let mut earlier = self.used.get(key);
+        if earlier.is_none() && self.has_quoted {
+            // An earlier version may have stored this key with its quotes.
+            let (counter, bare) = key;
+            if let Ok(quoted) = format!("\"{bare}\"").parse() {
+                earlier = self.used.get(&(counter.clone(), quoted));
+            }
+        }
+        match earlier {
             None => Ok(false),
             Some(used) if used.amount == amount => Ok(true),
             Some(_) => Err(Refusal::KeyReused),

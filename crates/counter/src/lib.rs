@@ -13,7 +13,8 @@
 //! let world = "world".parse()?;
 //! let mut node = Node::new(Config::new(vec![world]), Incarnation(1), Vec::new(), now)?;
 //!
-//! let (request, counter) = (RequestId(7), "world".parse()?);
+//! let request = RequestId(7);
+//! let counter = "world".parse()?;
 //! let three = Input::Add { request, counter, amount: 3, direction: Direction::Up, key: None };
 //! node.handle_input(now, three);
 //!

@@ -98,8 +98,10 @@ impl Node {
         if saved.owner.is_none() {
             incarnation.set(fresh);
         }
-        let most = (!patterns.is_empty()).then_some(most);
-        let counters = Counters::new(now, *incarnation.working(), &config.counters, most, saved);
+        // Without a pattern, clients can't create counters.
+        let max_counters = if patterns.is_empty() { None } else { Some(most) };
+        let counters =
+            Counters::new(now, *incarnation.working(), &config.counters, max_counters, saved);
         Ok(Self {
             largest_amount: config.largest_amount,
             configured: config.counters.into_iter().collect(),
@@ -165,15 +167,14 @@ impl Node {
         &self,
         corrections: &BTreeMap<CounterName, Correction>,
     ) -> Result<(), Refusal> {
-        let admit = |(name, correction): (&CounterName, &Correction)| match self.admit(name) {
-            Err(Refusal::UnknownCounter)
-                if *correction == Correction::Retire && self.counters.find(name).is_some() =>
-            {
-                Ok(())
+        for (name, correction) in corrections {
+            match self.admit(name) {
+                // A stored counter may be retired even if its name is not allowed.
+                Err(Refusal::UnknownCounter)
+                    if *correction == Correction::Retire && self.counters.find(name).is_some() => {}
+                admitted => admitted?,
             }
-            admitted => admitted,
-        };
-        corrections.iter().try_for_each(admit)?;
+        }
         self.counters.check_room_for(corrections)
     }
 
@@ -233,8 +234,10 @@ impl Node {
     /// node's own counts are included only once they are durable.
     #[must_use]
     pub fn value(&self, counter: &CounterName) -> Option<Value> {
-        self.allows(counter)
-            .then(|| self.counters.find(counter).map(Counter::value).unwrap_or_default())
+        if !self.allows(counter) {
+            return None;
+        }
+        Some(self.counters.find(counter).map(Counter::value).unwrap_or_default())
     }
 
     /// The node's own copy of a name, if the counter is allowed and has counts. Cloning that copy allocates nothing.
@@ -372,11 +375,14 @@ impl Node {
         if is_durable && self.store == Store::Current {
             let Some(answered) = self.commits.succeed() else { return };
             self.incarnation.commit();
-            if self.counters.commit() {
+            let has_corrections = self.counters.commit();
+            if has_corrections {
                 // The others fetch the corrections when they see that the digests differ.
                 self.gossip.hasten_heartbeat(self.clock.now());
             }
-            answered.into_iter().for_each(|accepted| self.answer(accepted));
+            for accepted in answered {
+                self.answer(accepted);
+            }
         } else {
             let Some(refused) = self.commits.fail() else { return };
             self.incarnation.roll_back();
@@ -410,7 +416,9 @@ impl Node {
             Message::Heartbeat { version, digests } if from != here => {
                 let pulls =
                     self.gossip.compare(self.clock.now(), from, version, digests, &self.counters);
-                pulls.into_iter().for_each(|pull| self.publish(pull));
+                for pull in pulls {
+                    self.publish(pull);
+                }
             }
             Message::Heartbeat { .. } => {}
             Message::Delta { counter, entries } => self.learn(counter, &entries),
@@ -433,7 +441,13 @@ impl Node {
             Message::HandOff { to, counter, view } if to == here => {
                 let may_count =
                     self.store == Store::Current && self.counters.find(&counter).is_some();
-                self.is_save_due |= may_count && self.hand_off(&counter, &view).is_ok();
+                if !may_count {
+                    return;
+                }
+                let outcome = self.hand_off(&counter, &view);
+                if outcome.is_ok() {
+                    self.is_save_due = true;
+                }
             }
             Message::HandOff { .. } => {}
         }
@@ -443,7 +457,10 @@ impl Node {
         let here = self.incarnation();
         let now = self.clock.now();
         if let Bulk::Counts(all) = message {
-            return all.into_iter().for_each(|(counter, entries)| self.learn(counter, &entries));
+            for (counter, entries) in all {
+                self.learn(counter, &entries);
+            }
+            return;
         }
         let Some(tree) = self.counters.tree(kind) else { return };
         let walks = &mut self.walks[kind as usize];
@@ -458,7 +475,9 @@ impl Node {
             }
             Bulk::Ask { to, request, ranges } if to == here => {
                 let answers = walks::answer((from, request), &ranges, &self.counters, tree);
-                answers.iter().for_each(|answer| self.publish_bulk(kind, answer));
+                for answer in &answers {
+                    self.publish_bulk(kind, answer);
+                }
             }
             Bulk::Answer { to, request, parts } if to == here => {
                 let equal = walks.take_answer((from, request), parts, tree);
@@ -499,19 +518,25 @@ impl Node {
         let now = self.clock.now();
         if let Some(heartbeat) = self.gossip.take_heartbeat(now, &self.counters) {
             self.publish(heartbeat);
-            Kind::ALL.into_iter().for_each(|kind| self.summarize(kind));
+            for kind in Kind::ALL {
+                self.summarize(kind);
+            }
             self.clean_up();
         }
         for kind in Kind::ALL {
             let walks = &mut self.walks[kind as usize];
-            if let Some(question) = self.counters.tree(kind).and_then(|it| walks.ask(now, it)) {
+            if let Some(question) = self.counters.tree(kind).and_then(|tree| walks.ask(now, tree)) {
                 self.publish_bulk(kind, &question);
             }
         }
         let Announcement { deltas, bulk, changes } =
             self.gossip.take_announcement(now, &mut self.counters);
-        deltas.into_iter().for_each(|delta| self.publish(delta));
-        bulk.iter().for_each(|(kind, counts)| self.publish_bulk(*kind, counts));
+        for delta in deltas {
+            self.publish(delta);
+        }
+        for (kind, counts) in &bulk {
+            self.publish_bulk(*kind, counts);
+        }
         for (counter, value) in changes {
             self.outputs.push_back(Output::Changed { counter, value });
         }

@@ -53,7 +53,11 @@ impl Walks {
 
     /// The next request, unless a response is outstanding.
     pub(crate) fn ask(&mut self, now: Instant, tree: &Tree) -> Option<Bulk> {
-        self.walk.take_if(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);
+        let has_timed_out =
+            self.walk.as_ref().is_some_and(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);
+        if has_timed_out {
+            self.walk = None;
+        }
         if self.walk.is_none() {
             let node = self.wanted.pop_front()?;
             self.walk = Some(Walk {
@@ -64,7 +68,12 @@ impl Walks {
                 pending: vec![Range::default()],
             });
         }
-        let walk = self.walk.as_mut().filter(|walk| walk.asked.is_empty())?;
+
+        let walk = self.walk.as_mut()?;
+        if !walk.asked.is_empty() {
+            // The previous request has not been answered yet.
+            return None;
+        }
         walk.asked = walk.pending.split_off(walk.pending.len().saturating_sub(ASKED_RANGES));
         walk.asked_at = now;
         self.request += 1;
@@ -80,17 +89,29 @@ impl Walks {
         parts: Vec<Option<[u64; PARTS]>>,
         tree: &Tree,
     ) -> Option<Instant> {
-        let is_awaited = request == self.request && !parts.is_empty();
-        let walk = self.walk.as_mut().filter(|walk| is_awaited && walk.node == from)?;
+        let walk = self.walk.as_mut()?;
+        let is_awaited = request == self.request && walk.node == from;
+        if !is_awaited || parts.is_empty() {
+            return None;
+        }
+
+        // A response may cover only the first ranges. The others are requested again.
         let unanswered = walk.asked.split_off(parts.len().min(walk.asked.len()));
         walk.pending.extend(unanswered);
         for (range, digests) in walk.asked.drain(..).zip(parts) {
             let parts = range.parts().into_iter().flatten().zip(digests.into_iter().flatten());
+            // A digest of zero means that the other node has nothing to fetch in that part.
             let different =
                 parts.filter(|(part, theirs)| ![0, tree.digest(*part)].contains(theirs));
             walk.pending.extend(different.map(|(part, _)| part));
         }
-        self.walk.take_if(|walk| walk.pending.is_empty()).map(|walk| walk.began)
+
+        if !walk.pending.is_empty() {
+            return None;
+        }
+        let began = walk.began;
+        self.walk = None;
+        Some(began)
     }
 }
 

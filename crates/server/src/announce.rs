@@ -36,7 +36,7 @@ pub fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Res
         for url in &urls {
             writeln!(out, "  {url}")?;
         }
-        if let Some(first) = urls.first().filter(|_| with_qr) {
+        if with_qr && let Some(first) = urls.first() {
             writeln!(out, "\n{}", qr_code(first))?;
         }
     }
@@ -60,7 +60,10 @@ fn for_others(server: &Server, is_in_container: bool) -> Option<(String, Vec<Str
     }
     let origins = addresses::lan_origins(addresses::scheme(server.uses_tls()), server.local_addr());
     let urls = Vec::from_iter(origins.into_iter().map(|origin| origin + server.path().as_str()));
-    (!urls.is_empty()).then(|| ("Others on your network can open:".to_owned(), urls))
+    if urls.is_empty() {
+        return None;
+    }
+    Some(("Others on your network can open:".to_owned(), urls))
 }
 
 /// A QR code in Unicode block characters, drawn for light text on a dark terminal.

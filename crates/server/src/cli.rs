@@ -304,7 +304,7 @@ fn host(text: &str) -> Result<IpAddr, &'static str> {
     }
     // The system would read `8080` and `127.1` as addresses.
     let is_name = text.contains(|c: char| c.is_ascii_alphabetic());
-    let found = is_name.then(|| (text, 0).to_socket_addrs().ok()).flatten();
+    let found = if is_name { (text, 0).to_socket_addrs().ok() } else { None };
     let found = found.and_then(|all| all.map(|address| address.ip()).min_by_key(IpAddr::is_ipv6));
     found.ok_or("it is no IP address, and no name that this machine can look up")
 }

@@ -146,11 +146,10 @@ fn with_causes(error: &(dyn Error + 'static)) -> String {
     let line = all().map(ToString::to_string).collect::<Vec<_>>().join(": ");
     let mut io_errors = all().filter_map(|cause| cause.downcast_ref::<io::Error>());
     let is_denied = io_errors.any(|cause| cause.kind() == io::ErrorKind::PermissionDenied);
-    match user().filter(|_| is_denied) {
-        Some(user) => format!(
-            "{line}; the server runs as {user}, which needs access to that path and its folder"
-        ),
-        None => line,
+    if is_denied && let Some(user) = user() {
+        format!("{line}; the server runs as {user}, which needs access to that path and its folder")
+    } else {
+        line
     }
 }
 

@@ -275,11 +275,12 @@ impl Server {
             tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
-            let realm = Arc::clone(&realm);
-            let tally = self.tally();
-            let counter = counter.clone();
-            let kept = rooms.as_ref().map(StoreHandle::statistics);
-            let router = metrics::routes(Sources { realm, tally, counter, kept });
+            let router = metrics::routes(Sources {
+                realm: Arc::clone(&realm),
+                tally: self.tally(),
+                counter: counter.clone(),
+                kept: rooms.as_ref().map(StoreHandle::statistics),
+            });
             let router = router.merge(health::routes(readiness.clone()));
             // This port has its own permits, so that probes succeed while the public port is flooded.
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));

@@ -160,9 +160,13 @@ impl Machine {
         Some(span)
     }
 
-    /// Whether a wake that was planned for this time is still wanted.
-    pub(crate) fn is_wake(&mut self, now: Instant) -> bool {
-        self.wake.take_if(|wake| *wake == now).is_some()
+    /// Clears the planned wake if it is for `now`, and returns whether it was.
+    pub(crate) fn take_wake(&mut self, now: Instant) -> bool {
+        if self.wake != Some(now) {
+            return false;
+        }
+        self.wake = None;
+        true
     }
 
     pub(crate) fn jump(&mut self, by: Duration, is_back: bool) {

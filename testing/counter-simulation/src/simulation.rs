@@ -72,11 +72,17 @@ impl Simulation {
             self.handle(event);
         }
         // The stores are not closed properly, which would take a while.
-        self.world.machines.iter().for_each(Machine::cut_power);
+        for machine in &self.world.machines {
+            machine.cut_power();
+        }
         let World { machines, tally, trace, failure, .. } = self.world;
-        let machines = machines.len();
-        let hash = trace.hash();
-        let report = Report { seed: self.seed, machines, trace: hash, tally, failure };
+        let report = Report {
+            seed: self.seed,
+            machines: machines.len(),
+            trace: trace.hash(),
+            tally,
+            failure,
+        };
         (report, trace.into_lines())
     }
 
@@ -85,7 +91,7 @@ impl Simulation {
         let now = world.now();
         match event {
             Event::Wake { machine } => {
-                if world.machines[machine].is_wake(now) {
+                if world.machines[machine].take_wake(now) {
                     world.step(machine, Input::Tick);
                 }
             }

@@ -16,7 +16,8 @@ impl<P> Broker<P> {
     pub fn id_to_claim(&self, params: &ConnectParams) -> Option<PeerId> {
         let is_well_formed = params.key == self.config.key && !params.token.is_empty();
         let id = PeerId::new(&params.id)?;
-        (is_well_formed && self.registry.socket_of(id.as_str()).is_none()).then_some(id)
+        let needs_claim = is_well_formed && self.registry.socket_of(id.as_str()).is_none();
+        needs_claim.then_some(id)
     }
 
     /// The ids that other nodes hold, in ascending order.
@@ -57,9 +58,12 @@ impl<P> Broker<P> {
             }
             return;
         };
-        let waits = matches!(message.kind, Kind::Offer | Kind::Answer | Kind::Candidate);
-        let src = message.src.as_deref().and_then(PeerId::new);
-        if let (Some(src), Some(dst), Some(source), true) = (src, PeerId::new(&to), source, waits) {
+        let may_wait = matches!(message.kind, Kind::Offer | Kind::Answer | Kind::Candidate);
+        if may_wait
+            && let Some(src) = message.src.as_deref().and_then(PeerId::new)
+            && let Some(dst) = PeerId::new(&to)
+            && let Some(source) = source
+        {
             self.queue(now, Route { src, dst }, source, message, bytes);
         }
     }

@@ -51,8 +51,10 @@ impl Claims {
 
     /// Removes and returns a claim whose deadline has passed, if there is one.
     pub(super) fn pop_due(&mut self, now: Instant) -> Option<Claim> {
-        let (sequence, claim) = self.claims.first_key_value()?;
-        let sequence = (claim.deadline <= now).then_some(*sequence)?;
+        let (&sequence, claim) = self.claims.first_key_value()?;
+        if claim.deadline > now {
+            return None;
+        }
         self.remove(sequence)
     }
 

@@ -72,8 +72,9 @@ impl Directory {
 
     /// Records that a message from `node` has arrived. Returns `false` if the node is unknown.
     pub(super) fn hear(&mut self, now: Instant, node: NodeId) -> bool {
-        let known = self.nodes.get_mut(&node);
-        known.map(|node| node.heard = now).is_some()
+        let Some(known) = self.nodes.get_mut(&node) else { return false };
+        known.heard = now;
+        true
     }
 
     /// Adds a node that holds nothing yet, and has missed this node's claims up to the sequence number `missed`.

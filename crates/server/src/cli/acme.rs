@@ -71,5 +71,8 @@ fn directory(text: &str) -> Result<Uri, &'static str> {
 
 fn email(text: &str) -> Result<String, &'static str> {
     let address = text.strip_prefix("mailto:").unwrap_or(text);
-    address.contains('@').then(|| address.to_owned()).ok_or("it has no @")
+    if !address.contains('@') {
+        return Err("it has no @");
+    }
+    Ok(address.to_owned())
 }

@@ -64,7 +64,10 @@ struct Authorities(Vec<CertificateDer<'static>>);
 impl NatsOptions {
     pub(super) fn config(&self) -> Option<NatsConfig> {
         let servers: Vec<_> = self.nats.iter().map(|server| server.0.clone()).collect();
-        (!servers.is_empty()).then(|| NatsConfig { servers, realm: self.nats_realm.clone() })
+        if servers.is_empty() {
+            return None;
+        }
+        Some(NatsConfig { servers, realm: self.nats_realm.clone() })
     }
 
     pub(super) fn login(&self) -> NatsLogin {

@@ -102,8 +102,10 @@ impl RealmOptions {
 
     /// The signalling URL that passes a custom `--key` to pages. `None` with the default key.
     pub(super) fn signalling(&self) -> Option<SignallingUrl> {
-        let url = || address_with(&self.key).expect("the key was parsed");
-        (self.key != KEY).then(url)
+        if self.key == KEY {
+            return None;
+        }
+        Some(address_with(&self.key).expect("the key was parsed"))
     }
 
     /// The realm's configuration.
@@ -130,7 +132,10 @@ impl RealmOptions {
 
 /// Parses an origin; `*` is any.
 fn origin(text: &str) -> Result<Option<Origin>, OriginError> {
-    (text != "*").then(|| text.parse()).transpose()
+    if text == "*" {
+        return Ok(None);
+    }
+    text.parse().map(Some)
 }
 
 /// Parses a key, which must be valid in a signalling URL.

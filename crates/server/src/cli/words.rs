@@ -62,11 +62,14 @@ impl Words {
         let secret = command.get_arguments().filter(|option| option.is_hide_env_values_set());
         this.secret = secret.map(long).collect();
         while let Some((word, later)) = rest.split_first() {
-            rest = &later[this.take_argument(command, word, later)..];
+            let consumed = this.take_argument(command, word, later);
+            rest = &later[consumed..];
         }
         // clap adds the subcommand `help` later, so the search above has not found it.
         if arguments.get(1).is_none_or(|first| first != "help") {
-            command.get_arguments().for_each(|option| this.take_variable(option, variables));
+            for option in command.get_arguments() {
+                this.take_variable(option, variables);
+            }
         }
         this
     }
@@ -99,7 +102,9 @@ impl Words {
         if values.is_empty() {
             self.words.push(long(option).into());
         }
-        values.iter().for_each(|value| self.push(option, value));
+        for value in &values {
+            self.push(option, value);
+        }
         values.len()
     }
 

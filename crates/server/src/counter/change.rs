@@ -90,7 +90,9 @@ pub(super) fn for_each_parameter(
         _ => return Err(Problem::Body),
     };
     for form in [query.unwrap_or_default(), form] {
-        form_urlencoded::parse(form.as_bytes()).try_for_each(|(name, it)| take(&name, &it))?;
+        for (name, value) in form_urlencoded::parse(form.as_bytes()) {
+            take(&name, &value)?;
+        }
     }
     for (name, value) in members {
         take(&name, &value.as_str().map_or_else(|| value.to_string(), str::to_owned))?;

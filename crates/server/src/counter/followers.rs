@@ -32,12 +32,14 @@ impl Followers {
         name: &CounterName,
         value: Value,
     ) -> Option<watch::Receiver<Update>> {
-        let new = || Followed {
+        if self.is_closed {
+            return None;
+        }
+        let followed = self.followed.entry(name.clone()).or_insert_with(|| Followed {
             updates: watch::Sender::new(update(name, value)),
             updated: Instant::now(),
-        };
-        (!self.is_closed)
-            .then(|| self.followed.entry(name.clone()).or_insert_with(new).updates.subscribe())
+        });
+        Some(followed.updates.subscribe())
     }
 
     /// Sends the new value to the counter's subscribers. `value` is called only if the counter is followed.

@@ -50,8 +50,8 @@ impl Selection {
         let limit = page.remove("limit").map_or(Some(USUAL_PAGE), |limit| limit.parse().ok());
         let limit =
             limit.filter(|limit| (1..=LONGEST_PAGE).contains(limit)).ok_or(Problem::Limit)?;
-        let [prefix, after] =
-            ["prefix", "after"].map(|it| page.remove(it).unwrap_or_default().into_owned());
+        let prefix = page.remove("prefix").unwrap_or_default().into_owned();
+        let after = page.remove("after").unwrap_or_default().into_owned();
         if prefix.contains('*') {
             return Err(Problem::Prefix);
         }

@@ -79,7 +79,8 @@ pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
 /// All files that the store at `path` may have.
 pub(crate) fn store_paths(path: &Path) -> [PathBuf; 4] {
     let files = StoreFiles::at(path);
-    let [at_link, at_target] = [path, &files.database].map(|it| with_ending(it, ".log"));
+    let at_link = with_ending(path, ".log");
+    let at_target = with_ending(&files.database, ".log");
     [files.path(Part::Database), files.path(Part::NewDatabase), at_link, at_target]
 }
 

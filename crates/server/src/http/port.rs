@@ -107,7 +107,9 @@ impl Port {
             loop {
                 let (stream, client) = accept(&listener).await;
                 let is_proxy = port.proxies.trusts(client.ip());
-                match port.permits.acquire((!is_proxy).then(|| client.ip().into())) {
+                // A proxy serves many clients, so only the total limit applies to it.
+                let source = if is_proxy { None } else { Some(client.ip().into()) };
+                match port.permits.acquire(source) {
                     Ok(permit) => {
                         if let Err(error) = tune(&stream) {
                             debug!(%error, "can't set the options of a socket");

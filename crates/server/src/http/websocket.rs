@@ -87,9 +87,11 @@ impl Decoder {
             OpCode::Data(Data::Continue) => self.parts.is_some(),
             OpCode::Data(_) => self.parts.is_none(),
         };
-        let (Some(mask), false, true) = (header.mask, reserved, allowed) else {
+        if reserved || !allowed {
             return Err(PROTOCOL_ERROR);
-        };
+        }
+        // A client must mask every frame (RFC 6455 section 5.1).
+        let mask = header.mask.ok_or(PROTOCOL_ERROR)?;
         let earlier = match header.opcode {
             OpCode::Control(_) => 0,
             OpCode::Data(_) => self.parts.as_ref().map_or(0, Vec::len),

@@ -129,7 +129,10 @@ impl Stun {
 pub(crate) fn url(bound: SocketAddr, host: &str) -> Option<String> {
     let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let is_local = host == "localhost" || address.is_ok_and(|address| address.is_loopback());
-    (is_local || !bound.ip().is_loopback()).then(|| format!("stun:{host}:{}", bound.port()))
+    if bound.ip().is_loopback() && !is_local {
+        return None;
+    }
+    Some(format!("stun:{host}:{}", bound.port()))
 }
 
 /// The answer to a packet, if that is a binding request.

@@ -183,7 +183,9 @@ impl FileStore {
 
     /// Checks the whole file, unless that happened when it was opened.
     fn check(&mut self) -> Result<(), Fault> {
-        if let Some(database) = self.database.as_mut().filter(|_| !self.is_checked) {
+        if !self.is_checked
+            && let Some(database) = &mut self.database
+        {
             database.check_integrity()?;
             self.is_checked = true;
         }

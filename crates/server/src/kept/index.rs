@@ -76,7 +76,8 @@ impl Index {
         let is_new = |piece: &&Piece| self.pieces.iter().all(|entry| entry.id != piece.id);
         let new: Vec<_> = pieces.iter().filter(is_new).collect();
         let bytes = self.bytes() + new.iter().map(|piece| piece.bytes.len() as u64).sum::<u64>();
-        (self.pieces.len() + new.len() <= PIECES && bytes <= ROOM_BYTES as u64).then_some(new)
+        let fits = self.pieces.len() + new.len() <= PIECES && bytes <= ROOM_BYTES as u64;
+        fits.then_some(new)
     }
 
     /// The length of all pieces.

@@ -100,8 +100,15 @@ struct Node {
 impl Node {
     fn new(stream: Stream, rules: Rules, statistics: Arc<Statistics>) -> Self {
         let turns = (0..WAITING_REQUESTS).map(|_| Mutex::default()).collect();
-        let (served_s, failures, absences) = Default::default();
-        Self { stream, rules, statistics, turns, served_s, failures, absences }
+        Self {
+            stream,
+            rules,
+            statistics,
+            turns,
+            served_s: AtomicU64::new(0),
+            failures: Warning::default(),
+            absences: Warning::default(),
+        }
     }
 
     fn turn(&self, room: &RoomKey) -> &Mutex<()> {

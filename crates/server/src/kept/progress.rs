@@ -29,14 +29,16 @@ impl Progress {
         }
     }
 
+    /// Adds `bytes`, and returns a progress line if one is due.
     fn line_after(&self, bytes: usize) -> Option<String> {
         let (done, printed) = &mut *self.done.lock().unwrap_or_else(PoisonError::into_inner);
         *done += bytes as u64;
-        (printed.elapsed() >= INTERVAL).then(|| {
-            *printed = Instant::now();
-            let total = ByteSize(self.total_bytes.max(*done));
-            format!("{} {} of about {total}", self.verb, ByteSize(*done))
-        })
+        if printed.elapsed() < INTERVAL {
+            return None;
+        }
+        *printed = Instant::now();
+        let total = ByteSize(self.total_bytes.max(*done));
+        Some(format!("{} {} of about {total}", self.verb, ByteSize(*done)))
     }
 }
 

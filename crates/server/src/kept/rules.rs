@@ -163,8 +163,8 @@ impl Rules {
     }
 
     pub(super) fn is_expired(&self, room: &Index, now: Time) -> bool {
-        let [surely, _] = now.since(room.renewed);
-        surely > self.limits.lifetime + RENEWAL
+        let [min_age, _] = now.since(room.renewed);
+        min_age > self.limits.lifetime + RENEWAL
     }
 
     /// Plans a request to a room whose current index is `before`. Fails if there is no memory for the response.
@@ -182,10 +182,11 @@ impl Rules {
         }
         let (unknown, gone) = request.compare_with(&after);
         request.reserve(&unknown)?;
-        let [_, perhaps] = now.since(before.renewed);
-        let is_due = before.exists() && perhaps >= RENEWAL && space != Space::ReadOnly;
-        let update =
-            (after.pieces != before.pieces || is_due).then(|| RoomUpdate::between(before, after));
+
+        let [_, max_age] = now.since(before.renewed);
+        let is_renewal_due = before.exists() && max_age >= RENEWAL && space != Space::ReadOnly;
+        let needs_write = after.pieces != before.pieces || is_renewal_due;
+        let update = needs_write.then(|| RoomUpdate::between(before, after));
         Ok(Plan { update, unknown, gone, refusal })
     }
 

@@ -122,12 +122,12 @@ impl Statistics {
         if let Some(rooms) = &self.rooms {
             registry.register("seesaw_kept_rooms", "Rooms in the store", rooms.clone());
         }
-        let [requests, expired] = [&self.requests, &self.expired].map(Counter::clone);
+        let requests = self.requests.clone();
         registry.register("seesaw_kept_requests", "Answered requests for kept rooms", requests);
         registry.register(
             "seesaw_kept_expired",
             "Rooms deleted because nobody opened them",
-            expired,
+            self.expired.clone(),
         );
         let refused = self.refused.clone();
         registry.register(

@@ -232,8 +232,11 @@ impl Outbox {
 
     /// Takes the pending pause, if any: the time until which the task must not read.
     pub(crate) fn take_pause(&self) -> Option<Instant> {
-        let taken = self.is_paused().then(|| self.paused_until_us.swap(0, Ordering::Relaxed));
-        taken.map(Instant::from_micros)
+        if !self.is_paused() {
+            return None;
+        }
+        let until_us = self.paused_until_us.swap(0, Ordering::Relaxed);
+        Some(Instant::from_micros(until_us))
     }
 
     /// Ignores poisoning: the state is consistent after each statement, so a panic can't corrupt it.

@@ -90,8 +90,9 @@ pub(crate) fn sources(allowances: &[PageAllowance], directive: &str) -> Vec<Stri
         if only.map_or(!CODE.contains(&directive), |only| only == directive) {
             sources.push(source.clone());
             // Also allow WebSockets to the same host, which browsers match by the schemes `ws` and `wss`.
-            let scheme = source.split_once(':').filter(|_| directive == "connect-src");
-            if let Some((scheme @ ("http" | "https"), rest)) = scheme {
+            if directive == "connect-src"
+                && let Some((scheme @ ("http" | "https"), rest)) = source.split_once(':')
+            {
                 sources.push(format!("{}:{rest}", scheme.replace("http", "ws")));
             }
         }

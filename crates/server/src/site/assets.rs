@@ -73,7 +73,7 @@ impl Assets {
                 let private = Arc::clone(private);
                 let path = file.path();
                 let is_private = spawn_blocking(move || private.contain(&path)).await??;
-                (!is_private).then_some(File::Disk(file))
+                if is_private { None } else { Some(File::Disk(file)) }
             }
         })
     }

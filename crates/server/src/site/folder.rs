@@ -59,10 +59,14 @@ impl DiskFile {
             }
             found => found?,
         };
-        let folder = folder.to_owned();
-        let name = name.to_owned();
-        let version = Version::of(&found);
-        Ok(found.is_file().then_some(Self { folder, name, version }))
+        if !found.is_file() {
+            return Ok(None);
+        }
+        Ok(Some(Self {
+            folder: folder.to_owned(),
+            name: name.to_owned(),
+            version: Version::of(&found),
+        }))
     }
 
     pub(crate) fn path(&self) -> PathBuf {
@@ -106,12 +110,14 @@ impl DiskFile {
         }
         // Ignore the range if `If-Range` names another version, so that a resumed download never mixes two versions.
         let date = || self.version.modified.map(|time| HttpDate::from(time).to_string());
-        let is_same = |known: &HeaderValue| {
-            etag.is_some_and(|it| known == it) || date().is_some_and(|it| *known == it)
+        let names_this_version = |known: &HeaderValue| {
+            etag.is_some_and(|etag| known == etag) || date().is_some_and(|date| *known == date)
         };
-        let is_same = headers.get(header::IF_RANGE).is_none_or(is_same);
-        let range = headers.remove(header::RANGE).filter(|_| is_same);
-        headers.extend(range.and_then(|it| self.range(it)).map(|it| (header::RANGE, it)));
+        let may_resume = headers.get(header::IF_RANGE).is_none_or(names_this_version);
+        let requested = headers.remove(header::RANGE);
+        if may_resume && let Some(range) = requested.and_then(|range| self.range(range)) {
+            headers.insert(header::RANGE, range);
+        }
         headers
     }
 

@@ -91,8 +91,9 @@ impl Page {
             if is_signalling(&tag) {
                 let configured = settings.signalling.as_ref().map(SignallingUrl::as_str);
                 needs.add_signalling(configured.or(tag.attribute("content")).unwrap_or_default());
-                let at = tag.range().start;
-                edits.extend(settings.is_relay_only.then(|| Edit::insert(at, RELAY_ONLY)));
+                if settings.is_relay_only {
+                    edits.push(Edit::insert(tag.range().start, RELAY_ONLY));
+                }
             }
             edits.extend(settings.edit(&tag, role));
             links.note(tag);
@@ -122,9 +123,8 @@ impl Changed {
     fn new(html: Vec<u8>) -> Self {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
         let gzip = encoder.write_all(&html).and_then(|()| encoder.finish());
-        let [plain, gzip] = [html, gzip.expect("a vector takes everything")]
-            .map(|bytes| Bytes::from(bytes.into_boxed_slice()).into());
-        Self { plain, gzip }
+        let asset = |bytes: Vec<u8>| Asset::from(Bytes::from(bytes.into_boxed_slice()));
+        Self { plain: asset(html), gzip: asset(gzip.expect("writing to a vector can't fail")) }
     }
 }
 
@@ -169,7 +169,10 @@ impl<'a> Links<'a> {
     /// no edit.
     fn base_at(&self, home: &str) -> Option<Edit> {
         let Some(base) = &self.base else {
-            let top = self.top.filter(|_| self.has_relative)?;
+            if !self.has_relative {
+                return None;
+            }
+            let top = self.top?;
             return Some(Edit::insert(top, &format!(r#"<base href="{home}">"#)));
         };
         let own = base.attribute("href").filter(|href| is_relative(href))?;

@@ -15,7 +15,7 @@ impl PrivateFiles {
         let is_copy = file.extension().is_some_and(|ending| {
             ending.eq_ignore_ascii_case("gz") || ending.eq_ignore_ascii_case("br")
         });
-        let original = is_copy.then(|| identity(&file.with_extension("")).ok()).flatten();
+        let original = if is_copy { identity(&file.with_extension("")).ok() } else { None };
         let own = identity(file)?;
         for private in &self.0 {
             // Some private files don't always exist, such as the log of a store.

@@ -27,10 +27,10 @@ impl Target {
         let decoded = percent_decode_str(encoded).decode_utf8().ok()?;
         let segments: Vec<_> = decoded.split('/').filter(|segment| !segment.is_empty()).collect();
         let is_folder = segments.is_empty() || encoded.ends_with('/');
-        segments
-            .iter()
-            .all(|it| is_public(it))
-            .then(|| Self { path: segments.join("/"), is_folder })
+        if !segments.iter().all(|segment| is_public(segment)) {
+            return None;
+        }
+        Some(Self { path: segments.join("/"), is_folder })
     }
 
     /// The name of the file that is asked for.

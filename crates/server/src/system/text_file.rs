@@ -37,12 +37,13 @@ pub(crate) fn into_text(bytes: Vec<u8>) -> Option<String> {
         _ => String::from_utf8(bytes).ok()?,
     };
     // UTF-16 without its mark looks like UTF-8 with zeros.
-    (!text.contains('\0')).then(|| {
-        if text.contains(MARK) {
-            text.retain(|character| character != MARK);
-        }
-        text
-    })
+    if text.contains('\0') {
+        return None;
+    }
+    if text.contains(MARK) {
+        text.retain(|character| character != MARK);
+    }
+    Some(text)
 }
 
 fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {

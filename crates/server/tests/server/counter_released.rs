@@ -101,7 +101,8 @@ async fn a_released_store_that_was_killed_is_not_read_without_its_log_in_silence
 async fn released_free_names_and_corrections_open_from_the_store_and_from_its_export() {
     let copy = copy_of("free-names");
     let new = tempfile::tempdir().expect("a temporary folder");
-    let [copied, imported] = [&copy, &new].map(|folder| folder.path().join("counter"));
+    let copied = copy.path().join("counter");
+    let imported = new.path().join("counter");
     let backup = fs::read_to_string(released("free-names/export.txt")).expect("it exists");
     assert_eq!(command(["counter", "export"], &copied, "").await, (true, backup.clone()));
     assert!(command(["counter", "import"], &imported, &backup).await.0);

@@ -88,7 +88,8 @@ fn the_compose_file_demands_neither_name_of_the_domain_and_starts_no_server_with
 
 #[test]
 fn both_images_build_without_buildkit_and_run_the_server_alike() {
-    let [of_binary, of_source] = ["Dockerfile", "../Dockerfile"].map(deploy);
+    let of_binary = deploy("Dockerfile");
+    let of_source = deploy("../Dockerfile");
     // The classic builder does not reach the stage that would run this step.
     let classic = of_binary.replace("\nONBUILD COPY --chmod=0755 ", "\n");
     for feature in ["--chmod", "--mount", "--link", "<<", "# syntax"] {

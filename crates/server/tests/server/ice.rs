@@ -96,8 +96,11 @@ async fn the_page_itself_says_whether_direct_paths_are_forbidden() {
     std::fs::write(dist.path().join("index.html"), PAGE).unwrap();
     for relay_only in [false, true] {
         let ice = IceConfig { relay_only, ..IceConfig::default() };
-        let dist = dist.path().to_owned();
-        let server = TestServer::start(Config { ice, dist: Some(dist), ..Config::default() });
+        let server = TestServer::start(Config {
+            ice,
+            dist: Some(dist.path().to_owned()),
+            ..Config::default()
+        });
         assert_eq!(server.get("/", &[]).await.text().contains("seesaw-relay-only"), relay_only);
     }
 }

@@ -82,7 +82,10 @@ impl Choice {
         rivals.retain(|at| ![columns.name, columns.count].contains(at));
         rivals.sort_unstable();
         rivals.dedup();
-        (self.count.is_none() && !rivals.is_empty()).then(|| listed(headings, &rivals))
+        if self.count.is_some() || rivals.is_empty() {
+            return None;
+        }
+        Some(listed(headings, &rivals))
     }
 
     /// Finds the name column and the count column from a table's headings, which may be empty, and its `first` data

@@ -49,6 +49,7 @@ fn without_decimals(cell: &str) -> Option<&str> {
     cell.strip_suffix('0')?.trim_end_matches('0').strip_suffix(['.', ','])
 }
 
+/// Parses a whole number whose digits may be grouped, as in `1,234,567`.
 fn grouped(whole: &str) -> Option<u128> {
     let separator = whole.chars().find(|it| GROUPING.contains(it)).unwrap_or(',');
     let groups: Vec<_> = whole.split(separator).collect();
@@ -62,7 +63,10 @@ fn grouped(whole: &str) -> Option<u128> {
         }
         _ => true,
     };
-    groups.concat().parse().ok().filter(|_| is_grouped)
+    if !is_grouped {
+        return None;
+    }
+    groups.concat().parse().ok()
 }
 
 #[cfg(test)]

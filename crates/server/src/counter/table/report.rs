@@ -42,9 +42,12 @@ struct Table {
 
 impl Report {
     pub(super) fn begin_table(&mut self, from_line: u32, headings: &Row<'_>, columns: Columns) {
-        let [name, count] = [columns.name, columns.count]
-            .map(|at| (at + 1, self.headings.get_or_intern(headings.cell(at))));
-        self.tables.push(Table { from_line, name, count });
+        let mut column = |at: usize| (at + 1, self.headings.get_or_intern(headings.cell(at)));
+        self.tables.push(Table {
+            from_line,
+            name: column(columns.name),
+            count: column(columns.count),
+        });
         self.earlier = self.sums.len();
     }
 
@@ -80,7 +83,7 @@ impl Report {
         }
         let Correction::Set(more) = new else { return Ok(()) };
         let before = self.sums[number];
-        let sum = self.sums[number] + more;
+        let sum = before + more;
         if sum.abs() > LARGEST_VALUE {
             return Err(format!("the sum with line {} has more than 15 digits", first()));
         }
@@ -116,7 +119,11 @@ impl Report {
             let sum = self.sums[number];
             let correction =
                 if self.is_retired[number] { Correction::Retire } else { Correction::Set(sum) };
-            Some((counted(&name).or((sum != 0).then_some(name))?, correction))
+            match counted(&name) {
+                Some(stored_name) => Some((stored_name, correction)),
+                None if sum != 0 => Some((name, correction)),
+                None => None,
+            }
         };
         self.names.groups().filter_map(correction).collect()
     }

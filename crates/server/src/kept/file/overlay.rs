@@ -35,8 +35,8 @@ impl Overlay {
     /// that `Arc`.
     pub(super) fn open(path: &Path, header: Header, reads: &Arc<Progress>) -> io::Result<Self> {
         let file = File::open(path)?;
-        let Header { page, length } = header;
-        let content = Mutex::new(Content { file, length, writes: vec![(0, page)] });
+        let content =
+            Mutex::new(Content { file, length: header.length, writes: vec![(0, header.page)] });
         Ok(Self { content, reads: Arc::downgrade(reads) })
     }
 

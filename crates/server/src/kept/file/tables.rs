@@ -186,7 +186,9 @@ impl<'a> Tables<'a> {
             Err(refusal) => return Ok(Err(refusal)),
         };
         if let Some(update) = &plan.update {
-            if let Some(piece) = request.body.add.as_ref().filter(|_| update.adds) {
+            if update.adds
+                && let Some(piece) = &request.body.add
+            {
                 self.pieces.insert((request.room, piece.id), &*piece.bytes)?;
             }
             self.replace(request.room, &before, update)?;

@@ -84,7 +84,11 @@ impl Worker {
         if let Err(fault) = self.store.check() {
             self.note(&fault);
             if matches!(fault, Fault::Damaged(_)) {
-                return jobs.iter().for_each(|job| job.finish(&self.rules, Err(Refusal::Failed)));
+                // A damaged file is never served. Refuse every request until the server stops.
+                for job in jobs {
+                    job.finish(&self.rules, Err(Refusal::Failed));
+                }
+                return;
             }
         }
         self.look_at_disk(0);
@@ -124,8 +128,12 @@ impl Worker {
             answers = self.attempt(&mut jobs, false);
         }
         self.statistics.set_full(self.disk.is_full());
+
+        // If no attempt has succeeded, every job fails.
         let answers = answers.into_iter().flatten().chain(iter::repeat(Err(Refusal::Failed)));
-        jobs.into_iter().zip(answers).for_each(|(job, answer)| job.finish(&self.rules, answer));
+        for (job, answer) in jobs.into_iter().zip(answers) {
+            job.finish(&self.rules, answer);
+        }
     }
 
     /// Counts the file's free pages if the disk seems to lack space for `bytes`, and reports whether the disk is full.
@@ -199,7 +207,9 @@ impl Worker {
             self.with_database(|database, rules| transact(database, |tables| work(tables, rules)))?;
         let before = self.statistics.bytes.set(totals.bytes);
         self.disk.record_sizes(before, totals.bytes);
-        self.statistics.rooms.as_ref().map(|rooms| rooms.set(totals.rooms));
+        if let Some(rooms) = &self.statistics.rooms {
+            rooms.set(totals.rooms);
+        }
         self.statistics.set_ready(true);
         Some(outcome)
     }

@@ -106,7 +106,10 @@ impl<'a> Exchange<'a> {
     async fn write(&mut self, before: &Version, update: &RoomUpdate) -> Result<bool, Fault> {
         let Node { stream, statistics, .. } = self.node;
         let RoomRequest { room, body, upload, .. } = &*self.request;
-        if let Some(piece) = body.add.as_ref().filter(|_| update.adds && !self.is_uploaded) {
+        if update.adds
+            && !self.is_uploaded
+            && let Some(piece) = &body.add
+        {
             let entry = Entry { id: piece.id, bytes: piece.bytes.len(), upload: *upload };
             self.garbage = vec![entry];
             stream.upload(room, &entry, &piece.bytes).await?;
@@ -118,7 +121,10 @@ impl<'a> Exchange<'a> {
         let replaced = replaced.map(|sequence| sequence.is_some());
         match replaced {
             Ok(true) => {
-                self.garbage.extend(unlisted.into_iter().filter(|_| !update.adds));
+                if !update.adds {
+                    // An earlier attempt may have uploaded a piece that this change does not add.
+                    self.garbage.extend(unlisted);
+                }
                 self.garbage.extend(&update.deleted);
                 statistics.set_full(false);
                 // This estimate holds until the node next asks for the stream's size.

@@ -189,7 +189,8 @@ impl Stream {
     ) -> Result<Option<u64>, Fault> {
         let message = message.expected_last_subject_sequence(sequence);
         match self.context.send_publish(subject, message).await?.await {
-            Ok(stored) => Ok((!stored.duplicate).then_some(stored.sequence)),
+            Ok(stored) if stored.duplicate => Ok(None),
+            Ok(stored) => Ok(Some(stored.sequence)),
             Err(error) if is_conflict(&error) => Ok(None),
             Err(error) => Err(error.into()),
         }
@@ -280,8 +281,11 @@ impl Stream {
             if let Some((key, kind)) = parts
                 && hex::decode_to_slice(key, &mut room[1..]).is_ok()
             {
-                let is_chunk = kind != "index";
-                rooms.entry(room).or_default().extend(is_chunk.then_some(subject));
+                // A room is listed even if it has only an index.
+                let chunks = rooms.entry(room).or_default();
+                if kind != "index" {
+                    chunks.push(subject);
+                }
             }
         }
         Ok(rooms)

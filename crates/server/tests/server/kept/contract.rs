@@ -45,11 +45,13 @@ pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
     assert_eq!(node.put(1, piece(1, 20_000), &[]).await, None);
     assert_eq!(node.put(1, piece(2, 10_000), &[]).await, None);
     let grow = Request { known: ids(&[1, 9]), add: Some(piece(3, 10_001)), delete: ids(&[2]) };
-    let pieces = vec![piece(2, 10_000)];
-    let gone = ids(&[9]);
     assert_eq!(
         node.ask(1, &grow).await,
-        Response { pieces, gone, refusal: Some(Refusal::RoomFull) }
+        Response {
+            pieces: vec![piece(2, 10_000)],
+            gone: ids(&[9]),
+            refusal: Some(Refusal::RoomFull)
+        }
     );
     node.until_logged("--max-room-size").await;
 
