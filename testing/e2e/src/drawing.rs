@@ -130,7 +130,10 @@ fn ticks_in_group(status: &str, group: u32) -> Option<u32> {
     let (_, fields) = status.rsplit_once(") ")?;
     let fields: Vec<&str> = fields.split(' ').collect();
     let number = |at: usize| fields.get(at)?.parse::<u32>().ok();
-    (number(2)? == group).then_some(number(11)? + number(12)?)
+    let process_group = number(2)?;
+    let user_ticks = number(11)?;
+    let system_ticks = number(12)?;
+    (process_group == group).then_some(user_ticks + system_ticks)
 }
 
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a small count")]

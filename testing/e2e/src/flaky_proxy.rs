@@ -76,15 +76,17 @@ impl FlakyProxy {
         self.cut(0..if is_blocked { self.opened() } else { 0 })
     }
 
-    /// Cuts some connections, by the order in which they were opened: neither side gets anything of
-    /// the other any more, and neither is told.
+    /// Cuts a range of connections, which are numbered in the order in which they were opened. No more data passes
+    /// in either direction, and neither side is told.
     ///
     /// # Errors
     /// If there are fewer connections.
     pub fn cut(&self, connections: Range<usize>) -> Result<()> {
         let cuts = locked(&self.shared.cuts);
         let chosen = cuts.get(connections).context("there are fewer connections")?;
-        chosen.iter().for_each(|cut| cut.notify_one());
+        for cut in chosen {
+            cut.notify_one();
+        }
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 //! Records the animation frames of a round by the page's own clock, for `cargo xtask bench frames`.
 
-use anyhow::{Context, Result};
+use anyhow::{Result, ensure};
 use serde::Deserialize;
 
 use crate::player::Player;
@@ -52,6 +52,7 @@ impl Player {
     /// If there are none.
     pub async fn frames(&self) -> Result<Vec<Frame>> {
         let frames: Vec<Frame> = self.browser().script("return framesOfRound", vec![]).await?;
-        (!frames.is_empty()).then_some(frames).context("no frame was drawn")
+        ensure!(!frames.is_empty(), "no frame was drawn");
+        Ok(frames)
     }
 }

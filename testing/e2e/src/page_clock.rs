@@ -11,7 +11,8 @@ use crate::player::Player;
 /// A page that stands still sends no heartbeats to the signalling server, so this script does.
 const STOPPABLE: &str = r#"
     const now = performance.now.bind(performance);
-    let [lost, stopped] = [0, null];
+    let lost = 0;
+    let stopped = null;
     performance.now = () => (stopped ?? now()) - lost;
     window.stopClock = () => { stopped ??= now(); };
     window.startClock = () => {

@@ -35,8 +35,12 @@ impl Server {
     /// `folder`.
     pub(crate) async fn start(host: &str, options: &[String], folder: &Path) -> Result<Self> {
         let has_port = options.iter().any(|option| option.starts_with("--port="));
-        let address = ["--listen", host].into_iter().chain((!has_port).then_some("--port=0"));
-        let arguments = address.chain(options.iter().map(String::as_str));
+        let mut arguments = vec!["--listen", host];
+        if !has_port {
+            arguments.push("--port=0");
+        }
+        arguments.extend(options.iter().map(String::as_str));
+
         let process = Process::start_group(program()?, arguments, folder)?;
         let address = until_line(&process, "listening on").await?;
         Ok(Self { process, address })

@@ -84,9 +84,12 @@ impl SlowNetwork {
                     // The system has accepted the connection without the delay of its handshake.
                     sleep(network.round_trip).await;
                     let Ok(server) = TcpStream::connect(server).await else { return };
-                    let browser = browser.into_split();
-                    let server = server.into_split();
-                    tokio::join!(up.carry(browser.0, server.1), down.carry(server.0, browser.1));
+                    let (browser_reader, browser_writer) = browser.into_split();
+                    let (server_reader, server_writer) = server.into_split();
+                    tokio::join!(
+                        up.carry(browser_reader, server_writer),
+                        down.carry(server_reader, browser_writer)
+                    );
                 });
             }
         });

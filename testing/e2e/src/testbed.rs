@@ -84,15 +84,23 @@ pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()
         skip::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
         return Ok(());
     }
+
+    // Run this test again, in a child process with new namespaces. The child takes the first branch above.
     let test = thread::current().name().context("a test has a thread with its name")?.to_owned();
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
     let _permit = runtime.block_on(PERMITS.acquire())?;
     let output = Internet::command(&test)?.output()?;
-    let [said, complained] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
-    ensure!(said.contains("ok. 1 passed"), "in the namespaces:\n{said}{complained}");
-    said.lines()
-        .filter(|line| !line.is_empty() && !line.contains("test"))
-        .try_for_each(print_measurement)
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(stdout.contains("ok. 1 passed"), "in the namespaces:\n{stdout}{stderr}");
+
+    for line in stdout.lines() {
+        let is_from_harness = line.is_empty() || line.contains("test");
+        if !is_from_harness {
+            print_measurement(line)?;
+        }
+    }
+    Ok(())
 }
 
 /// Like [`story`], with a name of its own, and with a value that it returns: for programs, which are no
@@ -127,6 +135,7 @@ fn run_story<T>(
         let turn = if permits == STORIES { Some(NEXT_ALONE.lock().await) } else { None };
         let permits = PERMITS.acquire_many(u32::try_from(permits)?).await?;
         drop(turn);
+
         let artifacts = Path::new(ARTIFACTS).join(name);
         if artifacts.exists() {
             fs::remove_dir_all(&artifacts)?;
@@ -141,6 +150,7 @@ fn run_story<T>(
         if let Ok(Ok(value)) = outcome {
             return Ok(value);
         }
+
         testbed.keep_artifacts(&artifacts).await;
         eprintln!("screenshots and logs are in {}", artifacts.display());
         drop(testbed);

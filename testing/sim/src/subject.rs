@@ -64,8 +64,12 @@ macro_rules! subject {
 
         impl From<$package::Report> for Played<$package::Tally> {
             fn from(report: $package::Report) -> Self {
-                let (line, is_sound) = (report.to_string(), report.failure.is_none());
-                Self { trace: report.trace, tally: report.tally, line, is_sound }
+                Self {
+                    line: report.to_string(),
+                    is_sound: report.failure.is_none(),
+                    trace: report.trace,
+                    tally: report.tally,
+                }
             }
         }
     };

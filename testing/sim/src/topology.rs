@@ -28,7 +28,8 @@ pub(crate) fn print_comparison() {
     println!("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
     for (name, conditions) in NETWORKS {
         let Conditions { delay_ms, jitter_ms, loss_ppm, upload_mbit } = conditions;
-        let [star, tree] = [0, RELAYS].map(|relays| cells(relays, conditions));
+        let star = cells(0, conditions);
+        let tree = cells(RELAYS, conditions);
         let lost = format!("{}.{} %", loss_ppm / 10_000, loss_ppm / 1_000 % 10);
         println!(
             "| {name} | {delay_ms} ms + up to {jitter_ms} | {lost} | {upload_mbit} Mbit/s | {star} | {tree} |"

@@ -218,7 +218,7 @@ impl ByzantinePlayers {
     /// Draws a delta of which nothing can be true, whoever says it.
     fn impossible(&mut self, scene: &Scene, tab: TabId, stage: Option<&StageRecord>) -> Delta {
         let page = &scene.tabs[tab];
-        let me = scene.tabs[tab].replica();
+        let me = page.replica();
         let victim = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victim].replica();
         let nobody = PlayerId::from_random(self.rng.bits());
@@ -343,7 +343,7 @@ impl ByzantinePlayers {
         stage: Option<&StageRecord>,
     ) -> (&'static str, Vec<u8>) {
         let page = &scene.tabs[tab];
-        let me = scene.tabs[tab].replica();
+        let me = page.replica();
         let victims_tab = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victims_tab].replica();
         let round = stage.map_or(FIRST_ROUND, |record| record.round);

@@ -257,9 +257,10 @@ impl Connections {
         last_sent_us: u64,
     ) -> bool {
         let End { tab, remote, state, is_severed, .. } = self.ends[end];
-        let (Some(remote), false) = (remote, state == State::Closed || is_severed) else {
+        let Some(remote) = remote else { return false };
+        if state == State::Closed || is_severed {
             return false;
-        };
+        }
         let remote = &self.ends[remote];
         let closed_before = remote.closed_at.is_some_and(|at| at.as_micros() < last_sent_us);
         if !env.network.connects(tab, remote.tab) {
@@ -282,8 +283,10 @@ impl Connections {
     /// A live message arrives. It is lost unless the end is open.
     pub(crate) fn take_live(&self, end: EndId, bytes: Vec<u8>) -> Option<Delivery> {
         let End { tab, link, state, .. } = self.ends[end];
-        let input = Input::Received { link, channel: Channel::Live, bytes };
-        (state == State::Open).then_some(Delivery::new(tab, input))
+        if state != State::Open {
+            return None;
+        }
+        Some(Delivery::new(tab, Input::Received { link, channel: Channel::Live, bytes }))
     }
 
     /// Plans the arrival of messages again that could not arrive while their path was cut.

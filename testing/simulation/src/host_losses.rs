@@ -74,10 +74,11 @@ pub struct Succession {
     pub followed_after: Option<Duration>,
 }
 
-/// Runs a seed in which so many players are all relayed, and a tenth of all packets is lost. The host dies in the
-/// second of two rounds. With an even seed its machine stops. With an odd one only its page crashes, and what waits in
-/// its socket is still delivered. [`Tally::replaced`](crate::Tally::replaced) counts the hosts that were replaced while they
-/// lived. With `verbose`, the log has a line for everything that happened.
+/// Runs a seed in which all `players` are relayed, and a tenth of all packets is lost.
+///
+/// The host dies in the second of two rounds. With an even seed, its machine stops. With an odd seed, only its page
+/// crashes, and what waits in its socket is still delivered. [`Tally::replaced`](crate::Tally::replaced) counts the
+/// hosts that were replaced while they lived. With `verbose`, the log has a line for everything that happened.
 #[must_use]
 pub fn run_with_lossy_crowd(
     seed: u64,
@@ -98,7 +99,9 @@ pub fn run_with_lossy_crowd(
             && scene.tabs.host().is_some()
         {
             succession.claimed_after.get_or_insert(now.since(died_at));
-            succession.followed_after = have_a_host(scene).then(|| now.since(died_at));
+            if have_a_host(scene) {
+                succession.followed_after = Some(now.since(died_at));
+            }
         }
     };
     let plan = |rng: &mut _| Plan::with_lossy_crowd(rng, players, seed.is_multiple_of(2));

@@ -152,11 +152,14 @@ fn live_counts(
     counts: &[(LiveCount, [Element; 2])],
 ) -> Option<RoundDelta> {
     let record = session.state().stage()?;
+    if record.tag() != stage {
+        return None;
+    }
     let Stage::Round { roster, .. } = &record.stage else { return None };
     let count = |&(count, elements): &(LiveCount, [Element; 2])| {
         let LiveCount { replica, positive, negative } = count;
         Some(Count { replica: replica.resolve(roster)?, positive, negative, elements })
     };
     let counts = counts.iter().filter_map(count).collect();
-    (record.tag() == stage).then_some(RoundDelta { counts, ..RoundDelta::new(record.round) })
+    Some(RoundDelta { counts, ..RoundDelta::new(record.round) })
 }

@@ -129,7 +129,9 @@ pub fn run_with_deaf_page(seed: u64, observer: &mut dyn FnMut(&Observation<'_>))
 /// let report = simulation::run_observed(7, &mut |observation| {
 ///     let (changed, _) = observation.changed();
 ///     let tab = observation.tabs().nth(changed).expect("the tab that changed is one of them");
-///     hosts.extend(tab.session().filter(|session| session.is_host()).map(|_| changed));
+///     if tab.session().is_some_and(|session| session.is_host()) {
+///         hosts.insert(changed);
+///     }
 /// });
 /// assert!(!hosts.is_empty());
 /// assert_eq!(report, simulation::run(7));

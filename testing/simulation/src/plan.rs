@@ -202,11 +202,8 @@ impl Plan {
             let when =
                 When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 5_000) };
             let victim = victim(rng, self.players.len());
-            self.faults.push(Fault {
-                when,
-                victim,
-                kind: FaultKind::Deafness { span: rng.millis(300, 8_000) },
-            });
+            let kind = FaultKind::Deafness { span: rng.millis(300, 8_000) };
+            self.faults.push(Fault { when, victim, kind });
         }
         self
     }
@@ -250,9 +247,9 @@ fn path_fault(rng: &mut Rng) -> FaultKind {
 /// Short rounds, in most runs with teams, a twist or the Party rules.
 fn settings(rng: &mut Rng, rounds: u8) -> Settings {
     let classic = Settings::default();
-    let [swapped, late] =
-        [Twist::SwappedSides, Twist::HeadStart].map(|it| classic.with_twist(Some(it)));
-    rng.pick(&[classic, classic, classic.with_party(true), swapped, late])
+    let swapped = classic.with_twist(Some(Twist::SwappedSides));
+    let head_start = classic.with_twist(Some(Twist::HeadStart));
+    rng.pick(&[classic, classic, classic.with_party(true), swapped, head_start])
         .with_rounds(rounds)
         .with_round_secs(5)
         .with_pause_secs(rng.pick(&[None, Some(3), Some(3), Some(8)]))
@@ -393,7 +390,7 @@ fn kind(rng: &mut Rng) -> FaultKind {
     }
 }
 
-/// In this percentage of cases, the time after which a page that went away comes back.
+/// Draws the time after which a page that went away comes back. It comes back in `percent` of the cases.
 fn back(rng: &mut Rng, percent: u64) -> Option<Duration> {
-    rng.percent(percent).then(|| rng.millis(500, 15_000))
+    if rng.percent(percent) { Some(rng.millis(500, 15_000)) } else { None }
 }

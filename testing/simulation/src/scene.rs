@@ -44,12 +44,12 @@ impl<P: Program> Scene<P> {
         let mut network = Network::new(lines, plan.quality, rng.fork());
         for (index, player) in plan.players.iter().enumerate() {
             if player.reach == Reach::Firewalled {
-                network
-                    .direct_paths_of(TabId::new(index))
-                    .into_iter()
-                    .for_each(|it| network.cut(it));
+                for path in network.direct_paths_of(TabId::new(index)) {
+                    network.cut(path);
+                }
             }
         }
+
         let game = GameId::from_random(rng.bits());
         let tabs = plan.players.iter().enumerate().map(|(index, player)| {
             Tab::new(TabId::new(index), player, game, ideal::key(rng.bits()))
@@ -98,14 +98,18 @@ impl<P: Program> Scene<P> {
     /// Cuts paths. Connections and sockets on them fail after a while, unless the paths are mended
     /// in time.
     pub(crate) fn cut(&mut self, paths: &[Path]) {
-        paths.iter().for_each(|&path| self.env.network.cut(path));
+        for &path in paths {
+            self.env.network.cut(path);
+        }
         self.connections.watch_consent(&mut self.env);
         self.signalling.watch(&mut self.env);
     }
 
     /// Mends paths. Messages that could not arrive on them arrive soon.
     pub(crate) fn mend(&mut self, paths: &[Path]) {
-        paths.iter().for_each(|&path| self.env.network.mend(path));
+        for &path in paths {
+            self.env.network.mend(path);
+        }
         self.connections.resend_missed(&mut self.env);
         self.signalling.resend_missed(&mut self.env);
     }

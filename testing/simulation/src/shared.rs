@@ -76,7 +76,9 @@ pub fn replay(seed: u64) -> (Report, Vec<String>) {
 /// The plan of a game with this seed, without byzantine players and removals. Every fault gets a time of its own.
 fn plan(rng: &mut Rng, seed: u64) -> Plan {
     let mut plan = Plan::with_everything(rng, seed);
-    plan.players.iter_mut().for_each(|player| player.is_byzantine = false);
+    for player in &mut plan.players {
+        player.is_byzantine = false;
+    }
     plan.faults.retain(|fault| !matches!(fault.kind, FaultKind::Remove));
     for fault in &mut plan.faults {
         if let When::During { after, .. } = fault.when {
@@ -109,23 +111,35 @@ fn play_with<T: Modelled>(
         (false, true) => 20_000,
         (false, false) => 100_000,
     };
-    let stores = is_kept.then(|| Stores::new(&mut rng, Moment::default() + BUSY));
+    let stores = if is_kept { Some(Stores::new(&mut rng, Moment::default() + BUSY)) } else { None };
     let mut world = World::<T>::new(Scene::new(plan, rng, verbose), longest_blob, stores);
+
     if is_lasting {
         live_for_months(&mut world);
     } else {
         let Scene { tabs, plan, .. } = world.scene();
-        let visits =
-            tabs.ids().zip(&plan.players).map(|(tab, it)| (tab, it.opens_at, Kept::Session));
-        let faults = plan.faults.clone();
-        let day = Day { visits: visits.collect(), busy_until: Moment::default() + BUSY, faults };
+        let visits = tabs
+            .ids()
+            .zip(&plan.players)
+            .map(|(tab, player)| (tab, player.opens_at, Kept::Session));
+        let day = Day {
+            visits: visits.collect(),
+            busy_until: Moment::default() + BUSY,
+            faults: plan.faults.clone(),
+        };
         pass_day(&mut world, day);
     }
+
     let Scene { env, tabs, failure, .. } = world.into_scene();
-    let players = tabs.len();
-    let ended_at = env.now();
-    let trace = env.trace.hash();
-    (Report { seed, players, ended_at, trace, tally: env.tally, failure }, env.trace.into_lines())
+    let report = Report {
+        seed,
+        players: tabs.len(),
+        ended_at: env.now(),
+        trace: env.trace.hash(),
+        tally: env.tally,
+        failure,
+    };
+    (report, env.trace.into_lines())
 }
 
 fn live_for_months(world: &mut World<impl Modelled>) {
@@ -144,11 +158,14 @@ fn live_for_months(world: &mut World<impl Modelled>) {
 
 /// Runs until the faults are over and all pages agree, or until a violation.
 fn pass_day(world: &mut World<impl Modelled>, Day { visits, busy_until, faults }: Day) {
-    visits.into_iter().for_each(|(tab, at, kept)| world.plan_visit(tab, at, kept));
+    for (tab, at, kept) in visits {
+        world.plan_visit(tab, at, kept);
+    }
     let mut faults = Faults::new(faults, busy_until);
     let queue = &mut world.scene_mut().env.queue;
     faults.schedule(queue);
     queue.at(busy_until + CHECK_INTERVAL, Event::Check);
+
     while run_until_check(world, &mut faults, busy_until) {
         let now = world.scene().env.now();
         let waited = now.since(faults.healed_at(now).max(busy_until));

@@ -298,12 +298,12 @@ impl Signalling {
         }
         match to_page.arrive()? {
             _ if is_severed => None,
+            FromServer::Message(_) | FromServer::Frame(_) if !is_held => None,
             FromServer::Message(envelope) => {
-                let input = Input::Signalled { socket: id, envelope: *envelope };
-                is_held.then_some(Delivery::new(tab, input))
+                Some(Delivery::new(tab, Input::Signalled { socket: id, envelope: *envelope }))
             }
             FromServer::Frame(bytes) => {
-                is_held.then(|| Delivery::new(tab, Incoming::Frame { socket: id, bytes }))
+                Some(Delivery::new(tab, Incoming::Frame { socket: id, bytes }))
             }
             FromServer::Closed => self.fail(socket),
         }
@@ -402,7 +402,9 @@ impl Signalling {
             let command = match output {
                 broker::Output::Command(command) => command,
                 broker::Output::Event(event) => {
-                    self.server.relay.iter_mut().for_each(|relay| relay.observe(&event));
+                    if let Some(relay) = &mut self.server.relay {
+                        relay.observe(&event);
+                    }
                     continue;
                 }
             };
@@ -412,8 +414,7 @@ impl Signalling {
                     self.reply(env, socket, Envelope::bare(refusal.kind()));
                     self.hang_up(env, socket);
                 }
-                // No player sends that much.
-                // The simulated server is one node.
+                // No player sends enough to be paused, and the simulated server has no other node to forward to.
                 broker::Command::Pause { .. } | broker::Command::Forward { .. } => {}
                 broker::Command::Close { socket, reason } => {
                     if reason == CloseReason::Replaced {

@@ -123,8 +123,7 @@ mod slow {
         plan.players.resize(6, plan.players[1]);
         for (index, player) in (0..).zip(&mut plan.players) {
             // The host and its successor part, so that each group soon has a host.
-            let opens_at = Moment::default() + Duration::from_millis(500 * index);
-            player.opens_at = opens_at;
+            player.opens_at = Moment::default() + Duration::from_millis(500 * index);
             player.spectates = false;
         }
         let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
@@ -138,7 +137,9 @@ mod slow {
     /// The rounds that a page has seen run and end without a press of its own. A lone player may miss some.
     fn missed_rounds(seed: u64) -> Vec<(TabId, RoundId)> {
         let mut alone = BTreeSet::new();
-        let [mut running, mut ended, mut played] = [const { BTreeSet::new() }; 3];
+        let mut running = BTreeSet::new();
+        let mut ended = BTreeSet::new();
+        let mut played = BTreeSet::new();
         let mut observer = |observation: &Observation<'_>| {
             let page = &observation.scene().tabs[TabId::new(observation.changed().0)];
             let Some(session) = page.session() else { return };
@@ -150,9 +151,9 @@ mod slow {
                 Some(Phase::Result) => _ = ended.insert(key),
                 _ => {}
             }
-            played.extend(
-                session.writer(record.round).filter(|it| it.presses() != (0, 0)).map(|_| key),
-            );
+            if session.writer(record.round).is_some_and(|writer| writer.presses() != (0, 0)) {
+                played.insert(key);
+            }
             let has_peer = || session.statistics(now).links.iter().any(|it| it.peer.is_some());
             if record.round.round_no > 0 && session.is_host() && !has_peer() {
                 alone.insert(page.id());

@@ -275,7 +275,9 @@ impl<W: Shell> Strike<'_, W> {
         let Scene { env, connections, signalling, .. } = self.world.scene_mut();
         connections.sever(env, tab);
         signalling.sever(tab);
-        self.world.deliver(is_noticed.then(|| Delivery::new(tab, Input::Resumed)));
+        if is_noticed {
+            self.world.deliver(Delivery::new(tab, Input::Resumed));
+        }
         self.repair_after(DEAD_SOCKETS_NOTICED, Repair::Mend { cuts: Vec::new(), notified: None })
     }
 

@@ -49,7 +49,11 @@ impl<P: Program> Tabs<P> {
     pub(crate) fn host(&self) -> Option<TabId> {
         let hosts = self.iter().filter_map(|tab| {
             let session = tab.session()?;
-            session.is_host().then_some((session.room_state().host_term()?, tab.id()))
+            if !session.is_host() {
+                return None;
+            }
+            let term = session.room_state().host_term()?;
+            Some((term, tab.id()))
         });
         hosts.max().map(|(_, tab)| tab)
     }

@@ -239,7 +239,8 @@ mod tests {
 
     #[test]
     fn every_press_reaches_every_other_player_in_both_shapes_although_packets_are_lost() {
-        let [star, tree] = [0, 9].map(|relays| run(relays, ONE_ROOM, 1).delays.len());
+        let star = run(0, ONE_ROOM, 1).delays.len();
+        let tree = run(9, ONE_ROOM, 1).delays.len();
         let lossy = run(9, Conditions { loss_ppm: 10_000, ..ONE_ROOM }, 1).delays.len();
         assert_eq!([star % (PLAYERS - 1), tree, lossy], [0, star, star]);
     }

@@ -35,7 +35,7 @@ impl Trace {
 
     /// Adds a command to the hash.
     pub(crate) fn mix_command(&mut self, command: &Command) {
-        // The frequent and the large ones are not formatted, which would take most of a run's time.
+        // Frequent and large commands are hashed directly, because formatting them would take most of a run's time.
         match command {
             Command::Send { link, channel, bytes } => {
                 self.mix(u64::from(link.0) << 16 | u64::from(channel.id()));
@@ -45,7 +45,9 @@ impl Trace {
             Command::Sign { statement } => self.mix_bytes(statement.as_bytes()),
             Command::Verify { link, checks } => {
                 self.mix(link.0.into());
-                checks.iter().for_each(|check| self.mix_bytes(check.statement.as_bytes()));
+                for check in checks {
+                    self.mix_bytes(check.statement.as_bytes());
+                }
             }
             _ => self.mix_text(command),
         }

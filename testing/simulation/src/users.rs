@@ -188,12 +188,9 @@ impl Users {
     /// those who were removed.
     fn try_again(&mut self, page: &Tab, connection: Connection) -> Option<Decision> {
         let Connection::Ended(ending) = connection else { return None };
-        if page.is_byzantine() {
-            // It goes on with its lies on a new page.
-            let reloads = ending == Ending::Refused;
-            return reloads.then(|| Decision::Reload { after: self.rng.millis(500, 2_000) });
-        }
-        let tries = match ending {
+        let reloads = match ending {
+            // A byzantine player that was refused goes on with its lies on a new page.
+            _ if page.is_byzantine() => ending == Ending::Refused,
             Ending::ServerUnreachable
             | Ending::NoRoute
             | Ending::Closed
@@ -202,7 +199,10 @@ impl Users {
             Ending::Removed => self.rng.percent(20),
             _ => false,
         };
-        tries.then(|| Decision::Reload { after: self.rng.millis(500, 2_000) })
+        if !reloads {
+            return None;
+        }
+        Some(Decision::Reload { after: self.rng.millis(500, 2_000) })
     }
 
     /// The control that a user uses, if any.
@@ -317,7 +317,8 @@ impl Users {
 
     /// While a round runs, a host sometimes ends the match.
     fn host_a_round(&mut self) -> Option<Control> {
-        (self.rng.below(1_000) < 3).then_some(Control::EndMatch)
+        let ends_match = self.rng.below(1_000) < 3;
+        ends_match.then_some(Control::EndMatch)
     }
 }
 

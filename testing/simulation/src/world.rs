@@ -237,15 +237,20 @@ impl World<'_> {
     fn compare(&mut self, tab: TabId, before: &BeforeInput) {
         let page = &self.scene.tabs[tab];
         // A byzantine player's own lies can close its count.
-        if let Some(session) = page.session().filter(|_| !page.is_byzantine()) {
+        if !page.is_byzantine()
+            && let Some(session) = page.session()
+        {
             self.fail_on(before.compare(session, tab, page.local(self.scene.env.now())));
         }
     }
 
-    /// Counts a change of the host, if a session hosts that followed the `former` term before its last input.
+    /// Counts a change of host if the session in `tab` hosts now, but followed the `former` term before its last input.
     fn note_take_over(&mut self, tab: TabId, former: Option<Term>, was_asked: bool) {
-        let hosts = self.scene.tabs[tab].session().is_some_and(Session::is_host);
-        let Some(former) = former.filter(|_| hosts) else { return };
+        let Some(former) = former else { return };
+        let is_host = self.scene.tabs[tab].session().is_some_and(Session::is_host);
+        if !is_host {
+            return;
+        }
         if was_asked {
             self.scene.env.tally.handed_over += 1;
             self.checkers.host_handed_over(self.scene.env.now());
@@ -353,7 +358,9 @@ impl World<'_> {
     fn dismiss_byzantine_players(&mut self) -> bool {
         let present = self.scene.tabs.iter().filter(|tab| tab.is_byzantine() && !tab.has_left());
         let present: Vec<TabId> = present.map(Tab::id).collect();
-        present.iter().for_each(|&tab| self.disappear(tab));
+        for &tab in &present {
+            self.disappear(tab);
+        }
         !present.is_empty()
     }
 }

@@ -48,9 +48,14 @@ const RECORD: &str = "{
     let heardAt, deaf, frames;
     const hear = () => {
         const now = performance.now();
-        [deaf, heardAt] = [Math.max(deaf, now - heardAt), now];
+        deaf = Math.max(deaf, now - heardAt);
+        heardAt = now;
     };
-    window.beginRecord = () => { [heardAt, deaf, frames] = [performance.now(), 0, 0]; };
+    window.beginRecord = () => {
+        heardAt = performance.now();
+        deaf = 0;
+        frames = 0;
+    };
     window.endRecord = () => (hear(), [deaf, frames]);
     window.seesawDrawn = name => { frames += name === 'Ana'; };
     const create = RTCPeerConnection.prototype.createDataChannel;
@@ -95,8 +100,8 @@ fn main() -> Result<()> {
 }
 
 async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case) -> Result<Value> {
-    let server =
-        build.serve(testbed, (path == Relayed).then_some("--relay-only").as_slice()).await?;
+    let options: &[&str] = if path == Relayed { &["--relay-only"] } else { &[] };
+    let server = build.serve(testbed, options).await?;
     let ana = testbed.player("Ana", Device::Phone).await?;
     let browser = ana.browser();
     browser.add_preload_script(RECORD).await?;

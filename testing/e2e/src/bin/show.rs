@@ -67,7 +67,7 @@ fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 4]> {
         let link = ana.lobby().await?.link().await?;
         let pace = ["--presses", &PRESSES_A_SECOND.to_string()];
         let _bots =
-            (count > 2).then(|| Crowd::start(testbed, &link, count - 2, &pace)).transpose()?;
+            if count > 2 { Some(Crowd::start(testbed, &link, count - 2, &pace)?) } else { None };
         ana.lobby().await?.wait_for_number(count).await?;
         ben.browser().slow_processor_down(slowdown).await?;
         start_match(players, 1, round_length::LONGEST).await?;

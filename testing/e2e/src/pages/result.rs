@@ -28,8 +28,13 @@ impl ResultRow {
     /// The row of a player with these presses and points.
     #[must_use]
     pub fn of(player: &str, right: u64, left: u64, points: impl Into<Option<u64>>) -> Self {
-        let points = points.into();
-        Self { player: player.to_owned(), right, left, balanced: right.min(left), points }
+        Self {
+            player: player.to_owned(),
+            right,
+            left,
+            balanced: right.min(left),
+            points: points.into(),
+        }
     }
 }
 

@@ -46,7 +46,8 @@ const RECORD_PAGE_CHANGES: &str = "
     const now = window.realNow ?? (() => performance.now());
     let before = 0, latest = 0;
     const frame = at => {
-        [before, latest] = [latest, at];
+        before = latest;
+        latest = at;
         requestAnimationFrame(frame);
     };
     requestAnimationFrame(frame);

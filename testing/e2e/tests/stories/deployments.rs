@@ -275,8 +275,8 @@ async fn the_worker_withdraws_from_another_application_with_routes(ana: &Visitor
 }
 
 async fn a_login_page_is_shown_and_the_worker_stays(ana: &Visitor) -> Result<()> {
-    let [login, refusal] = [StatusCode::OK, StatusCode::FORBIDDEN]
-        .map(|it| Answer::Page(it, "<title>Login</title>".into()));
+    let login = Answer::Page(StatusCode::OK, "<title>Login</title>".into());
+    let refusal = Answer::Page(StatusCode::FORBIDDEN, "<title>Login</title>".into());
     for answer in [login.clone(), refusal, Answer::Redirect("/login")] {
         ana.host.serve(&Site::new(), &[("login", login.clone()), (ANY, answer)]);
         ana.sees(HOME, "Login").await?;

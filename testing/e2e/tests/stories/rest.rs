@@ -9,7 +9,8 @@ const IS_RESTING: &str =
 /// Holds the page's clock a second and a half after each tap, until `release()`. So the page sees no longer gap between
 /// two taps, however slow the machine is.
 const HOLD_CLOCK: &str = "const now = performance.now.bind(performance);
-    let [lost, limit] = [0, now() + 1500];
+    let lost = 0;
+    let limit = now() + 1500;
     performance.now = () => {
         const time = now();
         lost = Math.max(lost, time - limit);

@@ -144,8 +144,8 @@ impl ClockChecker {
             && (is_unanswered || slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2))
     }
 
-    /// Notes which tabs have bad samples of the host's clock now: those that are not its guests,
-    /// whose line or page, or the host's, does not work, and all while losses are high.
+    /// Notes which tabs get bad samples of the host's clock now. That is every tab while losses are high. Otherwise
+    /// it is a tab that is not the host's guest, or for which the page or the connection fails at either end.
     fn note_steady(&mut self, scene: &Scene, host: TabId) {
         let network = &scene.env.network;
         let runs = |tab| scene.tabs[tab].running().is_some() && !network.is_congested(tab);
@@ -164,8 +164,12 @@ impl ClockChecker {
     }
 }
 
+/// Decodes a message if it is short enough to be a ping or a pong.
 fn decode_short(bytes: &[u8]) -> Option<Message> {
-    (bytes.len() <= PONG_BYTES).then(|| peer::decode(bytes).ok())?
+    if bytes.len() > PONG_BYTES {
+        return None;
+    }
+    peer::decode(bytes).ok()
 }
 
 /// Whether the page has greeted a host and follows it.

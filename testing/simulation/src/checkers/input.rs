@@ -89,12 +89,14 @@ impl BeforeInput {
     }
 }
 
-/// The round in which a press at the local time `at` must count. This applies the rules once more,
-/// independently of the session: the time lies within the round, the player is in its roster, and
-/// the player's count is not closed. A page that has committed to the round under another stage has met a parted group,
-/// and its times are taken from the session. Where the sides are swapped, the keys have changed their meaning
-/// in its second half. Who leads and therefore starts later, the light of a final and the player's fouls are
-/// taken from the session.
+/// The round and the direction in which a press at the local time `at` must count, or `None` if it must not count.
+///
+/// This applies the rules again, independently of the session: the time lies within the round, the player is in the
+/// roster, and the player's count is not closed. With swapped sides, the keys change their meaning in the second half
+/// of the round.
+///
+/// Three things are taken from the session: whether the player leads and so starts late, the light of a final, and the
+/// player's fouls.
 fn due(
     session: &Session,
     key: Direction,
@@ -105,29 +107,49 @@ fn due(
     let state = session.state();
     let record = state.stage()?;
     let Stage::Round { starts_at, roster } = &record.stage else { return None };
-    let game = session.game_time(at);
+    let game_time = session.game_time(at);
     let length = record.settings.round_length();
-    let called = roster.contains(&me).then(|| *starts_at..*starts_at + length);
-    let times = session.writer(record.round).and(session.playing_time()).or(called)?;
-    let since_start = game.saturating_since(times.start);
+
+    // A page that has met a partitioned group may have committed to the round under another stage. So once the page
+    // has a writer, the session's times apply.
+    let has_committed = session.writer(record.round).is_some();
+    let times = match session.playing_time() {
+        Some(times) if has_committed => times,
+        _ if roster.contains(&me) => *starts_at..*starts_at + length,
+        _ => return None,
+    };
     let is_open = !state.is_sealed(record.round, me) && !is_closed(session, record.round);
-    let counts = is_open
-        && times.contains(&game)
-        && !(since_start < party::late_start(record.settings, record.round.round_no)
-            && session.snapshot(at).starts_late)
-        && session.lights().is_none_or(|lights| lights.at(since_start).light != Light::Red)
-        && session.fouls().is_none_or(|fouls| fouls.held_for(since_start).is_none());
-    let left = (times.start + length).saturating_since(game);
-    let is_swapped = record.settings.twist() == Some(Twist::SwappedSides) && 2 * left <= length;
+    if !is_open || !times.contains(&game_time) {
+        return None;
+    }
+
+    let since_start = game_time.saturating_since(times.start);
+    let awaits_late_start = since_start < party::late_start(record.settings, record.round.round_no)
+        && session.snapshot(at).starts_late;
+    let is_red = session.lights().is_some_and(|lights| lights.at(since_start).light == Light::Red);
+    let is_held = session.fouls().is_some_and(|fouls| fouls.held_for(since_start).is_some());
+    if awaits_late_start || is_red || is_held {
+        return None;
+    }
+
+    let remaining = (times.start + length).saturating_since(game_time);
+    let is_swapped =
+        record.settings.twist() == Some(Twist::SwappedSides) && 2 * remaining <= length;
     let counted = match key {
         Direction::Left if is_swapped => Direction::Right,
         Direction::Right if is_swapped => Direction::Left,
         key => key,
     };
     let page_age = at.saturating_since(loaded_at);
-    let counts = counts && !is_too_fast(session, record.round, counted, since_start, page_age);
-    // A session that has ended counts no presses.
-    (counts && session.next_wake().is_some()).then_some((record.round, counted))
+    if is_too_fast(session, record.round, counted, since_start, page_age) {
+        return None;
+    }
+
+    let has_ended = session.next_wake().is_none();
+    if has_ended {
+        return None;
+    }
+    Some((record.round, counted))
 }
 
 /// Whether a press is above the limit: one press for each 20 ms, and 25 more. That holds for the player since the start
@@ -172,8 +194,10 @@ fn total(session: &Session) -> u32 {
 fn open_round(session: &Session) -> Option<(RoundId, GameTime)> {
     let record = session.state().stage()?;
     let Stage::Round { starts_at, .. } = record.stage else { return None };
-    let is_open = !is_closed(session, record.round);
-    is_open.then(|| (record.round, starts_at + record.settings.round_length()))
+    if is_closed(session, record.round) {
+        return None;
+    }
+    Some((record.round, starts_at + record.settings.round_length()))
 }
 
 /// Whether the session has made its count of a round final. It may still hide the seal.

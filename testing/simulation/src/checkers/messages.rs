@@ -35,7 +35,7 @@ impl MessageChecker {
         self.used[tab.index()].clear();
     }
 
-    /// The session in `tab` sends a message.
+    /// Checks that a message which the session in `tab` sends stays within the receiver's rate limits.
     pub(super) fn check(
         &mut self,
         scene: &Scene,
@@ -43,8 +43,11 @@ impl MessageChecker {
         link: LinkId,
         bytes: &[u8],
     ) -> Result<(), Violation> {
-        let peer = scene.peer(tab, link);
-        let (Some(to), false) = (peer, scene.tabs[tab].is_byzantine()) else { return Ok(()) };
+        let Some(to) = scene.peer(tab, link) else { return Ok(()) };
+        if scene.tabs[tab].is_byzantine() {
+            return Ok(());
+        }
+
         let message =
             match wire::decode(bytes, false).expect("an honest session's message is valid") {
                 Decoded::Message(message) => Some(message),
@@ -65,10 +68,12 @@ impl MessageChecker {
             (Some(link), of_kind, 1),
             (None, answer, bytes.len()),
         ];
+
         for (link, bound, amount) in charges {
             let Some((what, rate)) = bound else { continue };
             let used = self.used[tab.index()].entry((to, link, what)).or_default();
-            if !used.add(scene.env.now(), amount, rate) {
+            let is_within_limit = used.add(scene.env.now(), amount, rate);
+            if !is_within_limit {
                 return Err(Violation::Flooded { tab, to, what });
             }
         }

@@ -30,9 +30,8 @@ impl ResultChecker {
         let page = &scene.tabs[tab];
         let now = scene.env.now();
         let Some(session) = page.session() else { return Ok(()) };
-        let (state, Some(record)) = (session.state(), session.state().stage()) else {
-            return Ok(());
-        };
+        let state = session.state();
+        let Some(record) = state.stage() else { return Ok(()) };
         let is_shown = matches!(record.stage, Stage::Result | Stage::Podium { .. });
         let Some(round) = state.rounds().filter(|&round| record.has_result(round)).last() else {
             return Ok(());
@@ -42,21 +41,24 @@ impl ResultChecker {
             self.seen.remove(&tab);
             return Ok(());
         }
+
         let counts = state.rounds().flat_map(|round| state.counts(round));
-        let presses = counts.map(|(_, count)| u64::from(count.0 + count.1)).sum();
+        let presses = counts.map(|(_, (positive, negative))| u64::from(positive + negative)).sum();
         let seen = (record.round, record.stage.clone(), state.members(), presses);
-        if self.seen.insert(tab, seen.clone()) == Some(seen)
-            || scene.tabs.iter().any(Tab::is_byzantine)
-        {
+        let seen_before = self.seen.insert(tab, seen.clone());
+        if seen_before == Some(seen) || scene.tabs.iter().any(Tab::is_byzantine) {
             return Ok(());
         }
+
         let outcomes = session.snapshot(page.local(now)).outcomes;
         if self.declared.contains(&outcomes) {
             return Ok(());
-        } else if !session.is_host() {
+        }
+        if !session.is_host() {
             return Err(Violation::Undeclared { tab, round });
         }
         self.declared.push(outcomes);
+
         // A host may declare a result and call the next round in one step, and it does not wait for ever.
         if !is_shown || now.since(called_at) >= limits::FINAL_PATIENCE.mul_f32(0.99) {
             return Ok(());

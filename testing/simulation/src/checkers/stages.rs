@@ -72,18 +72,24 @@ impl StageChecker {
         let term_before = core::mem::replace(&mut self.terms[tab.index()], term);
         let hosts_in = |term: Option<Term>| term.filter(|term| term.host == session.replica());
         let seen = &mut self.seen[tab.index()];
-        let stage = session.state().stage();
-        let Some(record) = stage.filter(|&it| seen.as_ref() != Some(it)) else { return Ok(()) };
+        let Some(record) = session.state().stage() else { return Ok(()) };
+        if seen.as_ref() == Some(record) {
+            return Ok(());
+        }
         let before = seen.replace(record.clone());
+
         let now = page.local(scene.env.now());
         // A dishonest host sends what it wants, and its guests pass that on.
-        let is_at_mercy = term_before.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
-        if is_at_mercy || [term, term_before].map(hosts_in).contains(&Some(record.term)) {
+        let had_byzantine_host =
+            term_before.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
+        let is_own_call = [term, term_before].map(hosts_in).contains(&Some(record.term));
+        if had_byzantine_host || is_own_call {
             self.called.insert(record.clone());
         }
         if page.is_byzantine() {
             return Ok(());
         }
+
         let knows_time = session.is_host() || session.statistics(now).clock_samples > 0;
         let game_time = knows_time.then(|| session.game_time(now));
         // Until a guest has read the game's clock, it can't refuse a round that starts at the end of time.

@@ -111,8 +111,10 @@ impl StepChecker {
 
     /// A term has one host.
     fn check_host(&mut self, session: &Session, tab: TabId) -> Result<(), Violation> {
-        let host_term = session.state().host_term();
-        let (Some(term), true) = (host_term, session.is_host()) else { return Ok(()) };
+        let Some(term) = session.state().host_term() else { return Ok(()) };
+        if !session.is_host() {
+            return Ok(());
+        }
         let me = (tab, session.replica());
         let host = *self.hosts.entry(term).or_insert(me);
         if host == me { Ok(()) } else { Err(Violation::TwoHosts { tabs: [host.0, tab], term }) }

@@ -67,11 +67,11 @@ impl<R> Ledger<R> {
 
     /// Sets whether the open pages may lack the changes that were made until now.
     pub(super) fn excuse_earlier_changes(&mut self, are_excused: bool) {
-        self.excused = self.authors.iter().copied().filter(|_| are_excused).collect();
+        self.excused = if are_excused { self.authors.clone() } else { BTreeSet::new() };
     }
 
     pub(super) fn check_end(&self, state: &impl Modelled<Record = R>) -> Result<(), String> {
-        let due = |it| !self.destroyed.contains(&it) && !self.excused.contains(&it);
+        let due = |replica| !self.destroyed.contains(&replica) && !self.excused.contains(&replica);
         state.check_end(&self.record, &due)
     }
 }

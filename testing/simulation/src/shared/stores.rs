@@ -75,36 +75,41 @@ impl Stores {
         env.queue.after(span, Event::StoreRequest { trip: Box::new(trip) });
     }
 
-    /// A store carries out a request, or fails to.
+    /// Lets a store carry out a request, possibly with an injected fault. `None` means that no response is sent.
     pub(super) fn answer(
         &mut self,
         env: &mut Environment,
         (tab, store): (TabId, Store),
         request: Request,
     ) -> Option<Response> {
-        let is_faulty = env.now() < self.faults.1 && env.rng.percent(self.faults.0);
+        let (fault_percent, faults_until) = self.faults;
+        let is_faulty = env.now() < faults_until && env.rng.percent(fault_percent);
         let pieces = match store {
             Store::Device if is_faulty => return None,
             Store::Device => self.devices.entry(tab).or_default(),
             Store::Server => &mut self.server,
         };
-        match is_faulty.then(|| env.rng.below(20)) {
-            None => return Some(pieces.answer(request)),
-            Some(0) => {
+        if !is_faulty {
+            return Some(pieces.answer(request));
+        }
+
+        match env.rng.below(20) {
+            // The server loses all its data.
+            0 => {
                 *pieces = Pieces::default();
                 self.losses += 1;
             }
             // The disk is full.
-            Some(1..8) => {
+            1..8 => {
                 return Some(Response {
                     refusal: Some(Refusal::StoreFull),
                     ..pieces.read(request.known, None)
                 });
             }
-            // The server crashes: before the request, between adding and deleting, or before its answer has left.
-            Some(8..12) => {}
-            Some(12..16) => _ = pieces.answer(Request { delete: Vec::new(), ..request }),
-            Some(_) => _ = pieces.answer(request),
+            // The server crashes: before the request, between adding and deleting, or before its response has left.
+            8..12 => {}
+            12..16 => _ = pieces.answer(Request { delete: Vec::new(), ..request }),
+            _ => _ = pieces.answer(request),
         }
         None
     }

@@ -147,15 +147,20 @@ impl<T: Modelled> World<T> {
             return;
         }
         env.queue.after(plan.players[tab.index()].pace, Event::Look { tab });
+
         let page = &mut tabs[tab];
         let me = page.replica();
         let takes_clicks = page.running().is_some() || page.is_deaf();
-        let Some(session) = page.session().filter(|_| takes_clicks) else { return };
+        if !takes_clicks {
+            return;
+        }
+        let Some(session) = page.session() else { return };
         match session.room().ending() {
             Some(ending) => return self.blame(tab, format!("has ended: {ending}")),
             None if !is_busy || session.is_loading() => return,
             None => {}
         }
+
         let done = page.act(env.now(), |session, now| {
             if env.rng.percent(20) {
                 session.send(now, &me.player).map_err(|error| format!("refused its user: {error}"))

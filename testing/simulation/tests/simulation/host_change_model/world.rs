@@ -193,9 +193,8 @@ impl World {
         world.tabs[0].role = Role::Host;
         for (me, peer) in world.pairs() {
             // Each player has dialled those that were there before.
-            let progress = Progress::Established(0);
-            let offered = me > peer;
-            world.ends[me][peer] = End { progress, offered, inbox: Vec::new() };
+            world.ends[me][peer] =
+                End { progress: Progress::Established(0), offered: me > peer, inbox: Vec::new() };
         }
         world
     }
