@@ -180,8 +180,12 @@ impl Measurement {
             self,
             Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Phone | Self::Players
         ) {
-            program.args(options.brief.then_some("--brief"));
-            program.args(options.beside.as_ref().map(|folder| folder.canonicalize()).transpose()?);
+            if options.brief {
+                program.arg("--brief");
+            }
+            if let Some(folder) = &options.beside {
+                program.arg(folder.canonicalize()?);
+            }
         }
         report::measure(program)
     }

@@ -180,8 +180,12 @@ pub(crate) fn version() -> Option<String> {
 
 /// The flags of a Chromium under test.
 pub(crate) fn chromium_flags() -> Vec<&'static str> {
-    // Chromium refuses to run as root inside its sandbox, and containers run everything as root.
-    FLAGS.into_iter().chain(is_root().then_some("--no-sandbox")).collect()
+    let mut flags = FLAGS.to_vec();
+    if is_root() {
+        // Chromium refuses to run as root inside its sandbox, and containers run everything as root.
+        flags.push("--no-sandbox");
+    }
+    flags
 }
 
 #[cfg(test)]

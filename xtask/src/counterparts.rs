@@ -55,7 +55,10 @@ pub(crate) fn obtain_coturn(step: &Step) -> Result<PathBuf> {
 /// # Errors
 /// A [`Skip`], if one can't be obtained.
 pub(crate) fn obtain_for_networks(step: &Step) -> Result<()> {
-    FOR_NETWORKS.into_iter().try_for_each(|counterpart| obtain(step, counterpart).map(drop))
+    for counterpart in FOR_NETWORKS {
+        obtain(step, counterpart)?;
+    }
+    Ok(())
 }
 
 /// Obtains what it can for the tests of the server. A test that misses a program reports that itself.

@@ -110,12 +110,15 @@ impl Options {
         }
         if !self.filters.is_empty() {
             // cargo-mutants does not apply `--re` to the mutants that delete a field.
-            let named = all.lines().filter(|it| self.filters.iter().any(|text| it.contains(text)));
+            let named =
+                all.lines().filter(|mutant| self.filters.iter().any(|text| mutant.contains(text)));
             arguments.extend(named.map(|mutant| format!("--file={}", file_and_name(mutant).0)));
             arguments.dedup();
         }
-        for (file, name) in explained.lines().filter(|_| self.unexplained).map(file_and_name) {
-            arguments.push(format!("--exclude-re=^{file}:.* {}$", regex_syntax::escape(name)));
+        if self.unexplained {
+            for (file, name) in explained.lines().map(file_and_name) {
+                arguments.push(format!("--exclude-re=^{file}:.* {}$", regex_syntax::escape(name)));
+            }
         }
         Ok(arguments)
     }

@@ -100,20 +100,23 @@ impl<'a> Release<'a> {
     /// An example does not compile with one of them.
     pub(crate) fn examples(&self, step: &Step) -> Result<PathBuf> {
         let sources = self.unpack()?;
-        let build = |name: &str, root: &Path, sites: &Path| {
-            ["shared-counter", "shopping-list"].into_iter().try_for_each(|example| {
+        let build = |name: &str, root: &Path, sites: &Path| -> Result<()> {
+            for example in ["shared-counter", "shopping-list"] {
                 let folder = sources.path().join("examples").join(example);
                 let project = Project::copy(self.workspace, &folder)?;
                 project.depend_on_path(&root.join("crates/yew"))?;
-                project.bundle(&project.compile(step)?, name, &sites.join(example))
-            })
+                project.bundle(&project.compile(step)?, name, &sites.join(example))?;
+            }
+            Ok(())
         };
+
         let kept = self.cache.join("examples");
         if !kept.exists() {
             let fresh = TempDir::new_in(&self.cache)?;
             build("released", sources.path(), fresh.path())?;
             fs::rename(fresh.keep(), &kept)?;
         }
+
         let sites = self.workspace.scratch().join("released-examples");
         files::copy_below(&kept, &sites)?;
         build("today", self.workspace.root(), &sites)

@@ -48,7 +48,9 @@ impl<'a> Suite<'a> {
     pub(crate) fn cargo(&mut self, name: &str, needs: &[&Product<()>], line: &str) -> Product<()> {
         let cargo = self.workspace.cargo(line);
         self.quiet(name, |step| {
-            needs.iter().try_for_each(|need| need.get().copied())?;
+            for need in needs {
+                need.get()?;
+            }
             run_quietly(step, cargo).map(drop)
         })
     }

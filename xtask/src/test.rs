@@ -80,12 +80,17 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         [] => TestPart::defaults(all),
         named => named.to_vec(),
     };
-    parts.extend(options.lint.then_some(TestPart::Clippy));
+    if options.lint {
+        parts.push(TestPart::Clippy);
+    }
     let parts = TestPart::in_order(&parts);
+
+    // The end-to-end tests mostly wait, so the parts without a time limit run in the background beside them.
     let overlaps =
         parts.contains(&TestPart::Stories) && !options.serial && Background::is_possible();
     let (beside, parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| overlaps && part.has_no_time_limit());
+
     let mut suite = Suite::new(workspace);
     for part in parts {
         let suite = &mut suite;
@@ -117,11 +122,18 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::Installations => installations::try_all(suite, workspace),
         }
     }
-    // A run in the background tells the run that started it.
+
+    // A run in the background reports what it has skipped to the run that started it.
     if let Some(list) = env::var_os(skip::LIST) {
-        suite.left_out().try_for_each(|(name, why)| skip::append(list.as_ref(), name, why))?;
+        for (name, reason) in suite.left_out() {
+            skip::append(list.as_ref(), name, reason)?;
+        }
     }
-    if options.strict { suite.finish_strictly() } else { suite.finish() }?;
+    if options.strict {
+        suite.finish_strictly()?;
+    } else {
+        suite.finish()?;
+    }
     if options.parts.is_empty() && !all {
         println!("`--lint` adds clippy, and `--all` the slow checks too; `--help` lists them.");
     }
@@ -172,7 +184,9 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
     }
     let line = format!("test {} --tests --no-fail-fast", packages(all));
     let is_built = suite.cargo("build of the tests", &[], &format!("{line} --no-run"));
-    let background = builds_app.then(|| Background::start(workspace, &[TestPart::App], all));
+
+    let background =
+        if builds_app { Some(Background::start(workspace, &[TestPart::App], all)) } else { None };
     suite.tests("unit and property tests", |list| {
         is_built.get()?;
         let mut tests = workspace.cargo(&line);
@@ -190,7 +204,8 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
 fn build_app(suite: &mut Suite<'_>, workspace: &Workspace) {
     let app = suite.open("plain app", || app::build_plain(workspace));
     suite.quiet("the app's tests", |step| {
-        app.get().and_then(|()| stories::build_web_tests(step, workspace))
+        app.get()?;
+        stories::build_web_tests(step, workspace)
     });
 }
 
@@ -230,19 +245,29 @@ fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
 /// Runs the stories with one of these `words` in their names on the plain app, or without words all stories on the
 /// released app. The parts `beside` run in the background meanwhile.
 fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[TestPart]) {
+    let all = words.is_empty();
+
     // Prepare everything before the background process takes the locks of cargo and of the package manager.
     let mut prepared = None;
     let is_prepared = suite.open("preparation of the stories", || {
         let setup = Setup::obtain(workspace, server(workspace)?)?;
-        if words.is_empty() { app::build(workspace) } else { app::build_plain(workspace) }?;
+        if all {
+            app::build(workspace)?;
+        } else {
+            app::build_plain(workspace)?;
+        }
         prepared = Some(stories::prepare(workspace, &setup, words)?);
         Ok(())
     });
+
     let background =
-        (!beside.is_empty()).then(|| Background::start(workspace, beside, words.is_empty()));
+        if beside.is_empty() { None } else { Some(Background::start(workspace, beside, all)) };
     suite.tests("stories", |list| {
         is_prepared.get()?;
-        prepared.map_or(Ok(()), |stories| stories.run(list))
+        match prepared {
+            Some(stories) => stories.run(list),
+            None => Ok(()),
+        }
     });
     if let Some(background) = background {
         suite.tests("the parts beside them", |list| background?.finish(list));

@@ -86,8 +86,8 @@ fn count(workspace: &Workspace) -> Result<Counts> {
 fn differences(committed: &Counts, counts: &Counts) -> Vec<String> {
     let names: BTreeSet<&String> = committed.keys().chain(counts.keys()).collect();
     let difference = |name: &String| {
-        let [before, now] =
-            [committed, counts].map(|counts| counts.get(name).copied().unwrap_or(0));
+        let before = committed.get(name).copied().unwrap_or(0);
+        let now = counts.get(name).copied().unwrap_or(0);
         let differs = now.abs_diff(before) * 100 > before * TOLERANCE;
         differs.then(|| format!("{name}: {now} in place of {before}"))
     };

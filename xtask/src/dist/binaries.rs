@@ -48,7 +48,7 @@ pub(super) struct Binaries {
 }
 
 impl Binaries {
-    /// Builds them, with the app that is in `dist/`.
+    /// Builds the server and the bot, with the app that is in `dist/`.
     ///
     /// # Errors
     /// A tool is missing, a build fails, or the server is too large or needs other files.
@@ -56,7 +56,8 @@ impl Binaries {
         let target =
             if IS_STATIC { format!("{}-unknown-linux-musl", consts::ARCH) } else { rust::host()? };
         progress::step("Rust's target", |step| rust::ensure_target(step, &target))?;
-        let gcc = IS_STATIC.then(obtain_musl).transpose()?;
+        let gcc = if IS_STATIC { Some(obtain_musl()?) } else { None };
+
         // Build one at a time, because cargo would otherwise unify the features of their dependencies.
         let build = |(package, program): Program, features: &str| {
             progress::step(program, |step| {
@@ -68,8 +69,11 @@ impl Binaries {
                 if target == MEASURED_TARGET {
                     build.args(["--", PACKED_RELOCATIONS]);
                 }
-                build.envs(gcc.iter().map(|gcc| (format!("CC_{}", target.replace('-', "_")), gcc)));
+                if let Some(gcc) = &gcc {
+                    build.env(format!("CC_{}", target.replace('-', "_")), gcc);
+                }
                 run_quietly(step, build)?;
+
                 let folder = workspace.target().join(&target).join(PROFILE);
                 let built = folder.join(format!("{program}{}", consts::EXE_SUFFIX));
                 let bytes = fs::read(&built)?;
@@ -78,6 +82,7 @@ impl Binaries {
                 Ok(built)
             })
         };
+
         let server = build(SERVER, "--features packed")?;
         check_size(&target, fs::metadata(&server)?.len())?;
         progress::step("the server alone", |step| check(step, &server))?;

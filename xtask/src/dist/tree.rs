@@ -36,8 +36,9 @@ impl Tree {
         let file = self.root().join(name);
         fs::create_dir_all(file.parent().context("a file has no name")?)?;
         fs::write(&file, contents)?;
-        let mut folders = file.ancestors().skip(1).filter(|folder| folder.starts_with(self.root()));
-        folders.try_for_each(|folder| permit(folder, EXECUTABLE))?;
+        for folder in file.ancestors().skip(1).filter(|folder| folder.starts_with(self.root())) {
+            permit(folder, EXECUTABLE)?;
+        }
         permit(&file, mode)
     }
 

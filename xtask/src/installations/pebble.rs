@@ -18,13 +18,16 @@ pub(super) struct Pebble {
 impl Pebble {
     /// Starts `pebble` with its files in `folder`. `server` makes the certificate of pebble's own port.
     pub(super) fn start(pebble: &Path, server: &Path, folder: &Path) -> Result<Self> {
-        let [certificate, key, config] =
-            ["crt", "key", "pebble.json"].map(|name| folder.join(name));
+        let certificate = folder.join("crt");
+        let key = folder.join("key");
+        let config = folder.join("pebble.json");
         let mut signer = command(server, "--listen 127.0.0.1 --port 0 --self-signed --tls-cert");
         signer.arg(&certificate).arg("--tls-key").arg(&key);
         Process::start(&mut signer)?.wait_for_line("listening on")?;
 
-        let [dns, directory, http] = [(); 3].map(|()| free_address().port());
+        let dns = free_address().port();
+        let directory = free_address().port();
+        let http = free_address().port();
         let only_dns = format!(
             "-http01= -https01= -tlsalpn01= -defaultIPv6= -management=127.0.0.1:0 -dns01=127.0.0.1:{dns}"
         );

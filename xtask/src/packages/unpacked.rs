@@ -23,12 +23,13 @@ use super::apt::apt_get;
 /// This system has no apt, a download fails, or the packages lack one of the programs.
 pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path) -> Result<()> {
     fs::create_dir_all(launchers(home))?;
-    // Images of containers switch apt's index off, and each call would take seconds to build it.
+    // Container images switch apt's index off, so each call would take seconds to build it.
     let index = format!("-oDir::Cache::pkgcache={}", home.join("index").display());
     let line = format!("install --simulate --reinstall --no-install-recommends {packages}");
     let mut simulate = apt_get(step, &line)?;
     simulate.arg(&index);
     let plan = capture(simulate)?;
+
     step.begin(&format!("unpacking {packages} into {}", home.display()));
     let archives = tempfile::tempdir()?;
     let root = home.join("root");
@@ -36,7 +37,11 @@ pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path
     download.arg(&index).args(planned(&plan)).current_dir(archives.path());
     run_quietly(step, download)?;
     extract(step, archives.path(), &root)?;
-    programs.iter().try_for_each(|program| write_launcher(home, program))
+
+    for program in programs {
+        write_launcher(home, program)?;
+    }
+    Ok(())
 }
 
 /// Unpacks the program of the same name as its `package` from another `suite` of the system's mirror of Debian, and puts

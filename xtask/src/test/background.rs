@@ -43,13 +43,19 @@ impl Background {
         fs::create_dir_all(workspace.scratch())?;
         let log = workspace.scratch().join("background.log");
         let output = File::create(&log)?;
+
         let mut test = with_lowest_priority().context("no program lowers the priority")?;
         test.arg(program).arg("test").args(parts.iter().map(|part| part.name()));
+        if all {
+            test.arg("--all");
+        }
         let left_out = NamedTempFile::new()?;
-        test.args(all.then_some("--all")).env(skip::LIST, left_out.path());
+        test.env(skip::LIST, left_out.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+
         println!("Meanwhile: {}, with the output in {}", TestPart::names(parts), log.display());
-        Ok(Self { child: test.spawn().context("can't start the second process")?, log, left_out })
+        let child = test.spawn().context("can't start the second process")?;
+        Ok(Self { child, log, left_out })
     }
 
     /// Waits for the parts, prints their output, and writes what they left out to `list`.

@@ -43,14 +43,16 @@ pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
 
 /// Builds the documentation. Private and hidden items are documented too, and links to them are allowed.
 pub(super) fn rustdoc(step: &Step, workspace: &Workspace) -> Result<()> {
-    let with_hidden = cfg!(unix).then(|| rust::rustdoc_of_hidden_items(&workspace.scratch()));
-    let with_hidden = with_hidden.transpose()?;
+    let with_hidden =
+        if cfg!(unix) { Some(rust::rustdoc_of_hidden_items(&workspace.scratch())?) } else { None };
     lint(step, |level| {
         // With the examples, the dependencies have the features with which clippy has checked them.
         let targets = "--workspace --lib --bins --examples";
         let mut doc = workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
         doc.env("RUSTDOCFLAGS", format!("{level} -A rustdoc::private_intra_doc_links"));
-        doc.envs(with_hidden.map(|rustdoc| ("RUSTDOC", rustdoc)));
+        if let Some(rustdoc) = with_hidden {
+            doc.env("RUSTDOC", rustdoc);
+        }
         doc
     })
 }

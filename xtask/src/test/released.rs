@@ -30,7 +30,10 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
         Ok([build(SERVER)?, build(BOT)?])
     });
     suite.quiet("--version", |_| {
-        programs.get()?.iter().try_for_each(|program| check_version(workspace, program))
+        for program in programs.get()? {
+            check_version(workspace, program)?;
+        }
+        Ok(())
     });
     let released_bot = suite.quiet("the released bot", |step| Release::find(workspace)?.bot(step));
     suite.quiet("the released bot as host", |_| {
@@ -56,9 +59,10 @@ pub(super) fn check_api(suite: &mut Suite<'_>, workspace: &Workspace) {
 }
 
 fn play_on_each_route(server: &Path, host: &Path, guest: &Path) -> Result<()> {
-    [Route::Direct, Route::Relay].into_iter().try_for_each(|route| {
-        round::play(server, host, guest, route).with_context(|| format!("route: {route:?}"))
-    })
+    for route in [Route::Direct, Route::Relay] {
+        round::play(server, host, guest, route).with_context(|| format!("route: {route:?}"))?;
+    }
+    Ok(())
 }
 
 /// Checks that `--version` prints the version with which the changelog begins.

@@ -60,8 +60,10 @@ fn scripts(root: &Path) -> Result<Vec<PathBuf>> {
             let entry = entry?;
             let path = folder.join(entry.file_name());
             if entry.file_type()?.is_dir() {
-                folders
-                    .extend((!GENERATED.iter().any(|name| path.ends_with(name))).then_some(path));
+                let is_generated = GENERATED.iter().any(|name| path.ends_with(name));
+                if !is_generated {
+                    folders.push(path);
+                }
             } else if has_extension(&path, &["js", "mjs"]) {
                 scripts.push(path);
             }

@@ -52,10 +52,10 @@ pub(super) fn is_test_file(file: &Path) -> bool {
 
 /// Whether this is a `pub use crate::compat::…`, which only keeps a released item at its old path.
 fn is_released_path(item: &ItemUse) -> bool {
-    let (Visibility::Public(_), UseTree::Path(root)) = (&item.vis, &item.tree) else {
-        return false;
-    };
-    root.ident == "crate" && matches!(&*root.tree, UseTree::Path(it) if it.ident == "compat")
+    let UseTree::Path(root) = &item.tree else { return false };
+    matches!(item.vis, Visibility::Public(_))
+        && root.ident == "crate"
+        && matches!(&*root.tree, UseTree::Path(module) if module.ident == "compat")
 }
 
 /// Collects imports from the syntax tree of a file.

@@ -163,7 +163,9 @@ impl Syntax<'_> {
                     continue;
                 }
             };
-            parameters.predicates.extend((!bounds.is_empty()).then(|| format!("{name}: {bounds}")));
+            if !bounds.is_empty() {
+                parameters.predicates.push(format!("{name}: {bounds}"));
+            }
         }
         parameters.predicates.extend(generics.where_predicates.iter().map(|it| self.predicate(it)));
         parameters
