@@ -7,7 +7,6 @@
 //! most half of the shortest round trip, and in practice half of the path's asymmetry.
 
 use alloc::vec::Vec;
-use core::mem::replace;
 use core::time::Duration;
 
 use protocol::time::{Instant, Offset, RoomTime};
@@ -18,14 +17,19 @@ use crate::limits;
 /// this time (50 ppm of 16 s).
 const WINDOW: usize = 16;
 
-/// A sample's age counts against it like a round trip that is this many times shorter. That is far more than clocks
-/// drift, so a sample outlasts the window only if the later ones are slower by a tenth of a second or more.
+/// When samples are ranked, a sample's age is divided by this number and added to its round trip. That penalty is far
+/// more than clocks drift, so a sample outlasts the window only if the later ones are slower by a tenth of a second or
+/// more.
 const AGEING: u32 = 100;
 
 /// How far two samples may lie apart although both are right. Some browsers round their clocks to a sixtieth of
 /// a second, against fingerprinting. The drift within the window is small beside that.
 const TOLERANCE: Duration = Duration::from_millis(20);
 
+/// The sum of the host's clock steps decays by the elapsed time divided by this number.
+const STEP_DECAY: u32 = 20;
+
+/// The measurement from one ping and its pong.
 #[derive(Clone, Copy, Debug)]
 struct Sample {
     sent: Instant,
@@ -44,12 +48,12 @@ impl Sample {
     /// By how much a clock was stepped between two samples, beyond what their paths and [`TOLERANCE`] explain.
     fn step_to(&self, other: &Self) -> Duration {
         let apart = self.offset.as_micros().abs_diff(other.offset.as_micros());
-        let reach = (self.round_trip + other.round_trip) / 2 + TOLERANCE;
-        Duration::from_micros(apart).saturating_sub(reach)
+        let explained = (self.round_trip + other.round_trip) / 2 + TOLERANCE;
+        Duration::from_micros(apart).saturating_sub(explained)
     }
 }
 
-/// The host's clock was stepped by more than an honest host's can be. The sample was not taken in.
+/// The sample was rejected, because the host's clock has jumped further than that of an honest host can.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockJump;
 
@@ -113,44 +117,59 @@ impl Clock {
         if self.samples.last().is_some_and(|last| sent < last.sent) {
             return Ok(());
         }
+
         let round_trip = received.saturating_since(sent);
+        // The best guess is that the host read its clock halfway through the round trip.
         let offset = Offset::between(sent + round_trip / 2, shared);
         let sample = Sample { sent, round_trip, offset };
-        let silence = received.saturating_since(replace(&mut self.answered_at, received));
-        if self.samples.iter().any(|earlier| earlier.contradicts(&sample)) {
+        let silence = received.saturating_since(self.answered_at);
+        self.answered_at = received;
+
+        let has_stepped = self.samples.iter().any(|earlier| earlier.contradicts(&sample));
+        if has_stepped {
             let steps = self.samples.iter().map(|earlier| earlier.step_to(&sample));
+            let smallest_step = steps.min().unwrap_or_default();
+            // The clock of a sleeping host may stand still, so a long silence explains why that clock is behind.
             let may_have_slept = silence > limits::CLOCK_STEP && shared < self.shared(received);
             let slept = if may_have_slept { silence } else { Duration::ZERO };
-            let by = steps.min().unwrap_or_default().saturating_sub(slept).max(TOLERANCE);
-            let forgiven = received.saturating_since(self.stepped_at) / 20;
-            let stepped = self.stepped.saturating_sub(forgiven) + by;
+            let step = smallest_step.saturating_sub(slept).max(TOLERANCE);
+
+            // Steps add up, so that a host can't move this clock far in many small ones.
+            let forgiven = received.saturating_since(self.stepped_at) / STEP_DECAY;
+            let stepped = self.stepped.saturating_sub(forgiven) + step;
             if stepped > limits::CLOCK_STEP && self.taken >= limits::CLOCK_BURST {
                 return Err(ClockJump);
             }
             self.stepped = stepped;
             self.stepped_at = received;
+            // The earlier samples describe the clock before its step.
             self.samples.clear();
         }
+
         if self.samples.len() == WINDOW {
             self.drop_worst(received);
         }
         self.samples.push(sample);
         self.taken += 1;
         self.offset = Offset::between(received, self.middle(received));
-        self.furthest = core::cmp::max_by_key(self.furthest, self.offset, |it| it.as_micros());
+        self.furthest =
+            core::cmp::max_by_key(self.furthest, self.offset, |offset| offset.as_micros());
         Ok(())
     }
 
-    /// Drops the sample that tells least: usually the oldest. But after either page was stalled, a whole window of slow
-    /// pongs arrives at once, and must not replace the quick ones.
+    /// Drops the least accurate sample, which is usually the oldest. Age alone does not decide: after either page was
+    /// stalled, a whole window of slow pongs arrives at once, and must not replace the quick ones.
     fn drop_worst(&mut self, now: Instant) {
-        let doubt = |it: &Sample| it.round_trip + now.saturating_since(it.sent) / AGEING;
-        if let Some((worst, _)) = self.samples.iter().enumerate().max_by_key(|(_, it)| doubt(it)) {
-            self.samples.remove(worst);
+        let uncertainty =
+            |sample: &Sample| sample.round_trip + now.saturating_since(sample.sent) / AGEING;
+        let worst = self.samples.iter().enumerate().max_by_key(|(_, sample)| uncertainty(sample));
+        if let Some((index, _)) = worst {
+            self.samples.remove(index);
         }
     }
 
-    /// The middle of the times that all samples allow the room's clock to read at `now`.
+    /// Estimates the room's time at `now`. Each sample confines that time to an interval, and the estimate is the
+    /// middle of their intersection.
     fn middle(&self, now: Instant) -> RoomTime {
         let mut earliest = u64::MIN;
         let mut latest = u64::MAX;

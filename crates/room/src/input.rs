@@ -103,7 +103,7 @@ pub enum Input {
         link: LinkId,
     },
     /// The page is closed, reloaded, or hidden and perhaps shown again later. The session says
-    /// goodbye to its peers, so that they need not wait for a time-out.
+    /// goodbye to its peers, so that they need not wait for a timeout.
     Unloading,
     /// The page is shown again, the machine woke up, or the network came back. The session checks
     /// its sockets and links.

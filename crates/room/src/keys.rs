@@ -29,6 +29,7 @@ impl<K: Copy + Ord> Keys<K> {
 
     /// Adds a key, unless the set has it.
     pub fn insert(&mut self, key: K) {
+        // Keys usually arrive in ascending order, and then need no search.
         if self.0.last().is_none_or(|&last| last < key) {
             self.0.push(key);
         } else if let Err(at) = self.0.binary_search(&key) {

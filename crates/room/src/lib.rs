@@ -113,7 +113,7 @@ pub use output::{Command, Event, Output, RefusalReason};
 pub use session::Session;
 pub use status::{Connection, Ending};
 
-// What only an application of its own kind needs, such as the game.
+// These are needed only by a crate that implements `Application` itself, such as the game.
 #[doc(hidden)]
 pub use {
     clock::{Clock, ClockJump},

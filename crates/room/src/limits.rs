@@ -9,7 +9,7 @@ use protocol::time::RoomTime;
 /// A bound on a number of events or bytes.
 #[derive(Clone, Copy, Debug)]
 pub struct Rate {
-    /// The most at once: the size of the token bucket.
+    /// The maximum at once: the size of the token bucket.
     pub burst: u32,
     /// The refill rate of the bucket.
     pub per_second: u32,
@@ -31,9 +31,9 @@ pub const SERVER_ATTEMPTS: u32 = 3;
 
 // A link until it is established.
 
-/// The most links at once, including attempts. Each admitted player may have two, since a player that reloads has a new
-/// link before the old one is closed; the rest are for strangers. The server's bound on sockets is usually reached
-/// first. At the bound, a new link replaces the oldest attempt of a stranger.
+/// The maximum number of links at once, including attempts. Each admitted player may have two, since a player that
+/// reloads has a new link before the old one is closed; the rest are for strangers. The server's bound on sockets is
+/// usually reached first. At the bound, a new link replaces the oldest attempt of a stranger.
 pub const LINKS: usize = 2 * PLAYERS + 32;
 
 /// The rate limit on answering offers from non-members. It allows for a full room whose players open the invitation at
@@ -107,15 +107,17 @@ pub const CONFIRMING_PINGS: usize = 8;
 /// The time between these pings.
 pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 
-/// A page whose tick is later than this counts as [stalled](crate::StallDetector). Browsers call a task long from 50 ms on.
+/// A page whose tick is later than this counts as [stalled](crate::StallDetector). Browsers use the same threshold for
+/// a "long task".
 pub const LATE_TICK: Duration = Duration::from_millis(50);
 
-/// A page that has had no input at all for longer than this was not stalled, but has slept. Its time-outs are not
+/// A page that has had no input at all for longer than this was not stalled, but has slept. Its timeouts are not
 /// extended, because its peers have given it up by then.
+#[doc(alias = "MAX_STALL")]
 pub const LONGEST_STALL: Duration = RELAYED_TIMEOUT;
 
-/// For how long a stalled page lets its peers' allowances grow beyond their bursts. What its user does keeps
-/// the links open, and all that the peers have sent meanwhile arrives at once.
+/// The longest stall for which a page lets its peers' token buckets fill beyond their bursts. The user's input keeps
+/// the links of a stalled page open, and everything that the peers have sent meanwhile then arrives at once.
 pub const BACKLOG: Duration = Duration::from_secs(60);
 
 /// A longer gap between two inputs means that the machine has probably slept, because a session with a host or guests
@@ -211,25 +213,27 @@ pub const ABSENT_RETRY: Duration = Duration::from_secs(5);
 pub const STANDBY_RETRY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
 /// How long the other guests wait for a successor's claim before it is the next one's turn.
+#[doc(alias = "CLAIM_TIMEOUT")]
 pub const CLAIM_PATIENCE: Duration = Duration::from_millis(1_500);
 
 /// A player that takes the host's place closes its links with players who have not answered a ping for this
 /// long.
 pub const SILENCE_AT_CLAIM: Duration = Duration::from_secs(1);
 
-/// The least time between two terms with which a host outbids one rival. Two hosts that both take themselves for the
-/// incumbent so stay within [`CLAIMS`] and [`TERMS`], until one of them notices that its socket is dead.
+/// The minimum time between two terms with which a host outbids one rival. It keeps two hosts that both take themselves
+/// for the incumbent within [`CLAIMS`] and [`TERMS`], until one of them notices that its socket is dead.
 pub(crate) const OUTBID_PAUSE: Duration = Duration::from_secs(1);
 
 /// For how long a host that has just taken over, or was alone, waits for players who were connected before.
 /// Until then its application should take no decision that needs them.
+#[doc(alias = "NEW_HOST_TIMEOUT")]
 pub const NEW_HOST_PATIENCE: Duration = Duration::from_secs(3);
 
 /// A host that was lost gets its place back if its page is loaded again within this time.
 pub const HAND_BACK_TIME: Duration = Duration::from_secs(30);
 
-/// The same if its page was not loaded again, because its network failed or its phone slept for a moment.
-/// After more time it may have come back through another network, in which not everybody can reach it.
+/// Replaces [`HAND_BACK_TIME`] if the host's page was not reloaded, because its network failed or its phone slept for a
+/// moment. After more time it may have come back through another network, in which not everybody can reach it.
 pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 
 /// A host that is lost again so soon after it got its place back does not get it once more, unless its page
@@ -242,13 +246,14 @@ pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 
 // The room's state.
 
-/// The most players that a room remembers, including those who left or were removed: four times as many as may be
-/// connected at once. At the bound, a newcomer is refused, and a merge of two partitioned groups keeps the members with
-/// the lowest seats.
-/// A room with a [shared state](crate::shared) forgets the members who have been away longest instead.
+/// The maximum number of players that a room remembers, including those who left or were removed: four times as many as
+/// may be connected at once. At the bound, a newcomer is refused, and a merge of two partitioned groups keeps the
+/// members with the lowest seats. A room with a [shared state](crate::shared) forgets the members who have been away
+/// longest instead.
 pub const MEMBERS: usize = 4 * PLAYERS;
 
-/// The most players that a room with a shared state remembers. One place stays free, so the room is never full.
+/// The maximum number of players that a room with a shared state remembers. One place stays free, so the room is never
+/// full.
 pub(crate) const REMEMBERED: usize = MEMBERS - 1;
 
 /// How many of the [`REMEMBERED`] places are kept for the players whom a page has seen itself. The other places suffice
@@ -261,7 +266,7 @@ pub(crate) const SPARED_REMOVALS: usize = 100;
 
 // Deltas.
 
-/// The most entries in one control message. Profiles have 199 bytes each at most, so a message stays
+/// The maximum number of entries in one control message. Profiles have 199 bytes each at most, so a message stays
 /// below 16 KiB.
 pub const ENTRIES_PER_MESSAGE: usize = 80;
 
@@ -271,9 +276,9 @@ pub const ENTRIES_PER_MESSAGE: usize = 80;
 /// had, and the rate is too low to exhaust the numbers. A change of host takes more than a second.
 pub const TERMS: Rate = Rate { burst: 256, per_second: 1 };
 
-/// Replaces [`TERMS`] where a [newcomer may host](crate::Conditions::newcomer_may_host). Such a room begins anew at term 1
-/// whenever it is empty, and a member may return after years, so two honest pages can be any part of the room's life
-/// apart. At a hundred changes of host a day, a host can outbid the terms of 28 years.
+/// Replaces [`TERMS`] where a [newcomer may host](crate::Conditions::newcomer_may_host). Such a room begins again at
+/// term 1 whenever it is empty, and a member may return after years, so two honest pages can be any part of the room's
+/// life apart. At a hundred changes of host a day, a host can outbid the terms of 28 years.
 pub(crate) const LASTING_TERMS: Rate = Rate { burst: 1 << 22, per_second: 1 };
 
 /// To outbid rivals, a host raises its own term this many times more slowly than [`TERMS`] allows. So rivals can't push
@@ -291,7 +296,7 @@ pub const SEATS: u32 = 2_048;
 /// How much a player's incarnation can have risen since anybody heard of it.
 pub const INCARNATION_JUMP: u16 = 4_096;
 
-// Allowances for what a peer sends. They apply per link, or per player for expensive requests.
+// Rate limits on what a peer sends. They apply per link, or per player for expensive requests.
 
 /// The rate limit on messages received on one link. A host sends each guest 30 a second in a room of a hundred, and 60
 /// a second in a room of sixteen.
@@ -370,7 +375,7 @@ pub const FALSE_PROOFS: Rate = Rate { burst: 8, per_second: 1 };
 /// them, one by one. A bot with a full queue stops reading its sockets.
 pub const INPUT_QUEUE: usize = 4_096;
 
-/// The most events that wait for the shell. Further ones are not reported.
+/// The maximum number of events that wait for the shell. Further ones are not reported.
 pub const EVENTS: usize = 64;
 
 /// How often the session saves itself, at most.

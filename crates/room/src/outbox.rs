@@ -41,7 +41,7 @@ pub struct Outbox {
 #[allow(clippy::large_enum_variant, reason = "a few wait for a few milliseconds")]
 enum Waiting {
     Unsigned(Message),
-    /// It is complete, and only keeps its place in the order.
+    /// A complete message that is queued behind an unsigned one on the same link.
     Behind(Bytes),
 }
 
@@ -98,7 +98,9 @@ impl Outbox {
 
     /// As [`send`](Self::send), for a message that is encoded already.
     pub(crate) fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
-        if self.waiting.iter().any(|(other, _)| *other == link) {
+        // The control channel is ordered, so a message must not overtake one that waits for its signature.
+        let must_wait = self.waiting.iter().any(|(other, _)| *other == link);
+        if must_wait {
             self.waiting.push((link, Waiting::Behind(bytes)));
         } else {
             self.command(Command::Send { link, channel: Channel::Control, bytes });
@@ -127,7 +129,7 @@ impl Outbox {
         }
     }
 
-    /// Something has changed that a reload must bring back.
+    /// Schedules a save, because something has changed that must survive a reload.
     #[inline]
     pub fn mark_unsaved(&mut self) {
         self.saving.mark_unsaved();
@@ -135,6 +137,7 @@ impl Outbox {
 
     /// Adds a signature to the messages that wait for it, and sends those that need no other.
     pub(crate) fn sign(&mut self, statement: Statement, signed_by: SignedBy) {
+        // Every message is sent again, in order. Those that must still wait return to the queue.
         for (link, waiting) in core::mem::take(&mut self.waiting) {
             let mut message = match waiting {
                 Waiting::Unsigned(message) => message,
@@ -143,7 +146,9 @@ impl Outbox {
                     continue;
                 }
             };
-            if let Some(claim) = message.claim_mut().filter(|it| it.term.statement() == statement) {
+            if let Some(claim) = message.claim_mut()
+                && claim.term.statement() == statement
+            {
                 claim.signed_by = Some(signed_by);
             }
             if let Message::Hello(hello) = &mut message
@@ -168,8 +173,8 @@ impl Outbox {
         self.command(Command::Close { link });
     }
 
-    /// Encodes a message. Deltas and pushes are cut to size, and every other message is small. Should a bound
-    /// be wrong after all, the message is lost.
+    /// Encodes a message. Returns `None` if it exceeds the size limit, which is a bug: deltas and pushes are split to
+    /// fit, and every other message is small.
     pub fn encode(&mut self, message: &Message) -> Option<Bytes> {
         let fits = peer::encode_into(message, &mut self.encoded).is_ok();
         debug_assert!(fits, "a message of our own is over the bound");
@@ -186,6 +191,7 @@ impl Outbox {
     }
 }
 
+/// Whether a message has a request to join or a claim that is not signed yet. It does not change the message.
 fn lacks_signature(message: &mut Message) -> bool {
     matches!(message, Message::Hello(Hello { request: None, .. }))
         || message.claim_mut().is_some_and(|claim| claim.signed_by.is_none())

@@ -135,7 +135,7 @@ pub enum Event {
     Removed {
         /// The player's name.
         name: Name,
-        /// The name of the host who has signed the removal, if it is known. It may be the host of a parted
+        /// The name of the host who has signed the removal, if it is known. It may be the host of a partitioned
         /// group.
         by: Option<Name>,
     },

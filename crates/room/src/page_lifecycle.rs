@@ -1,4 +1,4 @@
-//! The sleep of the page that the session runs in (the browser's page lifecycle).
+//! Detects that the page has slept or was stalled, from the times at which the shell calls the session.
 
 use core::time::Duration;
 
@@ -23,7 +23,7 @@ pub(crate) struct PageLifecycle {
 pub(crate) struct Waking {
     /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
     pub(crate) was_stopped: bool,
-    /// For how long the page could not listen.
+    /// For how long the page was stalled.
     pub(crate) stalled_for: Duration,
     /// The call comes long after the time that the session had asked for, so the page has slept.
     pub(crate) is_late: bool,
@@ -41,7 +41,8 @@ impl PageLifecycle {
         }
     }
 
-    /// The shell calls the session, which had asked to be woken at `wake`. There is no `input` if the page's user acts.
+    /// Records a call from the shell, and returns what its timing reveals. The session had asked to be woken at `wake`.
+    /// `input` is `None` for an action of the user.
     pub(crate) fn record_call(
         &mut self,
         now: Instant,
@@ -51,18 +52,25 @@ impl PageLifecycle {
         let is_resumed = matches!(input, Some(Input::Resumed));
         let listens = input.is_some_and(Input::shows_listening);
         let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
-        let called_at = core::mem::replace(&mut self.called_at, now);
-        let was_stopped = is_resumed || is_long_ago(called_at);
+
+        let previous_call = self.called_at;
+        self.called_at = now;
         if is_resumed || is_long_ago(self.listened_at) {
             self.woke_at = Some(now);
         }
         if listens {
             self.listened_at = now;
         }
-        let stalled_for =
-            self.stall_detector.record(now, wake.map(|at| at.max(called_at)), listens);
+
+        let tick_due_at = wake.map(|at| at.max(previous_call));
+        let stalled_for = self.stall_detector.record(now, tick_due_at, listens);
         let is_late = wake.is_some_and(is_long_ago);
-        Waking { was_stopped, stalled_for, is_late, was_away: is_late || is_resumed }
+        Waking {
+            was_stopped: is_resumed || is_long_ago(previous_call),
+            stalled_for,
+            is_late,
+            was_away: is_late || is_resumed,
+        }
     }
 
     /// When to wake a session whose next work is due at `wake`.

@@ -30,7 +30,7 @@ impl<A: Application> Session<A> {
         Self { room, application }
     }
 
-    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    /// Handles an input that happened at `now`. The time must not decrease from one call to the next.
     #[inline]
     pub fn handle_input(&mut self, now: Instant, input: Input) {
         self.room.handle_input(&mut self.application, now, input);
@@ -52,6 +52,7 @@ impl<A: Application> Session<A> {
     /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has ended. It is later
     /// than the last input.
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         self.room.next_wake()
     }

@@ -1,8 +1,8 @@
-//! The time in which a page could not listen.
+//! Detects that a page is stalled: too busy to receive its messages and timers.
 //!
 //! An overloaded browser still delivers keys and clicks, while messages and timers wait for seconds. The page hears
-//! nothing from its peers then, although they have answered. It can tell by the tick that it has asked for and does not
-//! get.
+//! nothing from its peers then, although they have answered. The page notices this because a tick that it has requested
+//! does not arrive.
 
 use core::time::Duration;
 
@@ -10,14 +10,14 @@ use protocol::time::Instant;
 
 use crate::limits;
 
-/// How soon an owed tick is asked for again. Shells rely on a wake-up being later than the last input.
+/// How soon an overdue tick is requested again. Shells rely on a wake-up being later than the last input.
 const SOON: Duration = Duration::from_millis(1);
 
-/// Measures for how long a page is stalled, so that its time-outs can leave that time out.
+/// Measures for how long a page is stalled, so that its timeouts can be extended by that time.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct StallDetector {
-    /// While a tick is owed: the instant from which further time counts as stalled.
-    from: Option<Instant>,
+    /// While a tick is overdue: the instant from which further time counts as stalled.
+    stalled_from: Option<Instant>,
     last_input: Instant,
 }
 
@@ -27,19 +27,27 @@ impl StallDetector {
     /// previous input.
     pub fn record(&mut self, now: Instant, wake: Option<Instant>, listens: bool) -> Duration {
         self.last_input = now;
-        let owed = || wake.filter(|&at| at <= now).map(|at| at + limits::LATE_TICK);
-        let Some(from) = self.from.or_else(owed) else { return Duration::ZERO };
-        self.from = (!listens).then_some(from.max(now));
-        let span = now.saturating_since(from);
-        if span > limits::LONGEST_STALL { Duration::ZERO } else { span }
+        let stalled_from = match (self.stalled_from, wake) {
+            (Some(from), _) => from,
+            (None, Some(wake)) if wake <= now => wake + limits::LATE_TICK,
+            // No tick is overdue.
+            (None, _) => return Duration::ZERO,
+        };
+        // A timer or a message ends the stall. Otherwise it continues, and the next call reports the time from now on.
+        self.stalled_from = if listens { None } else { Some(stalled_from.max(now)) };
+
+        let span = now.saturating_since(stalled_from);
+        let has_slept = span > limits::LONGEST_STALL;
+        if has_slept { Duration::ZERO } else { span }
     }
 
-    /// When to wake a page whose next work is due at `wake`. A click may have done the work of an owed tick, but only
-    /// the tick shows that the page listens.
+    /// When to wake a page whose next work is due at `wake`. An overdue tick is requested again even if a click has
+    /// done its work, because a click does not show that the stall is over.
     #[must_use]
     pub fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
-        let owed = self.from.map(|from| if from > self.last_input { from } else { from + SOON });
-        owed.into_iter().chain(wake).min()
+        let overdue_tick =
+            self.stalled_from.map(|from| if from > self.last_input { from } else { from + SOON });
+        overdue_tick.into_iter().chain(wake).min()
     }
 }
 

@@ -119,10 +119,10 @@ impl RoomState {
     /// The members, in order of arrival.
     #[must_use]
     pub fn members(&self) -> Vec<PlayerId> {
-        let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
-        let mut seats: Vec<_> = seats.filter(|&(_, player)| !self.is_removed(player)).collect();
-        seats.sort_unstable();
-        seats.into_iter().map(|(_, player)| player).collect()
+        let seats = self.seats.iter().map(|(&player, seat)| (seat_number(seat), player));
+        let mut members: Vec<_> = seats.filter(|&(_, player)| !self.is_removed(player)).collect();
+        members.sort_unstable();
+        members.into_iter().map(|(_, player)| player).collect()
     }
 
     /// Whether the player has ever been a member, even if it was removed.
@@ -140,14 +140,15 @@ impl RoomState {
     /// The seat of the next player who joins. Players who share the highest possible seat are ordered by id.
     #[must_use]
     pub fn next_seat(&self) -> u32 {
-        let last = self.seats.values().map(|seat| seat.value().0).max();
+        let last = self.seats.values().map(seat_number).max();
         last.map_or(0, |last| last.saturating_add(1).min(limits::SEATS))
     }
 
     /// A player's profile.
     #[must_use]
     pub fn profile(&self, player: PlayerId) -> Option<&Profile> {
-        self.profiles.get(&player).map(|register| &register.value().0)
+        let (profile, _signature) = self.profiles.get(&player)?.value();
+        Some(profile)
     }
 
     /// A player's profile with its stamp and its signature.
@@ -158,7 +159,7 @@ impl RoomState {
         Some(StampedProfile { stamp: *register.stamp(), profile, signed_by })
     }
 
-    /// Whether the player has ever been a member, or is one of these.
+    /// Whether the player has ever been a member, or is among the `members` that are about to be merged.
     #[must_use]
     pub fn remembers_with(&self, members: &[Member], player: PlayerId) -> bool {
         self.remembers(player) || members.iter().any(|member| member.player == player)
@@ -178,7 +179,8 @@ impl RoomState {
 
     /// The name that announces a player's arrival or departure. `None` for a display, which is not announced.
     pub(crate) fn announced_name(&self, player: PlayerId) -> Option<Name> {
-        Some(self.profile(player).filter(|profile| !profile.is_display())?.name.clone())
+        let profile = self.profile(player)?;
+        if profile.is_display() { None } else { Some(profile.name.clone()) }
     }
 }
 
@@ -205,7 +207,8 @@ impl RoomState {
     /// A delta with the present values of these keys.
     #[must_use]
     pub fn delta(&self, keys: &RoomKeys) -> Delta {
-        let mut delta = Delta { claim: self.claim().filter(|_| keys.claim), ..Delta::default() };
+        let claim = if keys.claim { self.claim() } else { None };
+        let mut delta = Delta { claim, ..Delta::default() };
         self.write_players(&keys.members, &keys.profiles, &mut delta);
         delta
     }
@@ -219,27 +222,35 @@ impl RoomState {
         delta: &mut Delta,
     ) {
         for &player in members {
-            delta.members.extend(self.member(player));
-            delta.removals.extend(self.removal(player).copied());
+            if let Some(member) = self.member(player) {
+                delta.members.push(member);
+            }
+            if let Some(&removal) = self.removal(player) {
+                delta.removals.push(removal);
+            }
         }
         for &player in profiles {
-            delta.profiles.extend(self.signed_profile(player).map(|profile| (player, profile)));
+            if let Some(profile) = self.signed_profile(player) {
+                delta.profiles.push((player, profile));
+            }
         }
     }
 
-    /// Merges the term, the members, the removals and the profiles of a delta. Returns the keys of what it raised.
+    /// Merges the term, the members, the removals and the profiles of a delta. Returns the keys of the changed entries.
     pub fn merge(&mut self, delta: &Delta) -> RoomKeys {
-        let mut changes = RoomKeys { claim: self.claim.raise(delta.claim), ..RoomKeys::default() };
+        let claim_changed = self.claim.raise(delta.claim);
+        let mut changes = RoomKeys { claim: claim_changed, ..RoomKeys::default() };
         self.merge_members(delta, &mut changes);
         for (player, profile) in &delta.profiles {
-            if self.set_profile(*player, profile) {
+            let changed = self.set_profile(*player, profile);
+            if changed {
                 changes.profiles.insert(*player);
             }
         }
         changes
     }
 
-    /// Drops all entries of a player. This is no merge, so other replicas may bring the entries back.
+    /// Drops all entries of a player. This is not a merge, so other replicas may bring the entries back.
     pub(crate) fn forget(&mut self, player: PlayerId) {
         self.seats.remove(&player);
         self.removals.remove(&player);
@@ -251,6 +262,8 @@ impl RoomState {
         self.stamped_profile(player).filter(|profile| profile.signed_by.is_some())
     }
 
+    /// Merges the seats and removals of a delta, and adds the affected players to `changes`. If a player has two seats,
+    /// the lower one wins.
     fn merge_members(&mut self, delta: &Delta, changes: &mut RoomKeys) {
         for &Member { player, seat, request } in &delta.members {
             let seat = (seat, Reverse(request));
@@ -263,13 +276,15 @@ impl RoomState {
             }
         }
         for removal in &delta.removals {
-            if self.remove(removal) {
+            let changed = self.remove(removal);
+            if changed {
                 changes.members.insert(removal.player);
             }
         }
     }
 
-    /// Removes a player. At the bound, the removals of the lowest ids are kept.
+    /// Merges a removal, and returns whether the state changed. At the size limit, the removals of the lowest ids are
+    /// kept.
     fn remove(&mut self, removal: &Removal) -> bool {
         if let Some(held) = self.removals.get_mut(&removal.player) {
             return held.raise(*removal);
@@ -277,20 +292,25 @@ impl RoomState {
         insert_least(&mut self.removals, removal.player, Max::new(*removal))
     }
 
-    /// Enters a new member. At the bound, the members with the lowest seats are kept.
+    /// Adds a new member, and returns whether it was added. At the size limit, the members with the lowest seats are
+    /// kept.
     fn enter(&mut self, player: PlayerId, seat: Seat) -> bool {
+        let seat = Min::new(seat);
         if self.is_full() {
-            let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
-            match seats.max() {
-                Some(last) if (seat.0, player) < last => self.seats.remove(&last.1),
-                _ => return false,
-            };
+            let seats = self.seats.iter().map(|(&player, seat)| (seat_number(seat), player));
+            let Some((last_number, last_player)) = seats.max() else { return false };
+            let precedes_last = (seat_number(&seat), player) < (last_number, last_player);
+            if !precedes_last {
+                return false;
+            }
+            self.seats.remove(&last_player);
         }
-        self.seats.insert(player, Min::new(seat));
+        self.seats.insert(player, seat);
         true
     }
 
-    /// Raises a player's profile. At the bound, the profiles of the lowest ids are kept.
+    /// Merges a profile, and returns whether the state changed. At the size limit, the profiles of the lowest ids are
+    /// kept.
     fn set_profile(&mut self, player: PlayerId, profile: &StampedProfile) -> bool {
         let StampedProfile { stamp, profile, signed_by } = profile.clone();
         if let Some(register) = self.profiles.get_mut(&player) {
@@ -300,13 +320,20 @@ impl RoomState {
     }
 }
 
+fn seat_number(seat: &Min<Seat>) -> u32 {
+    let (number, _request) = seat.value();
+    *number
+}
+
 /// Adds a new player to a map that keeps the [`limits::MEMBERS`] lowest ids. Returns whether it is kept.
 fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
     if map.len() >= limits::MEMBERS {
-        match map.last().map(|(&last, _)| last) {
-            Some(last) if player < last => map.remove(&last),
-            _ => return false,
-        };
+        let Some((&last_player, _)) = map.last() else { return false };
+        let precedes_last = player < last_player;
+        if !precedes_last {
+            return false;
+        }
+        map.remove(&last_player);
     }
     map.insert(player, value);
     true

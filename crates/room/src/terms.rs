@@ -13,7 +13,7 @@ pub(crate) const fn rate(conditions: &Conditions) -> Rate {
     if conditions.newcomer_may_host { limits::LASTING_TERMS } else { limits::TERMS }
 }
 
-/// How far the term number may still rise because of what others say.
+/// The rate limit on the rise of the term number.
 #[derive(Clone, Debug)]
 pub(crate) struct Terms {
     rise: TokenBucket,
@@ -36,7 +36,7 @@ impl Terms {
         }
     }
 
-    /// Accepts a term number and charges its rise to the allowance. Returns `false` if the rise is too large.
+    /// Accepts a term number and charges its rise to the rate limit. Returns `false` if the rise is too large.
     pub(crate) fn take(&mut self, now: Instant, known: Option<Term>, number: u32) -> bool {
         let is_possible = match self.baseline(known) {
             Some(known) => self.rise.take(now, number.saturating_sub(known)),
@@ -48,6 +48,7 @@ impl Terms {
         is_possible
     }
 
+    /// The term number from which a rise is measured.
     fn baseline(&self, known: Option<Term>) -> Option<u32> {
         known.map(|term| term.number).or(self.last)
     }

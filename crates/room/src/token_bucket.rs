@@ -7,6 +7,7 @@ use protocol::time::Instant;
 
 use crate::limits::{BACKLOG, Rate};
 
+/// The bucket counts millionths of a token, so that it gains a whole number of them in each microsecond.
 const MICROS: u64 = 1_000_000;
 
 /// A bucket that is filled at a rate, up to its burst.
@@ -35,29 +36,36 @@ impl TokenBucket {
     pub fn take(&mut self, now: Instant, tokens: u32) -> bool {
         self.tokens = self.level(now);
         self.filled_at = self.filled_at.max(now);
-        let rest = self.tokens.checked_sub(u64::from(tokens) * MICROS);
-        self.tokens = rest.unwrap_or(self.tokens);
-        rest.is_some()
+
+        let Some(rest) = self.tokens.checked_sub(u64::from(tokens) * MICROS) else { return false };
+        self.tokens = rest;
+        true
     }
 
-    /// Keeps the tokens of the `span` before `now` even beyond the burst, up to those of [`BACKLOG`].
+    /// Adds the tokens that accrued in the `span` before `now`, even beyond the burst. The excess is limited to what
+    /// accrues in [`BACKLOG`].
     pub(crate) fn overfill(&mut self, now: Instant, span: Duration) {
         let tokens = self.level(now - span).saturating_add(self.inflow(span));
         self.tokens = tokens.min(self.burst() + self.inflow(BACKLOG));
         self.filled_at = now;
     }
 
+    /// The content of the bucket at `now`, in millionths of a token.
     fn level(&self, now: Instant) -> u64 {
         let inflow = self.inflow(now.saturating_since(self.filled_at));
-        self.tokens.saturating_add(inflow).min(self.burst()).max(self.tokens)
+        let refilled = self.tokens.saturating_add(inflow).min(self.burst());
+        // An overfilled bucket keeps its excess.
+        refilled.max(self.tokens)
     }
 
+    /// How many millionths of a token accrue in `span`.
     fn inflow(&self, span: Duration) -> u64 {
         u64::try_from(span.as_micros())
             .unwrap_or(u64::MAX)
             .saturating_mul(u64::from(self.rate.per_second))
     }
 
+    /// The capacity of the bucket, in millionths of a token.
     fn burst(&self) -> u64 {
         u64::from(self.rate.burst) * MICROS
     }

@@ -137,8 +137,8 @@ fn a_host_cannot_move_a_guests_clock_by_a_minute() {
 fn a_host_cannot_move_a_guests_clock_in_small_steps() {
     let steps: Vec<u64> = (1..60).map(|second| second * 2_000 + 5_001).collect();
     let (refused, at) = after(&steps);
-    let most = 106_000 + 2 * u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
-    assert!(refused > 50 && at <= most, "{refused} refused, at {at}");
+    let max = 106_000 + 2 * u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
+    assert!(refused > 50 && at <= max, "{refused} refused, at {at}");
 }
 
 /// The host may have answered the first ping before it heard of its own term.

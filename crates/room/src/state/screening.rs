@@ -1,5 +1,5 @@
-//! What is left out of a peer's delta before it is merged into a [`RoomState`]. The signatures are verified by then,
-//! but a signature proves only who wrote a value, and not that the value can be true.
+//! Drops impossible entries from a peer's delta before it is merged into a [`RoomState`]. The signatures are verified
+//! by then, but a signature proves only who wrote a value, and not that the value can be true.
 
 use alloc::vec::Vec;
 
@@ -15,11 +15,12 @@ use crate::limits;
 use crate::terms::Terms;
 
 impl RoomState {
-    /// As the host of `term`: leaves out of a guest's delta its term, and the members, removals and profiles that can't
-    /// be true. The application decides when a guest may send members and removals at all.
+    /// As the host of `term`: drops the claim from a guest's delta, and also the members, removals and profiles that
+    /// can't be true. The application decides when a guest may send members and removals at all.
     pub fn screen_from_guest(&self, delta: &mut Delta, term: Term, guest: PlayerId) {
-        // There must still be room for newcomers.
-        self.screen_with_places(delta, term, guest, PLAYERS.saturating_sub(self.remembered()));
+        // A guest must not fill the state with members, because newcomers need space too.
+        let places = PLAYERS.saturating_sub(self.remembered());
+        self.screen_with_places(delta, term, guest, places);
     }
 
     /// As [`screen_from_guest`](Self::screen_from_guest), keeping at most `places` unknown members.
@@ -38,8 +39,8 @@ impl RoomState {
         profiles.retain(|&(player, _)| player == guest || is_member(player));
     }
 
-    /// As a guest: leaves out of the host's delta what can't be true. Returns whether the host is to blame; entries
-    /// that merely arrived too early are left out without blame.
+    /// As a guest: drops the entries that can't be true from the host's delta. Returns whether the host is to blame,
+    /// which it is for an impossible term or seat.
     pub(crate) fn screen_from_host(
         &self,
         now: Instant,
@@ -48,16 +49,25 @@ impl RoomState {
     ) -> bool {
         let Delta { claim, members, removals, profiles, .. } = delta;
         let known = self.host_term();
-        let leap = claim.take_if(|claim| {
-            known < Some(claim.term) && !terms.take(now, known, claim.term.number)
-        });
-        let highest = known.max(claim.map(|claim| claim.term));
-        let offered = members.len();
+        let is_term_possible = match claim {
+            Some(claim) if known < Some(claim.term) => terms.take(now, known, claim.term.number),
+            _ => true,
+        };
+        if !is_term_possible {
+            *claim = None;
+        }
+
+        let offered_members = members.len();
         members.retain(is_seat_possible);
+        let had_impossible_seat = members.len() < offered_members;
+
+        // These entries may merely have arrived before their member or their term, so the host is not to blame.
+        let highest = known.max(claim.map(|claim| claim.term));
         let is_member = |player| self.remembers_with(members, player);
         removals.retain(|removal| is_removal_possible(removal, highest, &is_member));
         profiles.retain(|&(player, _)| is_member(player));
-        leap.is_some() || members.len() < offered
+
+        !is_term_possible || had_impossible_seat
     }
 
     /// Keeps all known members, and at most `places` unknown ones.
@@ -67,7 +77,9 @@ impl RoomState {
                 return true;
             }
             let is_admitted = places > 0 && is_seat_possible(member);
-            places -= usize::from(is_admitted);
+            if is_admitted {
+                places -= 1;
+            }
             is_admitted
         });
     }
