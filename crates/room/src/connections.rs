@@ -56,6 +56,7 @@ pub(crate) struct Connections {
     strangers: TokenBucket,
     /// The rate limit on offers from each member.
     offers: LiteMap<PlayerId, TokenBucket>,
+    /// The links that are gone, until [`poll_closed`](Self::poll_closed) reports them.
     closed: VecDeque<(LinkId, Failure)>,
 }
 
@@ -76,7 +77,7 @@ impl Connections {
     }
 
     /// Begins a link to the player or host at an address, with an offer. Returns `None` if there is
-    /// no socket to send it through, or no room for a link.
+    /// no socket to send it through, or no capacity for another link.
     pub(crate) fn dial(
         &mut self,
         now: Instant,
@@ -97,7 +98,7 @@ impl Connections {
         self.links.get_mut(&id)?.open()
     }
 
-    /// The peer of a link was accepted. The key is a secret of the two ends.
+    /// Marks a link as established. `restart_key` is a secret of the two ends, which authenticates ICE restarts.
     pub(crate) fn establish(&mut self, id: LinkId, restart_key: Statement) {
         if let Some(link) = self.links.get_mut(&id) {
             link.establish(restart_key);
@@ -110,9 +111,11 @@ impl Connections {
         self.lose(id);
     }
 
-    /// A link was closed by the peer, or is lost.
+    /// Forgets a link that is closed or lost, and queues it for [`poll_closed`](Self::poll_closed).
     pub(crate) fn lose(&mut self, id: LinkId) {
-        self.closed.extend(self.links.remove(&id).map(|link| (id, link.failure())));
+        if let Some(link) = self.links.remove(&id) {
+            self.closed.push_back((id, link.failure()));
+        }
     }
 
     /// The next link that is gone, whoever has closed it.
@@ -122,7 +125,10 @@ impl Connections {
 
     /// Closes all links and sockets. These links are not reported.
     pub(crate) fn close_all(&mut self, out: &mut Outbox) {
-        core::mem::take(&mut self.links).keys().for_each(|&id| out.close(id));
+        let links = core::mem::take(&mut self.links);
+        for &id in links.keys() {
+            out.close(id);
+        }
         self.signalling.close();
     }
 
@@ -135,40 +141,51 @@ impl Connections {
         silent: &dyn Fn(LinkId) -> Option<(PlayerId, Instant)>,
         out: &mut Outbox,
     ) {
-        let socket = if self.signalling.is_open() { self.signalling.own() } else { None };
+        let open_socket = if self.signalling.is_open() { self.signalling.own() } else { None };
         for (&id, link) in self.links.iter_mut() {
-            if let Some(at) = link.deadline() {
-                out.wake_at(at);
-            } else if let Some(socket) = socket
-                && link.is_offerer()
-                && let Some((player, since)) = silent(id).filter(|it| !link.was_restarted_for(it.1))
-            {
-                if since + limits::ICE_RESTART_AFTER > now {
-                    out.wake_at(since + limits::ICE_RESTART_AFTER);
-                } else {
-                    link.restart(Address::Player { game: self.room, player }, socket, since);
-                    out.command(Command::MakeOffer { link: id });
-                }
+            if let Some(deadline) = link.deadline() {
+                // The link is still connecting.
+                out.wake_at(deadline);
+                continue;
+            }
+            let Some(socket) = open_socket else { continue };
+            if !link.is_offerer() {
+                // Only the offerer restarts ICE, so that the two ends never do it at once.
+                continue;
+            }
+            let Some((player, silent_since)) = silent(id) else { continue };
+            if link.was_restarted_for(silent_since) {
+                continue;
+            }
+
+            let restart_at = silent_since + limits::ICE_RESTART_AFTER;
+            if restart_at > now {
+                out.wake_at(restart_at);
+            } else {
+                link.restart(Address::Player { game: self.room, player }, socket, silent_since);
+                out.command(Command::MakeOffer { link: id });
             }
         }
     }
 
-    /// An id that no link had before. If there are [`limits::LINKS`] links, the oldest attempt of a stranger is
-    /// closed, because anybody who knows the room's id can make offers.
+    /// Returns the id for a new link. At [`limits::LINKS`], first closes the oldest attempt of a stranger, because
+    /// anybody who knows the room's id can make offers. Returns `None` if there is no such attempt to close.
     fn allocate_id(&mut self, state: &RoomState, out: &mut Outbox) -> Option<LinkId> {
         if self.links.len() >= limits::LINKS {
-            let is_strangers = |link: &Link| {
-                let is_member = link.address().player().is_some_and(|it| state.is_member(it));
+            let is_strangers_attempt = |link: &Link| {
+                let is_member =
+                    link.address().player().is_some_and(|player| state.is_member(player));
                 link.is_attempt() && !link.is_offerer() && !is_member
             };
-            self.close(*self.find_all(&is_strangers).first()?, out);
+            let oldest = self.find_all(&is_strangers_attempt).first().copied()?;
+            self.close(oldest, out);
         }
         self.last_id += 1;
         Some(LinkId(self.last_id))
     }
 }
 
-/// Looking at the links.
+/// Queries about the links.
 impl Connections {
     pub(crate) fn get(&self, id: LinkId) -> Option<&Link> {
         self.links.get(&id)
@@ -223,13 +240,15 @@ impl Connections {
         self.signalling.handle_closed(now, socket);
     }
 
-    /// Extends all time-outs by a span in which this page was stalled.
+    /// Extends all timeouts by a span in which this page was stalled.
     pub(crate) fn extend_deadlines(&mut self, span: Duration) {
         self.signalling.extend_deadlines(span);
-        self.links.iter_mut().for_each(|(_, link)| link.extend_deadlines(span));
+        for (_, link) in self.links.iter_mut() {
+            link.extend_deadlines(span);
+        }
     }
 
-    /// The session was woken late, so the page has slept.
+    /// Handles a sleep of the page: the server's silence proves nothing, but the host address may have been lost.
     pub(crate) fn handle_sleep(&mut self, now: Instant) {
         self.signalling.forgive_silence();
         self.signalling.doubt_host_address(now);
@@ -240,11 +259,13 @@ impl Connections {
         self.signalling.retry(now);
     }
 
-    /// Does what is due for the sockets, and hands their commands over.
+    /// Sends the heartbeats and reopens the sockets that are due, and moves the sockets' commands to the outbox.
     pub(crate) fn advance_sockets(&mut self, now: Instant, out: &mut Outbox) {
         if let Some(at) = self.signalling.advance(now) {
             out.wake_at(at);
         }
-        self.signalling.take_commands().into_iter().for_each(|command| out.command(command));
+        for command in self.signalling.take_commands() {
+            out.command(command);
+        }
     }
 }

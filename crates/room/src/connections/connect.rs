@@ -20,10 +20,10 @@ use crate::token_bucket::TokenBucket;
 
 /// The longest name of a connection that a peer may choose, in bytes. `PeerJS` chooses names of 14
 /// bytes, and this crate at most 19. An offer with a longer name is ignored.
-const CONNECTION_BYTES: usize = 64;
+const MAX_CONNECTION_NAME_BYTES: usize = 64;
 
 impl Connections {
-    /// A message arrived on a signalling socket.
+    /// Handles a message from the signalling server. Ignores it if its socket has been closed since.
     pub(crate) fn handle_signal(
         &mut self,
         now: Instant,
@@ -35,22 +35,30 @@ impl Connections {
         if !self.signalling.knows(socket) {
             return None;
         }
+
+        // This is read first, because the message may be the first sign of the server.
         let was_reached = self.signalling.was_reached();
         match self.signalling.handle_message(now, socket, envelope) {
             Notice::Nothing => None,
             Notice::Registered { replaces } => {
-                self.give_up_offers(self.find_all(&|it| replaces && !it.is_answered()), out);
+                if replaces {
+                    // The offers or their answers may have been lost with the old socket.
+                    let unanswered = self.find_all(&|link| !link.is_answered());
+                    self.give_up_offers(unanswered, out);
+                }
                 // A guest may have taken over while this host was away, and looks for it only now and then.
                 if was_reached && state.remembered() > 1 {
                     for index in self.signalling.rival_addresses() {
                         self.dial_host(now, index, state, out);
                     }
                 }
+                // Beacons may have been lost with an earlier socket, so the wait for them starts again.
                 Some(Event::Beacon)
             }
             // A session with links needs no server, so it goes on even if its address is taken.
             Notice::AddressTaken => {
-                self.links.values().all(Link::is_attempt).then_some(Event::Replaced)
+                let has_no_peers = self.links.values().all(Link::is_attempt);
+                has_no_peers.then_some(Event::Replaced)
             }
             Notice::HostAddressTaken(index) => {
                 self.dial_host(now, index, state, out);
@@ -65,11 +73,13 @@ impl Connections {
     /// Dials a host address, unless a dial is under way.
     fn dial_host(&mut self, now: Instant, index: u8, state: &RoomState, out: &mut Outbox) {
         let address = Address::Host { game: self.room, index };
-        if !self.links.values().any(|it| it.is_attempt() && it.address() == address) {
+        if !self.links.values().any(|link| link.is_attempt() && link.address() == address) {
             self.dial(now, address, state, out);
         }
     }
 
+    /// Handles an offer, an answer or a candidate that the server has forwarded, or its report that a peer is absent.
+    /// Malformed and unexpected messages are ignored.
     fn handle_peer_signal(
         &mut self,
         now: Instant,
@@ -81,26 +91,39 @@ impl Connections {
         let from: Address = envelope.src?.parse().ok()?;
         if from.game() != self.room {
             return None;
-        } else if from.player() == Some(self.me.player) {
-            return (self.signalling.own() == Some(socket)).then_some(Event::Echo);
         }
+        if from.player() == Some(self.me.player) {
+            let is_echo = self.signalling.own() == Some(socket);
+            return is_echo.then_some(Event::Echo);
+        }
+
         let Payload { connection_id, sdp, candidate, msg: proof, .. } =
             envelope.payload.unwrap_or_default();
         let connection = connection_id.unwrap_or_default();
-        let named = self.links.iter_mut().find(|(_, it)| it.is_named(from, &connection));
-        match (envelope.kind, named) {
+        let existing_link =
+            self.links.iter_mut().find(|(_, link)| link.is_named(from, &connection));
+        match (envelope.kind, existing_link) {
             // The peer restarts ICE on a link that it has dialled.
             (Kind::Offer, Some((&id, link))) if !link.is_offerer() && !link.is_negotiating() => {
-                let offer = sdp.filter(|it| link.accept_description(&it.sdp, proof.as_deref()))?;
-                link.answer_restart(socket);
-                out.command(Command::MakeAnswer { link: id, offer });
+                let offer = sdp?;
+                let is_accepted = link.accept_description(&offer.sdp, proof.as_deref());
+                if is_accepted {
+                    link.answer_restart(socket);
+                    out.command(Command::MakeAnswer { link: id, offer });
+                }
             }
-            (Kind::Offer, _) if connection.len() <= CONNECTION_BYTES => {
+            // The peer dials a new link.
+            (Kind::Offer, _) if connection.len() <= MAX_CONNECTION_NAME_BYTES => {
+                let offer = sdp?;
                 let link = Link::new(Side::Answerer, from, socket, connection, now);
-                self.answer(now, link, sdp?, state, out);
+                self.answer(now, link, offer, state, out);
             }
             (Kind::Answer, Some((&id, link))) if link.awaits_answer() => {
-                let answer = sdp.filter(|it| link.accept_description(&it.sdp, proof.as_deref()))?;
+                let answer = sdp?;
+                let is_accepted = link.accept_description(&answer.sdp, proof.as_deref());
+                if !is_accepted {
+                    return None;
+                }
                 out.command(Command::TakeAnswer { link: id, answer });
                 for candidate in link.negotiation_mut().answer() {
                     out.command(Command::TakeCandidate { link: id, candidate });
@@ -108,7 +131,8 @@ impl Connections {
                 return Some(Event::Answered(id));
             }
             (Kind::Candidate, Some((&id, link))) => {
-                match link.negotiation_mut().pass_remote(candidate?) {
+                let candidate = candidate?;
+                match link.negotiation_mut().pass_remote(candidate) {
                     RemoteCandidate::Add(candidate) => {
                         out.command(Command::TakeCandidate { link: id, candidate });
                     }
@@ -121,17 +145,17 @@ impl Connections {
             (Kind::Candidate, None) if connection == SIGN_OF_LIFE => return Some(Event::Beacon),
             // Nobody is registered at the address, so the offers to it have failed.
             (Kind::Expire | Kind::Leave, _) => {
-                self.close_where(
-                    &|it| it.is_offerer() && it.address() == from && !it.is_answered(),
-                    out,
-                );
+                let has_failed = |link: &Link| {
+                    link.is_offerer() && link.address() == from && !link.is_answered()
+                };
+                self.close_where(&has_failed, out);
             }
             _ => {}
         }
         None
     }
 
-    /// A player dials. Its offer replaces one from the same address that is still being answered.
+    /// Answers the offer for a new link, if the rate limit and the capacity allow it.
     fn answer(
         &mut self,
         now: Instant,
@@ -141,38 +165,52 @@ impl Connections {
         out: &mut Outbox,
     ) {
         let from = link.address();
-        if !from.player().is_some_and(|player| self.admit_offer(now, player, state)) {
+        // Players dial from their own addresses, and never from a host address.
+        let Some(player) = from.player() else { return };
+        let is_within_rate = self.admit_offer(now, player, state);
+        if !is_within_rate {
             return;
         }
-        self.close_where(
-            &|it| !it.is_offerer() && it.address() == from && it.is_negotiating(),
-            out,
-        );
+
+        // The offer replaces an earlier one from the same address whose channels have not opened.
+        let is_replaced =
+            |other: &Link| !other.is_offerer() && other.address() == from && other.is_negotiating();
+        self.close_where(&is_replaced, out);
+
         let Some(id) = self.allocate_id(state, out) else { return };
         link.accept_description(&offer.sdp, None);
         self.links.insert(id, link);
         out.command(Command::MakeAnswer { link: id, offer });
     }
 
+    /// Charges for an offer. Returns `false` if that exceeds the rate limit. Each member has a limit of its own, and
+    /// all strangers share one.
     fn admit_offer(&mut self, now: Instant, player: PlayerId, state: &RoomState) -> bool {
         if !state.is_member(player) {
             return self.strangers.take(now, 1);
         }
-        self.offers.retain(|&it, _| state.is_member(it));
-        self.offers.entry(player).or_insert(TokenBucket::new(limits::OFFERS, now)).take(now, 1)
+        // Forget the limits of former members, so that the map stays bounded.
+        self.offers.retain(|&other, _| state.is_member(other));
+        let bucket = self.offers.entry(player).or_insert(TokenBucket::new(limits::OFFERS, now));
+        bucket.take(now, 1)
     }
 
-    fn close_where(&mut self, is_closed: &dyn Fn(&Link) -> bool, out: &mut Outbox) {
-        self.find_all(is_closed).into_iter().for_each(|id| self.close(id, out));
+    fn close_where(&mut self, should_close: &dyn Fn(&Link) -> bool, out: &mut Outbox) {
+        for id in self.find_all(should_close) {
+            self.close(id, out);
+        }
     }
 
     /// Abandons the unanswered offers whose socket is gone. They may never have reached the server, and would keep this
     /// player from dialling the same address again.
     pub(crate) fn close_lost_offers(&mut self, out: &mut Outbox) {
-        let lost = self.find_all(&|it| !it.is_answered() && !self.signalling.knows(it.socket()));
+        let lost =
+            self.find_all(&|link| !link.is_answered() && !self.signalling.knows(link.socket()));
         self.give_up_offers(lost, out);
     }
 
+    /// Closes these links as [`Failure::OfferLost`], so that a search does not conclude that nobody is at their
+    /// addresses.
     fn give_up_offers(&mut self, links: Vec<LinkId>, out: &mut Outbox) {
         for id in links {
             out.close(id);
@@ -181,7 +219,7 @@ impl Connections {
         }
     }
 
-    /// This side's description of a link is ready.
+    /// Sends this side's offer or answer to the peer, followed by the candidates that waited for it.
     pub(crate) fn handle_described(
         &mut self,
         id: LinkId,
@@ -189,16 +227,16 @@ impl Connections {
         out: &mut Outbox,
     ) {
         let Some(link) = self.links.get_mut(&id) else { return };
-        let msg = link.describe(&description.sdp);
+        let restart_proof = link.describe(&description.sdp);
         let kind = if link.is_offerer() { Kind::Offer } else { Kind::Answer };
-        let payload = Payload { sdp: Some(description), msg, ..Payload::default() };
+        let payload = Payload { sdp: Some(description), msg: restart_proof, ..Payload::default() };
         out.command(link.signal(kind, payload));
         for candidate in link.negotiation_mut().describe() {
             out.command(link.signal_candidate(candidate));
         }
     }
 
-    /// A candidate of this side is ready. It is sent as it comes (RFC 8838), but after the description.
+    /// Sends a local candidate to the peer at once (RFC 8838), or buffers it until the description has been sent.
     pub(crate) fn handle_gathered(&mut self, id: LinkId, candidate: Candidate, out: &mut Outbox) {
         let Some(link) = self.links.get_mut(&id) else { return };
         if let Some(candidate) = link.negotiation_mut().pass_own(candidate) {

@@ -53,12 +53,15 @@ pub(crate) struct Link {
     address: Address,
     /// The socket that the signalling messages of this link go through.
     socket: SocketId,
+    /// The name that the offerer has given the link. Every signalling message of the link carries it.
     connection: String,
     /// Whether this side made the offer or the answer.
     side: Side,
     started_at: Instant,
-    /// The hashes of the first session descriptions: this side's, and the peer's.
-    descriptions: (Option<PartHash>, Option<PartHash>),
+    /// The hash of this side's first session description.
+    own_description: Option<PartHash>,
+    /// The hash of the peer's first session description.
+    peers_description: Option<PartHash>,
     /// Whether both channels have opened.
     is_open: bool,
     /// A secret of the two ends, once the peer is accepted. It proves the descriptions that restart ICE.
@@ -87,7 +90,8 @@ impl Link {
             connection,
             side,
             started_at: now,
-            descriptions: (None, None),
+            own_description: None,
+            peers_description: None,
             is_open: false,
             restart_key: None,
             restarts: 0,
@@ -163,6 +167,7 @@ impl Link {
         !self.negotiation.is_answered()
     }
 
+    /// How far the link has come, as it is reported if the link ends now.
     pub(super) fn failure(&self) -> Failure {
         if self.is_open {
             Failure::BrokenOff
@@ -176,12 +181,19 @@ impl Link {
         self.restart_key.is_none()
     }
 
-    /// Both channels are open. Returns `None` if they were open already.
+    /// Marks both channels as open. Returns the data that the handshake must cover, or `None` if they were open
+    /// already.
     pub(super) fn open(&mut self) -> Option<Binding> {
-        let own = self.descriptions.0.unwrap_or_default();
-        let peers = self.descriptions.1.unwrap_or_default();
-        let binding = Binding { side: self.side, own, peers, player: self.address.player() };
-        (!core::mem::replace(&mut self.is_open, true)).then_some(binding)
+        if self.is_open {
+            return None;
+        }
+        self.is_open = true;
+        Some(Binding {
+            side: self.side,
+            own: self.own_description.unwrap_or_default(),
+            peers: self.peers_description.unwrap_or_default(),
+            player: self.address.player(),
+        })
     }
 
     pub(super) fn establish(&mut self, restart_key: Statement) {
@@ -193,9 +205,10 @@ impl Link {
         now >= self.started_at + limits::LINK_TIMEOUT
     }
 
-    /// Extends the time-out by a span in which this page was stalled. The start of the peer's silence moves as far.
+    /// Extends the timeout by a span in which this page was stalled.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.started_at = self.started_at + span;
+        // The start of the peer's silence moves by the same span, and `was_restarted_for` must still recognise it.
         self.restarted_for = self.restarted_for.map(|since| since + span);
     }
 
@@ -208,19 +221,25 @@ impl Link {
 /// Session descriptions. The handshake authenticates the first pair. The descriptions of an ICE restart carry their own
 /// proof, because the signalling server could otherwise replace them and so break the link.
 impl Link {
-    /// This side has described its end. Returns the proof that goes with the description, if it restarts ICE.
+    /// Records a description of this side. Returns the proof that goes with the description, if it restarts ICE.
     pub(super) fn describe(&mut self, sdp: &str) -> Option<String> {
-        self.descriptions.0.get_or_insert_with(|| hash_description(sdp));
+        if self.own_description.is_none() {
+            self.own_description = Some(hash_description(sdp));
+        }
         self.restart_key.map(|key| prove_restart(key, self.side, self.restarts, sdp))
     }
 
     /// Records a description from the peer. Returns `false` if it is a repeat or lacks a valid restart proof.
     pub(super) fn accept_description(&mut self, sdp: &str, proof: Option<&str>) -> bool {
         let Some(key) = self.restart_key else {
-            let is_first = self.descriptions.1.is_none();
-            self.descriptions.1.get_or_insert_with(|| hash_description(sdp));
+            // Until the link is established, only the first description counts. The handshake authenticates it.
+            let is_first = self.peers_description.is_none();
+            if is_first {
+                self.peers_description = Some(hash_description(sdp));
+            }
             return is_first;
         };
+
         let Some(proof) = proof else { return false };
         let Some(number) = number_of_restart(proof) else { return false };
         // The answer is for the last offer, and a new offer has a new number.
@@ -253,7 +272,7 @@ impl Link {
         self.negotiation = Negotiation::new(false);
     }
 
-    /// The peer restarts ICE by an offer that arrived on `socket`.
+    /// Starts a new negotiation, because the peer's offer to restart ICE has arrived on `socket`.
     pub(super) fn answer_restart(&mut self, socket: SocketId) {
         self.socket = socket;
         self.negotiation = Negotiation::new(true);

@@ -52,7 +52,7 @@ impl Negotiation {
         self.is_answered
     }
 
-    /// This side's description was sent. Returns the candidates that may follow it now.
+    /// Records that this side's description was sent. Returns the candidates that may follow it now.
     pub(crate) fn describe(&mut self) -> Vec<Candidate> {
         self.is_described = true;
         core::mem::take(&mut self.own)
@@ -67,13 +67,13 @@ impl Negotiation {
         None
     }
 
-    /// The peer's answer arrived. Returns the candidates that may be added after it.
+    /// Records that the peer's answer has arrived. Returns the candidates that may be added after it.
     pub(crate) fn answer(&mut self) -> Vec<Candidate> {
         self.is_answered = true;
         core::mem::take(&mut self.remote)
     }
 
-    /// A remote candidate arrived.
+    /// Decides what to do with a remote candidate, and buffers it if the remote description is not known yet.
     pub(crate) fn pass_remote(&mut self, candidate: Candidate) -> RemoteCandidate {
         self.remote_count += 1;
         if self.remote_count > limits::CANDIDATES {

@@ -125,13 +125,17 @@ impl Signalling {
 
     /// Begins to register the first host address, or the next one that is free.
     pub(crate) fn start_hosting(&mut self, now: Instant) {
-        self.host.get_or_insert_with(|| HostSockets::new(self.room, now, &mut self.client));
+        if self.host.is_none() {
+            self.host = Some(HostSockets::new(self.room, now, &mut self.client));
+        }
     }
 
     /// Gives up the host address.
     pub(crate) fn stop_hosting(&mut self) {
         if let Some(host) = self.host.take() {
-            host.sockets().flatten().for_each(|socket| self.client.close(socket.id));
+            for socket in host.sockets().flatten() {
+                self.client.close(socket.id);
+            }
         }
     }
 
@@ -166,7 +170,7 @@ impl Signalling {
             self.open_own(now);
         }
         if let Some(host) = &mut self.host {
-            host.hurry(now);
+            host.retry_now(now);
         }
         for socket in self.sockets_mut() {
             socket.end_silence();
@@ -176,22 +180,26 @@ impl Signalling {
 
     /// Extends the wait for each heartbeat by a span in which this page was stalled.
     pub(crate) fn extend_deadlines(&mut self, span: Duration) {
-        self.sockets_mut().for_each(|socket| socket.extend_deadlines(span));
+        for socket in self.sockets_mut() {
+            socket.extend_deadlines(span);
+        }
     }
 
     /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
     pub(crate) fn forgive_silence(&mut self) {
-        self.sockets_mut().for_each(Socket::end_silence);
+        for socket in self.sockets_mut() {
+            socket.end_silence();
+        }
     }
 
-    /// The page has slept, so the server may have given its host address to another.
+    /// Checks the host address again after a sleep, in which the server may have given it to another host.
     pub(crate) fn doubt_host_address(&mut self, now: Instant) {
         if let Some(host) = &mut self.host {
             host.doubt(now);
         }
     }
 
-    /// A message of the server arrived on a socket.
+    /// Updates the sockets for a message of the server, and returns what the message means for the session.
     pub(crate) fn handle_message(
         &mut self,
         now: Instant,
@@ -201,8 +209,10 @@ impl Signalling {
         for socket in self.sockets_mut().filter(|socket| socket.id == id) {
             socket.end_silence();
         }
+
         match envelope.kind {
             Kind::Open => {
+                // When the transport replaces a stalled socket, the session sees only a second `OPEN`.
                 let replaces = self.is_open();
                 self.handle_open(now, id);
                 if self.own() == Some(id) {
@@ -226,9 +236,10 @@ impl Signalling {
         }
     }
 
-    /// A socket was closed or could not be opened.
+    /// Forgets a socket that was closed or could not be opened, and schedules the next attempt.
     pub(crate) fn handle_closed(&mut self, now: Instant, id: SocketId) {
-        if self.own.take_if(|socket| socket.id == id).is_some() {
+        if self.own() == Some(id) {
+            self.own = None;
             self.failures = self.failures.saturating_add(1);
             self.reopen_at = Some(now + self.client.next_backoff(self.failures));
         } else if let Some(host) = &mut self.host {
@@ -245,6 +256,7 @@ impl Signalling {
             host.advance(now, &mut self.client);
         }
         self.beat(now);
+
         let heartbeats = self.sockets().map(|socket| socket.heartbeat_at).min();
         let retry = self.host.as_ref().and_then(HostSockets::retry_at);
         [heartbeats, self.reopen_at, retry].into_iter().flatten().min()
@@ -252,16 +264,18 @@ impl Signalling {
 
     /// Sends the heartbeats that are due, and closes the sockets that are lost.
     fn beat(&mut self, now: Instant) {
-        let mut beats = Vec::new();
+        let mut alive = Vec::new();
         let mut silent = Vec::new();
         for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
-            if socket.beat(now) {
-                beats.push((socket.id, socket.address));
+            let is_alive = socket.beat(now);
+            if is_alive {
+                alive.push((socket.id, socket.address));
             } else {
                 silent.push(socket.id);
             }
         }
-        for (socket, address) in beats {
+
+        for (socket, address) in alive {
             self.record_stable(socket);
             self.client.send_heartbeat(socket, address);
         }
@@ -281,32 +295,41 @@ impl Signalling {
         }
     }
 
-    /// The server has registered the address of a socket.
+    /// Records that the server has registered the address of a socket. It may be called again for the same socket.
     fn handle_open(&mut self, now: Instant, id: SocketId) {
-        let is_new = self.own() == Some(id) && self.registered.replace(id) != Some(id);
-        match &mut self.host {
-            Some(host) if is_new => host.hurry(now),
-            Some(host) => host.handle_open(id, &mut self.client),
-            None => {}
+        let is_new_own_socket = self.own() == Some(id) && self.registered != Some(id);
+        if is_new_own_socket {
+            self.registered = Some(id);
+        }
+
+        let Some(host) = &mut self.host else { return };
+        if is_new_own_socket {
+            // The server is reachable again, so the host address need not wait for its backoff.
+            host.retry_now(now);
+        } else {
+            host.handle_open(id, &mut self.client);
         }
     }
 
-    /// Another client holds the address of a socket.
+    /// Closes a socket whose address another client holds, and schedules the next attempt.
     fn handle_taken(&mut self, now: Instant, id: SocketId) -> Notice {
         self.client.close(id);
-        if self.own.take_if(|socket| socket.id == id).is_some() {
+        if self.own() == Some(id) {
+            self.own = None;
             self.reopen_at = Some(now + limits::TAKEN_RETRY);
             return Notice::AddressTaken;
         }
-        let index =
-            self.host.as_mut().and_then(|host| host.handle_taken(now, id, &mut self.client));
-        index.map_or(Notice::Nothing, Notice::HostAddressTaken)
+
+        let Some(host) = &mut self.host else { return Notice::Nothing };
+        let taken_index = host.handle_taken(now, id, &mut self.client);
+        taken_index.map_or(Notice::Nothing, Notice::HostAddressTaken)
     }
 
     fn is_for_beacons(&self, id: SocketId) -> bool {
         self.host.as_ref().is_some_and(|host| host.is_for_beacons(id))
     }
 
+    /// All sockets that are open or being opened: the player's own, and then those of the host.
     fn sockets(&self) -> impl Iterator<Item = &Socket> {
         [&self.own].into_iter().chain(self.host.iter().flat_map(HostSockets::sockets)).flatten()
     }

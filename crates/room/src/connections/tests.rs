@@ -22,7 +22,7 @@ fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Out
 }
 
 #[test]
-fn the_oldest_attempt_of_a_stranger_makes_room_for_a_dial() {
+fn the_oldest_attempt_of_a_stranger_makes_space_for_a_dial() {
     let Owners { mut connections, state, now, .. } = Owners::new(0, 2);
     connections.attempt(Side::Offerer, Address::Host { game: ROOM, index: 1 }, now);
     connections.attempt(Side::Answerer, address(1), now);
@@ -67,11 +67,12 @@ fn an_answer_to_no_offer_and_a_candidate_of_no_link_are_ignored() {
 }
 
 #[test]
-fn each_member_has_an_allowance_of_offers_and_strangers_share_one() {
+fn each_member_has_a_rate_limit_on_offers_and_strangers_share_one() {
     let mut owners = Owners::new(0, 3);
     let mut answered =
         |from| (0..300).filter(|_| !signal(&mut owners, Kind::Offer, from).1.is_empty()).count();
-    let [member, strangers] = [limits::OFFERS, limits::STRANGERS].map(|it| it.burst as usize);
+    let member = limits::OFFERS.burst as usize;
+    let strangers = limits::STRANGERS.burst as usize;
     assert_eq!([1, 8, 9, 2].map(&mut answered), [member, strangers, 0, member]);
 }
 
@@ -97,7 +98,7 @@ fn ice_is_restarted_once_for_a_silence() {
 }
 
 #[test]
-fn the_pauses_begin_anew_only_for_a_socket_that_has_stayed_open() {
+fn the_pauses_begin_again_only_for_a_socket_that_has_stayed_open() {
     let mut now = Instant::default();
     let mut signalling = Signalling::new(ROOM, player(0), "token".into(), 7, now);
     signalling.handle_closed(now, SocketId(1));
@@ -120,7 +121,7 @@ fn the_pauses_begin_anew_only_for_a_socket_that_has_stayed_open() {
 }
 
 #[test]
-fn the_allowance_of_a_former_member_is_forgotten() {
+fn the_rate_limit_of_a_former_member_is_forgotten() {
     let mut owners = Owners::new(0, 3);
     signal(&mut owners, Kind::Offer, 1);
     owners.state.merge(&removal(1));

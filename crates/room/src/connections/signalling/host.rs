@@ -57,12 +57,14 @@ impl HostSockets {
         self.retry_at
     }
 
-    /// The indices after that of the address which is held, or else after the first.
+    /// The indices of the host addresses after the one that this host holds, or after the first if it holds none.
     pub(super) fn later_addresses(&self) -> Range<u8> {
-        self.held.as_ref().and_then(host_index).unwrap_or(0) + 1..limits::HOST_ADDRESSES
+        let own_index = self.held_index().unwrap_or(0);
+        own_index + 1..limits::HOST_ADDRESSES
     }
 
-    /// The server may have given the address to another. It counts as held again when a heartbeat comes back.
+    /// Stops assuming that this host holds the first address, and makes a heartbeat due. The address counts as held
+    /// again when the heartbeat comes back.
     pub(super) const fn doubt(&mut self, now: Instant) {
         self.has_first = false;
         if let Some(socket) = &mut self.held {
@@ -71,33 +73,40 @@ impl HostSockets {
     }
 
     /// Moves a pending retry to now, because the server is reachable again.
-    pub(super) fn hurry(&mut self, now: Instant) {
+    pub(super) fn retry_now(&mut self, now: Instant) {
         self.retry_at = self.retry_at.map(|at| at.min(now));
     }
 
     /// Tries the first address again, for a host that has a later one or none.
     pub(super) fn advance(&mut self, now: Instant, client: &mut Client) {
-        if self.retry_at.is_some_and(|at| at <= now) {
-            self.retry_at = self.wanted.is_some().then_some(now + limits::HOST_ADDRESS_RETRY);
-            if self.wanted.is_none() {
-                self.want(0, now, client);
-            }
+        let is_retry_due = self.retry_at.is_some_and(|at| at <= now);
+        if !is_retry_due {
+            return;
+        }
+        if self.wanted.is_some() {
+            // The previous attempt is still under way.
+            self.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);
+        } else {
+            self.retry_at = None;
+            self.try_address(0, now, client);
         }
     }
 
-    /// The server has registered the address of a socket.
+    /// Records that the server has registered the address of a socket. A wanted address replaces the one held so far.
     pub(super) fn handle_open(&mut self, id: SocketId, client: &mut Client) {
-        if let Some(socket) = self.wanted.take_if(|socket| socket.id == id)
-            && let Some(former) = self.held.replace(socket)
-        {
-            client.close(former.id);
+        if has_id(&self.wanted, id) {
+            if let Some(former) = &self.held {
+                client.close(former.id);
+            }
+            self.held = self.wanted.take();
         }
-        if let Some(socket) = self.held.as_ref().filter(|socket| socket.id == id) {
-            self.has_first = host_index(socket) == Some(0);
+        if has_id(&self.held, id) {
+            self.has_first = self.held_index() == Some(0);
         }
     }
 
-    /// Another client holds the address of a socket. Returns its index, unless this host has held it until now.
+    /// Forgets a socket whose address another client holds. If this host was trying to register that address, returns
+    /// its index.
     pub(super) fn handle_taken(
         &mut self,
         now: Instant,
@@ -106,53 +115,75 @@ impl HostSockets {
     ) -> Option<u8> {
         self.has_first = false;
         self.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);
-        self.held.take_if(|socket| socket.id == id);
-        let index = host_index(&self.wanted.take_if(|socket| socket.id == id)?)?;
+        if has_id(&self.held, id) {
+            self.held = None;
+        }
+        if !has_id(&self.wanted, id) {
+            return None;
+        }
+        let refused = self.wanted.take()?;
+        let index = host_index(&refused)?;
+
+        // Try the next address, if there is one that is better than what this host already holds.
         let next = index + 1;
-        if next < self.held.as_ref().and_then(host_index).unwrap_or(limits::HOST_ADDRESSES) {
-            self.want(next, now, client);
+        if next < self.held_index().unwrap_or(limits::HOST_ADDRESSES) {
+            self.try_address(next, now, client);
         }
         Some(index)
     }
 
+    /// Forgets a closed socket. If it was for a host address, schedules a retry. A socket for beacons is reopened on
+    /// demand.
     pub(super) fn handle_closed(&mut self, now: Instant, id: SocketId, client: &mut Client) {
-        self.beacons.iter_mut().for_each(|it| _ = it.take_if(|socket| socket.id == id));
-        let held = self.held.take_if(|socket| socket.id == id);
-        let wanted = self.wanted.take_if(|socket| socket.id == id);
-        if held.or(wanted).is_some() {
+        let was_for_host_address = has_id(&self.held, id) || has_id(&self.wanted, id);
+        for socket in self.sockets_mut() {
+            if has_id(socket, id) {
+                *socket = None;
+            }
+        }
+        if was_for_host_address {
             self.failures = self.failures.saturating_add(1);
             self.retry_at = Some(now + client.next_backoff(self.failures));
         }
     }
 
-    /// A socket has stayed open until a heartbeat.
+    /// Resets the backoff if `id`, which has stayed open until a heartbeat, is the socket of the held address.
     pub(super) fn record_stable(&mut self, id: SocketId) {
-        if self.held.as_ref().is_some_and(|socket| socket.id == id) {
+        if has_id(&self.held, id) {
             self.failures = 0;
         }
     }
 
-    fn want(&mut self, index: u8, now: Instant, client: &mut Client) {
+    fn held_index(&self) -> Option<u8> {
+        self.held.as_ref().and_then(host_index)
+    }
+
+    /// Opens a socket that tries to register the host address with this index.
+    fn try_address(&mut self, index: u8, now: Instant, client: &mut Client) {
         self.wanted = Some(client.open(Address::Host { game: self.room, index }, now));
     }
 }
 
 /// Beacons, and all sockets together.
 impl HostSockets {
-    /// Opens the sockets for beacons that are not open. Their addresses follow the host's own, and belong to no key.
+    /// Opens the missing sockets for beacons, at most once within the maximum backoff.
     pub(super) fn open_beacons(&mut self, now: Instant, me: PlayerId, client: &mut Client) {
         if now < self.beacons_from {
             return;
         }
-        self.beacons_from = now + limits::BACKOFF.1;
-        for (socket, distance) in self.beacons.iter_mut().zip(1..) {
-            let player = PlayerId::from_random(me.to_bits().wrapping_add(distance));
-            socket.get_or_insert_with(|| {
-                client.open(Address::Player { game: self.room, player }, now)
-            });
+        let (_, max_backoff) = limits::BACKOFF;
+        self.beacons_from = now + max_backoff;
+
+        for (socket, offset) in self.beacons.iter_mut().zip(1..) {
+            if socket.is_none() {
+                // Each socket needs an address of its own. The ids right after the host's belong to no player's key.
+                let player = PlayerId::from_random(me.to_bits().wrapping_add(offset));
+                *socket = Some(client.open(Address::Player { game: self.room, player }, now));
+            }
         }
     }
 
+    /// Sends `player` a beacon on each socket for beacons, and on the socket of the host address.
     pub(super) fn send_beacon(&self, player: PlayerId, client: &mut Client) {
         for socket in self.beacons.iter().chain([&self.held]).flatten() {
             client.send_sign_of_life(socket.id, Address::Player { game: self.room, player });
@@ -170,6 +201,10 @@ impl HostSockets {
     pub(super) fn sockets_mut(&mut self) -> impl Iterator<Item = &mut Option<Socket>> {
         [&mut self.held, &mut self.wanted].into_iter().chain(&mut self.beacons)
     }
+}
+
+fn has_id(socket: &Option<Socket>, id: SocketId) -> bool {
+    socket.as_ref().is_some_and(|socket| socket.id == id)
 }
 
 /// The index of the host address that a socket registers.

@@ -31,16 +31,17 @@ impl Socket {
         self.silent_since = None;
     }
 
-    /// Leaves a span in which this page was stalled out of the server's silence.
+    /// Extends the wait for the server by a span in which this page was stalled.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
 
-    /// A heartbeat is due. Returns whether the socket is alive. It is lost if nothing has come back since the previous
-    /// heartbeat, though the browser may take minutes to say so.
+    /// Records a heartbeat, and schedules the next. Returns whether the socket is alive. A socket is lost if nothing
+    /// has come back since the previous heartbeat, though the browser may take minutes to say so.
     pub(super) fn beat(&mut self, now: Instant) -> bool {
         self.heartbeat_at = now + SIGNAL_HEARTBEAT;
-        now < *self.silent_since.get_or_insert(now) + SIGNAL_HEARTBEAT
+        let silent_since = *self.silent_since.get_or_insert(now);
+        now < silent_since + SIGNAL_HEARTBEAT
     }
 }
 
@@ -58,11 +59,13 @@ impl Client {
         Self { token, last_socket: 0, seed, commands: Vec::new() }
     }
 
+    /// Asks the shell to open a socket that registers `address`.
     pub(super) fn open(&mut self, address: Address, now: Instant) -> Socket {
         self.last_socket += 1;
         let id = SocketId(self.last_socket);
         self.commands.push(Command::OpenSocket { socket: id, address, token: self.token.clone() });
-        // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open.
+        // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open. A message to the
+        // socket's own address shows the registration in that case too.
         self.send_sign_of_life(id, address);
         Socket { id, address, heartbeat_at: now + SIGNAL_HEARTBEAT, silent_since: None }
     }
@@ -75,7 +78,7 @@ impl Client {
         self.commands.push(Command::Signal { socket, envelope: sign_of_life(to) });
     }
 
-    /// The server does not answer a heartbeat, so a message to the socket's own address goes with it.
+    /// Sends a heartbeat. The server does not answer it, so a message to the socket's own address goes with it.
     pub(super) fn send_heartbeat(&mut self, socket: SocketId, own: Address) {
         self.commands.push(Command::Signal { socket, envelope: Envelope::bare(Kind::Heartbeat) });
         self.send_sign_of_life(socket, own);
@@ -91,10 +94,15 @@ impl Client {
         self.seed ^= self.seed << 13;
         self.seed ^= self.seed >> 7;
         self.seed ^= self.seed << 17;
-        let (first, longest) = limits::BACKOFF;
-        let doubled = first.saturating_mul(1 << failures.saturating_sub(1).min(8)).min(longest);
+
+        let (min_backoff, max_backoff) = limits::BACKOFF;
+        // The cap on the doublings keeps the shift from overflowing.
+        let doublings = failures.saturating_sub(1).min(8);
+        let backoff = min_backoff.saturating_mul(1 << doublings).min(max_backoff);
+
+        // Wait for half of the backoff, plus a random part of the other half, in 256 steps.
         let jitter = u32::try_from(self.seed % 256).unwrap_or(0);
-        doubled / 2 + doubled * jitter / 512
+        backoff / 2 + backoff * jitter / 512
     }
 }
 
