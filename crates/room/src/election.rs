@@ -1,4 +1,4 @@
-//! The owner of who hosts, as a state machine. `docs/ELECTION.md` has its rules in words.
+//! The state machine that decides who hosts. The rule numbers in the comments refer to `docs/ELECTION.md`.
 //!
 //! ```text
 //! Searching --host found--> Guest --host lost and first in line, or asked--> Host
@@ -36,7 +36,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::RefusalReason;
-use crate::peers::{Peer, PingPace};
+use crate::peers::{LostPeer, Peer, PingPace};
 use crate::role::Role;
 use crate::status::Ending;
 use crate::token_bucket::TokenBucket;
@@ -49,7 +49,7 @@ pub(crate) use io::{Event, Input, Lost};
 use standby::Standby;
 use suspicion::{Finding, Suspicion};
 
-/// The states.
+/// The state of this player in the election.
 #[derive(Clone, Debug)]
 enum State {
     /// No host is known, or the host is not reached.
@@ -65,9 +65,9 @@ enum State {
 /// Why a player takes the host's place.
 #[derive(Clone, Copy, Debug)]
 enum Cause {
-    /// It makes the room, or returns to one in which it was alone.
+    /// The player creates the room, or returns to one in which it was alone.
     Alone,
-    /// Rules 3 and 4: this host is lost, and everybody before this player in the line has had its time.
+    /// Rules 3 and 4: this host is lost, and everybody before this player in the line of succession has had a turn.
     FirstInLine(Option<Replica>),
     /// Every dial has failed.
     FoundNobody,
@@ -84,38 +84,43 @@ enum Cause {
 pub fn judge(case: Case) -> Verdict {
     use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
     let Case { via, position, is_over, .. } = case;
-    let is_message = matches!(via, Via::Claim | Via::Digest);
-    // Otherwise a stranger could become the host with a hello. But a searcher may not know a newly joined host.
+    let is_claim_or_digest = matches!(via, Via::Claim | Via::Digest);
+    // Rule 1: only members count, or a stranger could become the host with a hello. A searching player is exempt,
+    // because its host may be a member that it has not heard of yet.
     let is_entitled = case.are_members || position == Searching;
-    let is_own_word = case.is_from_holder && is_entitled;
-    let has_say = match via {
+    let is_from_entitled_holder = case.is_from_holder && is_entitled;
+    let has_authority = match via {
         Via::Hello => is_entitled,
-        Via::Claim | Via::Digest => is_own_word || position == GuestOfSender,
+        // A guest believes its host even about the term of a third player.
+        Via::Claim | Via::Digest => is_from_entitled_holder || position == GuestOfSender,
         Via::Admission | Via::Deferred => true,
     };
+
     match (case.order, position) {
-        // The highest known term stands.
+        // The highest known term stands. A sender that is behind is told about that term.
         (Ordering::Less, _) if via == Via::Claim || (via == Via::Digest && !is_over) => {
             Verdict::Answer
         }
         (Ordering::Less | Ordering::Equal, _) => Verdict::Ignore,
-        // Rule 1: the sender has no say, or the number is impossible. A host outbids a hello only if it lets its sender
-        // in.
+        // A guest that this host has just admitted knows a higher term, and would not follow a lower one.
         _ if via == Via::Admission => Verdict::Outbid,
-        _ if !(has_say && case.is_possible) => match position {
-            _ if !is_message => Verdict::Ignore,
-            _ if is_own_word => Verdict::Refuse,
+        // Rule 1: the sender has no authority, or the term number is implausibly high.
+        _ if !(has_authority && case.is_possible) => match position {
+            _ if !is_claim_or_digest => Verdict::Ignore,
+            _ if is_from_entitled_holder => Verdict::Refuse,
             Incumbent | Host | Searching => Verdict::MeetHolder,
             GuestOfSender | GuestOnOtherLink | GuestOfAnother => Verdict::Ignore,
         },
-        // Rule 5: a group that works keeps its host. A rival that hosts alone has most likely only lost its network.
-        (_, Incumbent) if is_message => Verdict::Outbid,
+        // Rule 5: the incumbent stays. It outbids the term in a hello only after it has admitted the sender.
+        (_, Incumbent) if is_claim_or_digest => Verdict::Outbid,
         (_, Incumbent) => Verdict::Ignore,
+        // Rule 5: a host stays if its rival has no guests. That rival has most likely only lost its network.
         (_, Host) if via == Via::Hello && case.is_lone => Verdict::Ignore,
         // Rule 2: a guest that hears its host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and
         // Practice*, 2014, section 4.2.3).
         (_, GuestOfAnother) if via != Via::Deferred => Verdict::Defer,
-        // Rule 1: the term is over, so nobody hosts, unless this guest's host does.
+        // Rule 1: nobody follows a term that is over. A host claims the next term, and so does a guest that has the
+        // news from its own host.
         (_, Host | GuestOfSender) if is_over => Verdict::Succeed,
         (_, Searching) if is_over => Verdict::Note,
         _ if is_over => Verdict::Ignore,
@@ -124,13 +129,13 @@ pub fn judge(case: Case) -> Verdict {
     }
 }
 
-/// This player's share in the choice of the host.
+/// This player's part in the election of the host.
 #[derive(Clone, Debug)]
 pub(crate) struct Election {
     state: State,
     /// The host that last took this player's place, and when.
     relieved_by: Option<(Replica, Instant)>,
-    /// How far this player may still raise its own term, to stay above rivals.
+    /// The rate limit on raising this player's own term to outbid rivals.
     own_terms: TokenBucket,
     /// The events of the present step.
     events: Vec<Event>,
@@ -154,7 +159,9 @@ impl Election {
             (Input::Alone, _) => self.become_host(Cause::Alone, known, context),
             (Input::Claim(link, claim, via), _) => self.receive_claim(link, claim, via, context),
             (Input::Merged(former), _) => {
-                if let Some(term) = known.filter(|&term| Some(term) != former) {
+                if let Some(term) = known
+                    && known != former
+                {
                     self.follow(term, former, context);
                 }
             }
@@ -168,6 +175,7 @@ impl Election {
                 self.lose_host(lost.link, lost.peer, context);
             }
             (Input::Lost(lost), _) => self.end_dial(lost.link, DialEnd::Gone(lost.failure)),
+            // Rule 3: the successor and one other guest can decide together that the host is lost.
             (Input::Suspect(asker, term), State::Guest(link, suspicion, _)) => {
                 let link = *link;
                 match suspicion.receive(asker, term, link, context) {
@@ -178,9 +186,10 @@ impl Election {
             }
             (Input::Beacon, State::Guest(_, suspicion, _)) => suspicion.record_beacon(context.now),
             (Input::Echo, State::Guest(_, suspicion, _)) => suspicion.record_echo(context.now),
+            // Rule 6: a host hands over by asking a guest to claim the next term.
             (Input::HandOver(player), State::Host(hosting)) => hosting.ask(player, context, out),
             (Input::Asked, _) => self.take_over(context),
-            // Dials that failed in the meantime do not show that there is no path to the host.
+            // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.
             (Input::Woke, State::Searching(_)) if !context.is_member() => {
                 self.become_searching(Discovery::new(context.now), context);
             }
@@ -191,6 +200,7 @@ impl Election {
                 self.become_searching(Discovery::new(context.now), context);
             }
             (Input::Tick, _) => self.advance(context, out),
+            // These inputs mean nothing in the other states.
             (
                 Input::Suspect(..)
                 | Input::Beacon
@@ -209,7 +219,7 @@ impl Election {
         self.state = ending.map_or(State::Unloaded, State::Ended);
     }
 
-    /// Extends the wait for another's claim by a span in which this page was stalled.
+    /// Extends the wait for another player's claim by a span in which this page was stalled.
     pub(crate) fn extend_deadlines(&mut self, span: Duration) {
         if let State::Searching(discovery) = &mut self.state {
             discovery.extend_deadlines(span);
@@ -223,8 +233,8 @@ impl Election {
         }
     }
 
-    /// This side refuses a message. If the peer speaks another version or runs another application, a search
-    /// remembers that as a reason to end.
+    /// Tells the current search that this player has refused a message on `link`. Another version or another
+    /// application is remembered as a reason to end the session, in case no other dial finds the host.
     pub(crate) fn record_own_refusal(&mut self, link: LinkId, reason: RefusalReason) {
         match reason {
             RefusalReason::Undecodable(DecodeError::Version { theirs }) => {
@@ -248,21 +258,26 @@ impl Election {
 
 /// The transitions.
 impl Election {
-    /// Claims the term after the `known` one.
+    /// Makes this player the host, by claiming the term after the `known` one.
     fn become_host(&mut self, cause: Cause, known: Option<Term>, context: &Context) {
-        // Most likely this player has lost its network, and those who do not answer still have their host.
+        // Silent peers don't become guests. Most likely this player has lost its network, and they still have their
+        // host. A short silence on the relay proves nothing.
         let is_silent = |peer: &Peer| {
-            let since = peer.liveness().silent_since();
-            since.is_some_and(|at| at + limits::SILENCE_AT_CLAIM <= context.now)
+            let silent_since = peer.liveness().silent_since();
+            silent_since.is_some_and(|since| since + limits::SILENCE_AT_CLAIM <= context.now)
                 && !peer.liveness().is_relayed()
         };
-        let silent = context.peers.find_all(&is_silent);
         let host_link = self.role().host_link();
-        self.events
-            .extend(silent.into_iter().filter(|&it| Some(it) != host_link).map(Event::Close));
+        for link in context.peers.find_all(&is_silent) {
+            if Some(link) != host_link {
+                self.events.push(Event::Close(link));
+            }
+        }
+
+        // Rule 6: only a host that was lost may get its place back.
         let former = match cause {
-            Cause::FirstInLine(lost) => {
-                lost.map(|it| FormerHost::new(it, self.relieved_by, context.now))
+            Cause::FirstInLine(lost_host) => {
+                lost_host.map(|host| FormerHost::new(host, self.relieved_by, context.now))
             }
             Cause::Alone
             | Cause::FoundNobody
@@ -271,6 +286,7 @@ impl Election {
             | Cause::HostDenied => None,
         };
         self.enter(State::Host(Hosting::new(former)), context);
+
         let number = known.map_or(0, |term| term.number).saturating_add(1);
         self.events.push(Event::BecameHost(Term { number, host: context.me }));
         if known.is_some() {
@@ -291,27 +307,34 @@ impl Election {
 
     /// Changes the state. If that ends a search, closes its dials that are not established yet.
     fn enter(&mut self, state: State, context: &Context) {
-        if let State::Searching(mut discovery) = core::mem::replace(&mut self.state, state) {
-            let is_attempt =
-                |&link: &LinkId| context.connections.get(link).is_some_and(Link::is_attempt);
-            self.events
-                .extend(discovery.take_dials().into_iter().filter(is_attempt).map(Event::Close));
+        let previous = core::mem::replace(&mut self.state, state);
+        let State::Searching(mut discovery) = previous else { return };
+        for link in discovery.take_dials() {
+            if context.connections.get(link).is_some_and(Link::is_attempt) {
+                self.events.push(Event::Close(link));
+            }
         }
     }
 }
 
 /// What leads to a transition.
 impl Election {
+    /// Has a peer's claim [judged](judge), and carries out the verdict. `claim` is `None` if the peer knows no term.
     fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via, context: &Context) {
         let Some(sender) = context.peers.get(link) else { return };
         let known = context.state.host_term();
         let position = self.position(link, sender.player(), context);
-        match (judge(context.case(sender, claim, via, position)), claim) {
+        let verdict = judge(context.case(sender, claim, via, position));
+
+        match (verdict, claim) {
             (Verdict::Answer, _) => self.events.push(Event::Tell(link)),
+            // A deferred claim stays recorded with its peer, where `due_claims` finds it.
             (Verdict::Ignore | Verdict::Defer, _) | (_, None) => {}
             (Verdict::Refuse, _) => self.events.push(Event::Refuse(link)),
-            (Verdict::MeetHolder, Some(it)) => {
-                self.events.extend(context.unmet(it.term.host.player).map(Event::Dial));
+            (Verdict::MeetHolder, Some(claim)) => {
+                if let Some(address) = context.address_of_unmet(claim.term.host.player) {
+                    self.events.push(Event::Dial(address));
+                }
             }
             (Verdict::Outbid, Some(claim)) if via == Via::Admission => {
                 _ = self.outbid(claim.term, context);
@@ -325,48 +348,53 @@ impl Election {
             (Verdict::Follow, Some(claim)) => {
                 self.events.push(Event::Learned(claim));
                 // If the former host is still there, it must not count on this guest.
-                self.events
-                    .extend(self.role().host_link().filter(|&it| it != link).map(Event::Tell));
+                if let Some(host_link) = self.role().host_link()
+                    && host_link != link
+                {
+                    self.events.push(Event::Tell(host_link));
+                }
                 self.follow(claim.term, known, context);
             }
         }
     }
 
-    /// As the incumbent: outbids a rival's claim, now or after a pause.
+    /// Rule 5: as the incumbent, outbids a rival's claim. If that rival was outbid only just now, its claim is judged
+    /// again after a pause.
     fn contest(&mut self, rival: PlayerId, link: LinkId, claim: Claim, context: &Context) {
-        if let State::Host(hosting) = &mut self.state
-            && hosting.contests.hold(rival, (link, claim), context.now)
-        {
-            return;
+        if let State::Host(hosting) = &mut self.state {
+            let is_held = hosting.contests.hold(rival, (link, claim), context.now);
+            if is_held {
+                return;
+            }
         }
-        if self.outbid(claim.term, context)
-            && let State::Host(hosting) = &mut self.state
-        {
+
+        let has_outbid = self.outbid(claim.term, context);
+        if has_outbid && let State::Host(hosting) = &mut self.state {
             hosting.contests.record(rival, context.now);
         }
         self.events.push(Event::WasRival(link));
     }
 
-    /// Keeps hosting, in the term after `rival`. An honest follower of the rival comes from a partitioned group that
-    /// this host's group has not heard of. The higher term makes that player follow this host. Returns whether
-    /// the limits on term numbers allowed it.
+    /// Rule 5: keeps hosting, and claims the term after `rival`, so that the followers of that term follow this host.
+    /// Returns `false` if the rate limits on term numbers forbid that.
     fn outbid(&mut self, rival: Term, context: &Context) -> bool {
         let number = rival.number.saturating_add(1);
-        let rise = number.saturating_sub(context.state.host_term().map_or(0, |term| term.number));
-        let is_allowed =
-            self.own_terms.take(context.now, rise.saturating_mul(limits::OWN_TERM_COST))
-                && context.is_possible(number);
-        if is_allowed {
-            self.events.push(Event::Outbid(Term { number, host: context.me }));
-            // The guests get the term with the next delta. Sending each a claim would let rivals flood them.
-            self.events.extend(
-                context.peers.find_all(&|it| !it.follows(context.me)).into_iter().map(Event::Tell),
-            );
+        let known_number = context.state.host_term().map_or(0, |term| term.number);
+        let cost = number.saturating_sub(known_number).saturating_mul(limits::OWN_TERM_COST);
+        let is_within_rate = self.own_terms.take(context.now, cost);
+        if !is_within_rate || !context.is_possible(number) {
+            return false;
         }
-        is_allowed
+
+        self.events.push(Event::Outbid(Term { number, host: context.me }));
+        // This host's followers get the term with the next delta. Sending each a claim would let rivals flood them.
+        for link in context.peers.find_all(&|peer| !peer.follows(context.me)) {
+            self.events.push(Event::Tell(link));
+        }
+        true
     }
 
-    /// Follows the holder of the highest term, unless that is this player.
+    /// Follows the holder of `term`, unless that is this player. `former` was the highest known term before it.
     fn follow(&mut self, term: Term, former: Option<Term>, context: &Context) {
         if term.host == context.me {
             return;
@@ -377,47 +405,71 @@ impl Election {
         if self.role().is_host() {
             self.relieved_by = Some((term.host, context.now));
             self.events.push(Event::SteppedDown);
-            self.events.extend(context.peers.links().into_iter().map(Event::Tell));
+            // Rule 2: the guests follow the new host only when they hear that this player does.
+            for link in context.peers.links() {
+                self.events.push(Event::Tell(link));
+            }
         }
+
+        // The newest link is the one that the new host is least likely to have lost.
         match context.peers.with_replica(term.host).pop() {
             Some(link) => self.become_guest(link, context),
             None => self.become_searching(context.search_for_living_host(), context),
         }
     }
 
+    /// Handles [`Input::Met`]: becomes the guest of the new link's peer if that peer holds the highest term.
     fn meet(&mut self, link: LinkId, stays: bool, is_known: bool, context: &Context) {
         let Some(peer) = context.peers.get(link) else { return };
-        if context.state.host_term().is_none_or(|term| term.host != peer.replica()) {
-            self.end_dial(link, DialEnd::MetGuest);
-            // A stranger took this player for the host, and has learned from our hello who hosts. But a peer that knows
-            // a host and the invite code is in the room, even if one side has not heard that yet.
-            self.events
-                .extend((peer.claim().is_none() || !is_known).then_some(Event::Dismiss(link)));
-        } else if stays {
-            self.become_guest(link, context);
+        let is_host = context.state.host_term().is_some_and(|term| term.host == peer.replica());
+        if is_host {
+            if stays {
+                self.become_guest(link, context);
+            }
+            return;
+        }
+
+        self.end_dial(link, DialEnd::MetGuest);
+        // A peer that knows a host and the invite code is in the room, even if one side has not heard that yet.
+        let is_in_room = is_known && peer.claim().is_some();
+        if !is_in_room {
+            // The peer took this player for the host, and has learned from our hello who hosts.
+            self.events.push(Event::Dismiss(link));
         }
     }
 
-    /// The link to the host is gone.
-    fn lose_host(&mut self, link: LinkId, peer: Option<(Replica, bool)>, context: &Context) {
-        let host = peer.map(|it| it.0);
-        let has_left = peer.is_some_and(|it| it.1);
-        let links = host.map(|host| context.peers.with_replica(host)).unwrap_or_default();
-        let mut line = context.presence().players().to_vec();
-        let is_left_alone = has_left && line.len() <= 2;
-        line.retain(|&player| Some(player) != host.map(|it| it.player));
-        if let Some(other) = links.into_iter().rfind(|&it| it != link) {
-            self.become_guest(other, context);
-        } else if !context.is_member() || (context.is_waking && !is_left_alone) {
-            // The others may have lost this player while it slept, and still have their host.
+    /// Handles the loss of the link to the host: switches to another link, takes over, or starts a search.
+    fn lose_host(&mut self, link: LinkId, peer: Option<LostPeer>, context: &Context) {
+        let host = peer.map(|peer| peer.replica);
+        let host_links = host.map(|host| context.peers.with_replica(host)).unwrap_or_default();
+        if let Some(other_link) = host_links.into_iter().rfind(|&other| other != link) {
+            self.become_guest(other_link, context);
+            return;
+        }
+
+        let said_goodbye = peer.is_some_and(|peer| peer.said_goodbye);
+        let is_left_alone = said_goodbye && !context.has_several_guests();
+        // The others may have lost this player while it slept, and still have their host.
+        let host_may_be_alive = context.is_waking && !is_left_alone;
+        // Rule 1: only a member may take over.
+        if !context.is_member() || host_may_be_alive {
             self.become_searching(context.search_for_living_host(), context);
-        } else if line.first().is_none_or(|&first| first == context.me.player) {
+            return;
+        }
+
+        // Rule 4: the successor claims at once, and the others wait for its claim.
+        let mut succession = context.presence().players().to_vec();
+        succession.retain(|&player| Some(player) != host.map(|host| host.player));
+        let is_successor = succession.first().is_none_or(|&first| first == context.me.player);
+        if is_successor {
             self.become_host(Cause::FirstInLine(host), context.state.host_term(), context);
-            if let Some((host, false)) = peer {
+            if let Some(host) = host
+                && !said_goodbye
+            {
                 self.events.push(Event::HostVanished(host.player));
             }
         } else {
-            self.become_searching(Discovery::after_loss(line, context.now), context);
+            self.become_searching(Discovery::after_loss(succession, context.now), context);
         }
     }
 
@@ -425,20 +477,28 @@ impl Election {
     fn close(&mut self, link: LinkId, context: &Context) {
         self.events.push(Event::Close(link));
         if self.role() == Role::Guest(link) {
-            self.lose_host(link, context.peers.get(link).map(|it| (it.replica(), false)), context);
+            let host = context.peers.get(link);
+            let lost = host.map(|host| LostPeer { replica: host.replica(), said_goodbye: false });
+            self.lose_host(link, lost, context);
         }
     }
 
-    /// A refusal ends the session if its sender has the authority, and only the link otherwise.
+    /// Handles a peer's refusal: ends the session if the peer has the authority for that, and otherwise closes the
+    /// link.
     fn receive_refusal(&mut self, link: LinkId, refusal: Refusal, context: &Context) {
         if let Refusal::Version { ours: theirs } = refusal {
             // Anybody can send this refusal without a proof, so a search goes on.
             self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
         }
+
         let is_incumbent = self.is_incumbent_against(link, context);
         if let Some(ending) = refusals::ending(refusal, link, self.role(), is_incumbent, context) {
-            return self.events.push(Event::End(ending));
+            self.events.push(Event::End(ending));
+            return;
         }
+
+        // The holder of the highest term denies that it hosts. Others may follow that term too, so this member replaces
+        // the term without waiting for its turn.
         let is_denial =
             refusal == Refusal::NotHost && self.role() == Role::Guest(link) && context.is_member();
         self.close(link, context);
@@ -447,74 +507,99 @@ impl Election {
         }
     }
 
-    /// Becomes the host, unless this player has only just connected and its clock is not synchronised yet.
+    /// Rule 6: becomes the host, unless this player has only just connected and its clock is not synchronised yet.
     fn take_over(&mut self, context: &Context) {
         if context.knows_time() {
             self.become_host(Cause::Asked, context.state.host_term(), context);
         }
     }
 
+    /// Does the work that is due in the current state.
     fn advance(&mut self, context: &Context, out: &mut Outbox) {
-        let known = context.state.host_term();
         let role = self.role();
-        let holder = known.map(|term| term.host);
+        let holder = context.state.host_term().map(|term| term.host);
         match &mut self.state {
             State::Searching(_) | State::Host(_) if context.is_cut_off(role) => {
                 self.events.push(Event::End(Ending::ServerUnreachable));
             }
-            State::Searching(discovery) => {
-                let is_answered =
-                    |link| context.connections.get(link).is_some_and(Link::is_answered);
-                if discovery.advance_line(context.now, context.me.player, &is_answered) {
-                    return self.become_host(Cause::FirstInLine(holder), known, context);
-                }
-                let has_server = context.connections.has_server();
-                match discovery.next_step(context.now, has_server) {
-                    Some(DiscoveryStep::Conclude) => {
-                        match discovery.conclude(context.now, context.searcher(), has_server) {
-                            Conclusion::TryAgain => {}
-                            // The page has a state of its own, and goes on as it does offline.
-                            Conclusion::End(Ending::NoRoute)
-                                if context.conditions.newcomer_may_host => {}
-                            Conclusion::End(ending) => self.events.push(Event::End(ending)),
-                            Conclusion::Claim => {
-                                return self.become_host(Cause::FoundNobody, known, context);
-                            }
-                        }
-                    }
-                    Some(step) => {
-                        discovery.begin_dials(step, context.now);
-                        self.events.extend(context.addresses(step).into_iter().map(Event::Search));
-                    }
-                    None => {}
-                }
-                discovery.next_wake(context.now).into_iter().for_each(|at| out.wake_at(at));
-            }
+            State::Searching(_) => self.advance_search(context, out),
+            // Rule 1: nobody follows a term that is over.
             &mut State::Guest(link, ..)
-                if holder.is_some_and(|it| context.state.is_removed(it.player)) =>
+                if holder.is_some_and(|host| context.state.is_removed(host.player)) =>
             {
                 self.close(link, context);
             }
-            // A dishonest host can show an old claim to a guest that has started over, and others may follow it.
+            // This guest holds the highest term itself. A dishonest host can replay an old claim to a guest that has
+            // started over, and others may follow that claim.
             State::Guest(..) if holder == Some(context.me) => self.take_over(context),
-            State::Guest(link, suspicion, standby) => {
-                self.events.extend(suspicion.advance(*link, context, out));
-                let (unused, dial) = standby.advance(*link, context, out);
-                self.events
-                    .extend(unused.into_iter().map(Event::Close).chain(dial.map(Event::Dial)));
+            State::Guest(host_link, suspicion, standby) => {
+                if let Some(event) = suspicion.advance(*host_link, context, out) {
+                    self.events.push(event);
+                }
+
+                let (unused_links, successor_address) = standby.advance(*host_link, context, out);
+                for link in unused_links {
+                    self.events.push(Event::Close(link));
+                }
+                if let Some(address) = successor_address {
+                    self.events.push(Event::Dial(address));
+                }
             }
             State::Host(hosting) => {
                 hosting.advance(context, out);
-                if let Some(successor) = hosting.take_beacon(context, out) {
+                if let Some(successor) = hosting.poll_beacon(context, out) {
                     self.events.push(Event::Beacon(successor));
                 }
             }
             State::Unloaded | State::Ended(_) => {}
         }
     }
+
+    /// Claims the next term if it is this player's turn, and otherwise takes the next step of the search for the host.
+    fn advance_search(&mut self, context: &Context, out: &mut Outbox) {
+        let State::Searching(discovery) = &mut self.state else { return };
+        let now = context.now;
+        let known = context.state.host_term();
+
+        // Rule 4: members claim in the order of the line of succession.
+        let is_answered = |link| context.connections.get(link).is_some_and(Link::is_answered);
+        let is_my_turn = discovery.advance_succession(now, context.me.player, &is_answered);
+        if is_my_turn {
+            let lost_host = known.map(|term| term.host);
+            self.become_host(Cause::FirstInLine(lost_host), known, context);
+            return;
+        }
+
+        let has_server = context.connections.has_server();
+        match discovery.next_step(now, has_server) {
+            Some(DiscoveryStep::Conclude) => {
+                match discovery.conclude(now, context.searcher(), has_server) {
+                    Conclusion::TryAgain => {}
+                    // Such a page has a state of its own, so it keeps working as if it were offline.
+                    Conclusion::End(Ending::NoRoute) if context.conditions.newcomer_may_host => {}
+                    Conclusion::End(ending) => self.events.push(Event::End(ending)),
+                    Conclusion::Claim => {
+                        self.become_host(Cause::FoundNobody, known, context);
+                        return;
+                    }
+                }
+            }
+            Some(step) => {
+                discovery.begin_dials(step, now);
+                for address in context.addresses(step) {
+                    self.events.push(Event::Search(address));
+                }
+            }
+            None => {}
+        }
+
+        if let Some(at) = discovery.next_wake(now) {
+            out.wake_at(at);
+        }
+    }
 }
 
-/// Looking at the state.
+/// Queries.
 impl Election {
     pub(crate) const fn role(&self) -> Role {
         match self.state {
@@ -538,8 +623,8 @@ impl Election {
         if let State::Searching(discovery) = &self.state { Some(discovery) } else { None }
     }
 
-    /// Whether this player stays the host whatever the peer of a link says. If two hosts have guests, one of them must
-    /// step down.
+    /// Rule 5: whether this player is the incumbent, which stays the host whatever term the peer of `link` claims. Two
+    /// hosts can both have guests, so the first host address breaks the tie.
     pub(crate) fn is_incumbent_against(&self, link: LinkId, context: &Context) -> bool {
         let Some(rival) = context.peers.get(link).map(Peer::player) else { return false };
         matches!(&self.state, State::Host(hosting) if !hosting.yields_to(rival))
@@ -556,18 +641,22 @@ impl Election {
         }
     }
 
-    /// The deferred claims that are due to be judged again.
+    /// Returns the postponed claims that are due to be judged again, as inputs for [`step`](Self::step). A host
+    /// postpones the claims of a rival that it has just outbid (rule 5), and a guest those that arrive while it hears
+    /// its host (rule 2).
     pub(crate) fn due_claims(&mut self, context: &Context, out: &mut Outbox) -> Vec<Input> {
-        if let State::Host(hosting) = &mut self.state {
-            let due = hosting.contests.advance(context, out).into_iter();
-            return due.map(|(link, claim)| Input::Claim(link, Some(claim), Via::Claim)).collect();
-        }
-        let due = suspicion::due_claims(self.role(), context, out).into_iter();
-        due.map(|(link, claim)| Input::Claim(link, Some(claim), Via::Deferred)).collect()
+        let (claims, via) = if let State::Host(hosting) = &mut self.state {
+            (hosting.contests.advance(context, out), Via::Claim)
+        } else {
+            (suspicion::due_claims(self.role(), context, out), Via::Deferred)
+        };
+        claims.into_iter().map(|(link, claim)| Input::Claim(link, Some(claim), via)).collect()
     }
 
+    /// This player's position towards `sender`, whose claim has arrived on `link`.
     fn position(&self, link: LinkId, sender: PlayerId, context: &Context) -> Position {
-        // A rival that does not give way may have got the first host address since this host has lost the server.
+        // Rule 5: a rival that claims again after it was outbid takes itself for the incumbent too. If this host has
+        // lost the socket of its host address, the rival may really hold the first address by now.
         let is_outranked = !context.connections.has_host_socket()
             && matches!(&self.state, State::Host(hosting) if hosting.contests.has(sender));
         match self.role() {
@@ -576,10 +665,10 @@ impl Election {
             }
             Role::Host => Position::Host,
             Role::Guest(host_link) if host_link == link => Position::GuestOfSender,
-            Role::Guest(it) if context.peers.get(it).is_some_and(|it| it.player() != sender) => {
-                Position::GuestOfAnother
-            }
-            Role::Guest(_) => Position::GuestOnOtherLink,
+            Role::Guest(host_link) => match context.peers.get(host_link) {
+                Some(host) if host.player() != sender => Position::GuestOfAnother,
+                _ => Position::GuestOnOtherLink,
+            },
             Role::Neither => Position::Searching,
         }
     }

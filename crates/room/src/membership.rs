@@ -15,7 +15,7 @@ use core::time::Duration;
 use crdt::GSet;
 use proof::key::SignedBy;
 use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::{PlayerId, Replica};
+use protocol::id::PlayerId;
 use protocol::invitation::{InviteCode, InviteCodes};
 use protocol::membership::Member;
 use protocol::stage::{Claim, Term};
@@ -25,7 +25,7 @@ use crate::conditions::Conditions;
 use crate::config::Opening;
 use crate::identity::Identity;
 use crate::outbox::Outbox;
-use crate::peers::Peers;
+use crate::peers::{LostPeer, Peers};
 use crate::role::Role;
 use crate::state::RoomState;
 pub(crate) use arrivals::Reception;
@@ -34,7 +34,7 @@ pub use presence::Presence;
 pub(crate) use presence::Turnover;
 pub(crate) use removals::OwnRemoval;
 
-/// What the membership reads of the rest of the session.
+/// The membership's read-only view of the rest of the session.
 pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) role: Role,
@@ -84,7 +84,8 @@ impl Membership {
         }
     }
 
-    /// Goes on with the state of an earlier page, the players who were connected then, and the hosts it had followed.
+    /// Restores what an earlier page has saved: the connected players, the hosts that it followed, and the invite
+    /// codes.
     pub(crate) fn restore(
         &mut self,
         state: &RoomState,
@@ -93,8 +94,13 @@ impl Membership {
         followed: Vec<PlayerId>,
     ) {
         self.presence = Presence::new(connected);
-        let last = state.host_term().map(|term| term.host.player);
-        last.into_iter().chain(followed).for_each(|host| self.record_host(host, state));
+        if let Some(term) = state.host_term() {
+            self.record_host(term.host.player, state);
+        }
+        for host in followed {
+            self.record_host(host, state);
+        }
+
         // The invitation with which the page was opened may be older than the state, or newer.
         let invited_with = self.codes.present();
         self.codes = stored_codes.unwrap_or(self.codes);
@@ -108,14 +114,15 @@ impl Membership {
         // A player is not returning if it never got into the room, or was reloaded before it learned the members.
         let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
         let is_returning = state.is_member(self.me) && knows_host;
-        // The others may have gone on with the new version of the page.
+        // A saved state of another version shows that the room is not new, and others may still be in it.
         let is_founder = opening == Opening::Create && !self.has_old_state;
-        // The player who replaced the invitation may be there.
+        // If the page was opened with a code that the state lacks, whoever made that code may be hosting.
         let has_new_invitation =
             context.conditions.invite_codes.is_some_and(|codes| codes != self.codes);
         (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_invitation
     }
 
+    /// Whether this player was in the room with another version of the page, whose saved state can't be read.
     pub(crate) const fn has_old_state(&self) -> bool {
         self.has_old_state
     }
@@ -142,33 +149,40 @@ impl Membership {
 
     /// Adopts the invite codes that the application has stored, if a merge has changed them.
     pub(crate) fn follow_codes(&mut self, before: Option<InviteCodes>, after: Option<InviteCodes>) {
-        if let Some(codes) = after.filter(|_| after != before) {
+        if let Some(codes) = after
+            && after != before
+        {
             self.codes = codes;
         }
     }
 
-    /// As the host: new players must know another code from now on.
+    /// As the host: makes a new invite code, which newcomers must know from now on.
     pub(crate) fn replace_invitation(&mut self, identity: &Identity, role: Role, out: &mut Outbox) {
         if !role.is_host() {
             return;
         }
         protocol::join_code::replace_link(&mut self.codes, identity.room, &identity.secret);
-        // A host that came back with the former code would refuse everybody.
+        // If this host reloaded from a save with the former code, it would refuse every newcomer.
         out.saving.save_at_once();
     }
 }
 
 /// The host's part.
 impl Membership {
-    /// This player claims a term. Returns its first delta: the term, and its own membership if it has none yet.
+    /// Prepares this player to host `term`. Returns the delta to merge: the unsigned claim, and this player's own entry
+    /// if it is not a member yet.
     pub(crate) fn begin_hosting(&mut self, term: Term, context: &Context) -> Delta {
         let Context { now, state, .. } = *context;
+        // The guests of the former host need a moment to find this one.
         let former = state.host_term().map(|term| term.host.player);
-        let connected = self.presence.players().iter().copied().filter(|&it| Some(it) != former);
+        let connected =
+            self.presence.players().iter().copied().filter(|&player| Some(player) != former);
         self.awaited = Awaited::new(connected.collect(), now);
+        // Removals that are still unsigned were ordered in an earlier term.
         self.removals.clear();
         // A host that returns by an old invitation does not make it valid again.
         self.codes = context.conditions.invite_codes.unwrap_or(self.codes);
+
         let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
         if !state.is_member(self.me) {
             delta.members.push(Member {
@@ -180,14 +194,17 @@ impl Membership {
         delta
     }
 
-    /// Records a lost link. `peer` is the replica at its other end, if any, and whether that replica said goodbye.
-    pub(crate) fn record_lost_link(&mut self, peer: Option<(Replica, bool)>, role: Role) {
-        if let (Some((guest, false)), Role::Host) = (peer, role) {
-            self.record_loss(guest.player);
+    /// As the host: remembers a guest whose link was lost without a goodbye.
+    pub(crate) fn record_lost_link(&mut self, peer: Option<LostPeer>, role: Role) {
+        if role.is_host()
+            && let Some(guest) = peer
+            && !guest.said_goodbye
+        {
+            self.record_loss(guest.replica.player);
         }
     }
 
-    /// A player was lost without a goodbye.
+    /// Remembers that a player was lost without a goodbye, and so may come back.
     pub(crate) fn record_loss(&mut self, player: PlayerId) {
         self.awaited.record_loss(player);
     }

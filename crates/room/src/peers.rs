@@ -1,13 +1,13 @@
 //! The owner of what is known about the other end of each link: its proved identity, whether it is still there, and how
 //! much more it may send. It turns received bytes into messages with verified signatures.
 
-mod allowance;
 mod contact;
 mod greeting;
 mod handshake;
 mod keep_alive;
 mod liveness;
 mod peer;
+mod rate_limits;
 mod receiving;
 mod refusals;
 mod round_trip;
@@ -31,12 +31,13 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::role::Role;
-use allowance::Account;
 use contact::Contact;
 pub(crate) use handshake::hosts;
 pub(crate) use keep_alive::in_millis;
 pub(crate) use liveness::{Liveness, PingPace};
+pub(crate) use peer::LostPeer;
 pub use peer::Peer;
+use rate_limits::Account;
 pub(crate) use receiving::Read;
 pub use verification::Checks;
 pub(crate) use verification::Context;
@@ -46,7 +47,7 @@ pub(crate) use verification::Context;
 pub struct Peers {
     contacts: LiteMap<LinkId, Contact>,
     accounts: LiteMap<PlayerId, Account>,
-    /// The number of the last ping.
+    /// The nonce of the last ping.
     last_nonce: u32,
 }
 
@@ -82,7 +83,10 @@ impl Peers {
 
     /// The established links to the players of these removals.
     pub(crate) fn removed_by(&self, removals: &[Removal]) -> Vec<LinkId> {
-        removals.iter().flat_map(|it| self.find_all(&|peer| peer.player() == it.player)).collect()
+        removals
+            .iter()
+            .flat_map(|removal| self.find_all(&|peer| peer.player() == removal.player))
+            .collect()
     }
 
     /// The established links to a replica, oldest first. The replica may have lost all but the last.
@@ -93,7 +97,8 @@ impl Peers {
     /// Whether a peer other than `player` is certainly connected. After a sleep, a peer must first answer a ping.
     #[must_use]
     pub fn has_any_besides(&self, player: PlayerId) -> bool {
-        self.iter().any(|(_, it)| it.player() != player && it.liveness.has_answered_since_wake())
+        self.iter()
+            .any(|(_, peer)| peer.player() != player && peer.liveness.has_answered_since_wake())
     }
 
     /// Whether the peer of an established link is heard through the server's relay.
@@ -116,13 +121,14 @@ impl Peers {
         me: Replica,
         role: Role,
     ) -> bool {
-        let Some((peer, claim)) = self.get_mut(id).zip(claim) else { return false };
-        let followed = peer.follows(me);
+        let Some(peer) = self.get_mut(id) else { return false };
+        let Some(claim) = claim else { return false };
+        let was_follower = peer.follows(me);
         peer.claim = Some(claim);
-        role.is_host() && !followed && peer.follows(me)
+        role.is_host() && !was_follower && peer.follows(me)
     }
 
-    /// A peer announces that it understands a feature. Returns whether that is news.
+    /// Records that a peer understands a feature. Returns `true` if that was not known yet.
     pub(crate) fn record_feature(&mut self, id: LinkId, feature: Feature) -> bool {
         let Some(peer) = self.get_mut(id) else { return false };
         let is_news = !peer.understands(feature);
@@ -132,21 +138,24 @@ impl Peers {
 
     /// Sends a notice on an established link, if its peer understands it.
     pub fn notify(&self, id: LinkId, notice: &Notice, out: &mut Outbox) {
-        if self.get(id).is_some_and(|peer| notice.needs().is_none_or(|it| peer.understands(it))) {
+        let Some(peer) = self.get(id) else { return };
+        if notice.needs().is_none_or(|feature| peer.understands(feature)) {
             out.send_encoded(id, protocol::wire::encode(notice).into());
         }
     }
 
-    /// A peer says that it leaves. Returns its player.
+    /// Records that a peer leaves on purpose. Returns its player.
     pub(crate) fn record_goodbye(&mut self, id: LinkId) -> Option<PlayerId> {
         let peer = self.get_mut(id)?;
         peer.said_goodbye = true;
         Some(peer.player())
     }
 
-    /// Forgets a link. Returns its peer, and whether the peer said goodbye.
-    pub(crate) fn remove(&mut self, id: LinkId) -> Option<(Replica, bool)> {
-        self.contacts.remove(&id)?.peer().map(|peer| (peer.replica(), peer.said_goodbye))
+    /// Forgets a link. Returns its peer if the link was established.
+    pub(crate) fn remove(&mut self, id: LinkId) -> Option<LostPeer> {
+        let contact = self.contacts.remove(&id)?;
+        let peer = contact.peer()?;
+        Some(LostPeer { replica: peer.replica(), said_goodbye: peer.said_goodbye })
     }
 
     pub(crate) fn remove_all(&mut self) {
@@ -157,9 +166,11 @@ impl Peers {
         self.contacts.get_mut(&id)?.peer_mut()
     }
 
-    /// The account of a player, which outlasts its links.
+    /// The rate limits of a player, which are created on first use and outlast the player's links.
     fn account(&mut self, now: Instant, player: PlayerId) -> &mut Account {
-        if self.accounts.len() >= 2 * limits::MEMBERS && !self.accounts.contains_key(&player) {
+        let is_full = self.accounts.len() >= 2 * limits::MEMBERS;
+        if is_full && !self.accounts.contains_key(&player) {
+            // Make space by forgetting the players that are not connected.
             let peers = self.contacts.values().filter_map(Contact::peer);
             let connected: Vec<PlayerId> = peers.map(Peer::player).collect();
             self.accounts.retain(|player, _| connected.contains(player));

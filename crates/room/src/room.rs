@@ -67,7 +67,7 @@ pub struct Room {
 }
 
 impl Room {
-    /// The two parts of a session; see [`Session::new`](crate::Session::new).
+    /// Creates the two parts of a session; see [`Session::new`](crate::Session::new).
     pub fn open<A: Application>(
         config: Config,
         id: ApplicationId,
@@ -76,9 +76,11 @@ impl Room {
     ) -> (Self, A) {
         let start = Start::new(&config);
         let mut app = make(start.saved.as_ref());
-        (Self::new(&mut app, config, id, start, now), app)
+        let room = Self::new(&mut app, config, id, start, now);
+        (room, app)
     }
 
+    /// Creates the room, restores what an earlier page has saved, and starts to host or to search for the host.
     fn new(
         app: &mut dyn Application,
         config: Config,
@@ -116,6 +118,7 @@ impl Room {
             lost: VecDeque::new(),
             outbox: Outbox::default(),
         };
+
         if let Some(saved) = saved {
             let codes = app.conditions().invite_codes;
             room.membership.restore(app.state(), codes, saved.presence, saved.followed);
@@ -123,37 +126,46 @@ impl Room {
         room.sign_own_claim(app.state());
         room.membership.sign_request(&mut room.outbox);
         room.set_profile(app, config.profile);
-        if room.with_membership(app, |it, context, _| it.is_alone_at_start(config.opening, context))
-        {
+
+        let is_alone = room.with_membership(app, |membership, context, _| {
+            membership.is_alone_at_start(config.opening, context)
+        });
+        if is_alone {
             room.elect(app, election::Input::Alone);
         }
         room.settle(app);
         room
     }
 
-    /// Call this before the first input.
+    /// Sets the secret that both ends of every link must know. Call this before the first input.
     pub(crate) fn set_link_secret(&mut self, secret: Option<Secret>) {
         self.identity.link_secret = secret;
     }
 
-    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    /// Handles an input that happened at `now`. The time must not decrease from one call to the next.
     pub fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
+        // A shell without an engine reports a change of path as a special live message; see `compat`.
         if let Some((link, is_relayed)) = input.as_path_change() {
-            return self.handle_path_change(app, now, link, is_relayed);
+            self.handle_path_change(app, now, link, is_relayed);
+            return;
         }
         if self.ending().is_some() {
             return;
         }
+
         self.handle_time(app, now, Some(&input));
         let is_live = matches!(input, Input::Received { channel: Channel::Live, .. });
         self.route_input(app, input);
-        if !(is_live && self.lost.is_empty() && app.can_wait(self)) {
+
+        // Live messages are frequent, so the application may put off the work that follows them until the next wake-up.
+        let can_wait = is_live && self.lost.is_empty() && app.can_wait(self);
+        if !can_wait {
             self.settle(app);
         }
     }
 
-    /// The peer of a link is now heard through the server's relay, or directly again. A relay holds messages back when
-    /// packets are lost, so the room waits longer for such a peer.
+    /// Records that the peer of a link is now heard through the server's relay, or directly again. A relay holds
+    /// messages back when packets are lost, so the room waits longer for such a peer.
     pub fn handle_path_change(
         &mut self,
         app: &mut dyn Application,
@@ -164,14 +176,17 @@ impl Room {
         if self.ending().is_some() {
             return;
         }
-        // Like a tick, the change shows that this page listens.
+
+        // Like a tick, the change shows that this page is not stalled.
         self.handle_time(app, now, Some(&Input::Tick));
-        // A peer can cause changes at will, so they count against its allowance.
+        // A peer can cause changes at will, so they count against its rate limit.
         match self.peers.admit(now, link, &self.connections) {
             Ok(()) => self.peers.set_relayed(link, is_relayed),
             Err(reason) => self.refuse(app, link, reason),
         }
-        if !(self.lost.is_empty() && app.can_wait(self)) {
+
+        let can_wait = self.lost.is_empty() && app.can_wait(self);
+        if !can_wait {
             self.settle(app);
         }
     }
@@ -192,6 +207,7 @@ impl Room {
         Some(result)
     }
 
+    /// Passes an input to the owner that handles it.
     fn route_input(&mut self, app: &mut dyn Application, input: Input) {
         let now = self.now;
         let out = &mut self.outbox;
@@ -236,8 +252,8 @@ impl Room {
         }
     }
 
-    /// If the page was stalled or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
-    /// still too. There is no `input` if the page's user acts.
+    /// Advances the time to `now`, and corrects for a stall or a sleep since the last call: the silence of peers in
+    /// that time proves nothing. `input` is `None` for an action of the user.
     fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
         let waking = self.page.record_call(now, self.outbox.next_wake(), input);
@@ -246,6 +262,7 @@ impl Room {
         }
         if waking.was_stopped {
             self.peers.forgive_silence(now);
+            // The local clock may have stood still, which invalidates the earlier samples.
             self.clock.resample();
         }
         if waking.is_late {
@@ -256,10 +273,10 @@ impl Room {
         }
     }
 
-    /// Extends every wait for a peer or the server by a span in which this page could not listen.
+    /// Extends every wait for a peer or the server by a span in which this page was stalled.
     fn extend_deadlines(&mut self, app: &mut dyn Application, span: Duration) {
         self.connections.extend_deadlines(span);
-        self.peers.extend_deadlines(self.now, span);
+        self.peers.compensate_stall(self.now, span);
         self.membership.extend_deadlines(span);
         self.election.extend_deadlines(span);
         app.handle_change(self, Change::WasDeaf(span));
@@ -288,23 +305,28 @@ impl Room {
                 break;
             }
         }
+
+        // Even a session that has stopped must save its last changes, and close its sockets.
         app.advance(self, Step::Flush);
         self.save_if_due(app);
         self.connections.advance_sockets(self.now, &mut self.outbox);
     }
 
     fn begin_settling(&mut self, app: &mut dyn Application) {
+        // The following steps request the wake-ups that are still needed.
         self.outbox.clear_wake();
         self.stop_if_removed(app);
         self.connections.close_lost_offers(&mut self.outbox);
     }
 
+    /// Closes the links that have timed out.
     fn close_overdue(&mut self, app: &mut dyn Application) {
         for link in self.peers.overdue(self.now, &self.connections) {
             self.close(app, link);
         }
     }
 
+    /// Does the periodic work of each link, judges the postponed claims that are due, and gives the election its tick.
     fn advance_election(&mut self, app: &mut dyn Application) {
         let conditions = app.conditions();
         self.advance_links(app, &conditions);
@@ -326,14 +348,17 @@ impl Room {
 
     /// Sends the pings that are due, and gives the application its turn on each link.
     fn advance_links(&mut self, app: &mut dyn Application, conditions: &Conditions) {
+        // The loop uses an index, because it needs `&mut self` and must not allocate.
         let mut position = 0;
         while let Some(link) = self.peers.id_at(position) {
-            let pace = self
-                .with_election(app.state(), conditions, |it, context, _| it.pace(link, context));
+            let pace = self.with_election(app.state(), conditions, |election, context, _| {
+                election.pace(link, context)
+            });
             self.peers.advance(self.now, link, pace, &mut self.outbox);
             app.advance(self, Step::Link(link));
             position += 1;
         }
+
         let silent = |link| self.peers.silence(link);
         self.connections.advance_links(self.now, &silent, &mut self.outbox);
     }
@@ -345,9 +370,12 @@ impl Room {
         let player = self.identity.me.player;
         if !app.state().is_member(player) && !app.conditions().newcomer_may_host {
             return;
-        } else if due > self.now {
-            return self.outbox.wake_at(due);
         }
+        if due > self.now {
+            self.outbox.wake_at(due);
+            return;
+        }
+
         let (state, data) = app.save();
         let saved = Saved {
             format: FORMAT,

@@ -28,7 +28,7 @@ pub use script::{Script, Subject};
 pub const ROOM: RoomId = RoomId::from_random(77);
 /// One second.
 pub const SECOND: Duration = Duration::from_secs(1);
-/// The shortest time that a session can tell.
+/// The resolution of a session's time.
 pub const MICRO: Duration = Duration::from_micros(1);
 
 /// The player with this number.
@@ -126,12 +126,12 @@ pub fn hello(index: u64, term: Option<Term>) -> Hello {
     }
 }
 
-/// The state of so many players in the first term of player 0.
+/// The state of this many players in the first term of player 0.
 pub fn founding(players: u64) -> Delta {
     Delta {
         claim: Some(claim(term(1, 0))),
         members: (0..players).map(member).collect(),
-        profiles: (0..players).map(|it| (player(it), hello(it, None).profile)).collect(),
+        profiles: (0..players).map(|index| (player(index), hello(index, None).profile)).collect(),
         ..Delta::default()
     }
 }

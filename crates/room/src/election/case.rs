@@ -1,8 +1,8 @@
-//! What [`judge`](super::judge) is told about a claim, and what it answers.
+//! The input and the result of [`judge`](super::judge).
 
 use core::cmp::Ordering;
 
-/// The way in which a claim has come.
+/// How a claim arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Via {
     /// In a hello. Its sender may come from another host's group, so it may name a third player.
@@ -20,7 +20,7 @@ pub enum Via {
 /// A claim, and the position of the player who judges it.
 #[derive(Clone, Copy, Debug)]
 pub struct Case {
-    /// The way in which it has come.
+    /// How the claim arrived.
     pub via: Via,
     /// How its term compares with the highest that is known.
     pub order: Ordering,
@@ -43,7 +43,7 @@ pub struct Case {
 pub enum Position {
     /// It hosts, holds the first host address, has another follower, and does not yield to the sender.
     Incumbent,
-    /// It hosts otherwise.
+    /// It hosts, but is not the incumbent.
     Host,
     /// It is a guest, and the claim has come on the link to its host.
     GuestOfSender,

@@ -31,36 +31,42 @@ struct Contest {
 }
 
 impl Contests {
-    /// This host has outbid a rival.
+    /// Records that this host has outbid a rival, and starts the pause before it may do so again.
     pub(super) fn record(&mut self, rival: PlayerId, now: Instant) {
-        self.0.retain(|it| it.rival != rival);
+        self.0.retain(|contest| contest.rival != rival);
         self.0.push(Contest { rival, pause_until: now + limits::OUTBID_PAUSE, waiting: None });
     }
 
+    /// Whether this host has outbid `rival`, which does not follow it yet.
     pub(super) fn has(&self, rival: PlayerId) -> bool {
-        self.0.iter().any(|it| it.rival == rival)
+        self.0.iter().any(|contest| contest.rival == rival)
     }
 
     /// Keeps a claim for later, if its sender was outbid only just now. Returns whether it did.
     pub(super) fn hold(&mut self, rival: PlayerId, claim: (LinkId, Claim), now: Instant) -> bool {
-        let contest = self.0.iter_mut().find(|it| it.rival == rival && it.pause_until > now);
-        contest.map(|it| it.waiting = Some(claim)).is_some()
+        let is_paused = |contest: &Contest| contest.rival == rival && contest.pause_until > now;
+        let Some(contest) = self.0.iter_mut().find(|contest| is_paused(contest)) else {
+            return false;
+        };
+        contest.waiting = Some(claim);
+        true
     }
 
     /// Ends the contests whose rivals follow this host or are gone, and takes the claims whose pause is over.
     pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
         self.0.retain(|contest| {
-            context
-                .peers
-                .iter()
-                .any(|(_, it)| it.player() == contest.rival && !it.follows(context.me))
+            let mut peers = context.peers.iter();
+            peers.any(|(_, peer)| peer.player() == contest.rival && !peer.follows(context.me))
         });
+
         let mut due = Vec::new();
-        for contest in self.0.iter_mut().filter(|it| it.waiting.is_some()) {
+        for contest in &mut self.0 {
+            let Some(claim) = contest.waiting else { continue };
             if contest.pause_until > context.now {
                 out.wake_at(contest.pause_until);
             } else {
-                due.extend(contest.waiting.take());
+                contest.waiting = None;
+                due.push(claim);
             }
         }
         due

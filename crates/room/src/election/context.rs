@@ -1,4 +1,4 @@
-//! What the election reads of the rest of the session, and what follows from it.
+//! The election's read-only view of the rest of the session, and the queries on it.
 
 use alloc::vec::Vec;
 
@@ -47,11 +47,17 @@ impl Context<'_> {
         self.presence().is_alone(self.me.player)
     }
 
+    /// Whether at least two players are connected besides the host.
+    pub(super) fn has_several_guests(&self) -> bool {
+        self.presence().players().len() > 2
+    }
+
+    /// Whether this player's clock is synchronised with the host's.
     pub(super) fn knows_time(&self) -> bool {
         self.clock.samples() >= limits::CLOCK_BURST
     }
 
-    /// The case of a peer's claim.
+    /// Collects what [`judge`](super::judge) needs to know about a peer's claim.
     pub(super) fn case(
         &self,
         sender: &Peer,
@@ -68,54 +74,65 @@ impl Context<'_> {
             position,
             is_from_holder: holder == Some(sender.player()),
             are_members: self.state.is_member(sender.player())
-                && holder.is_some_and(|it| self.state.is_member(it)),
+                && holder.is_some_and(|holder| self.state.is_member(holder)),
             is_possible: term.is_some_and(|term| self.is_possible(term.number)),
             is_lone: sender.hosted_alone(),
             is_over: term.max(known).is_some_and(|term| self.is_over(term)),
         }
     }
 
+    /// Whether the rate limit on term numbers allows a rise to `number`.
     pub(super) fn is_possible(&self, number: u32) -> bool {
         self.terms.is_possible(self.now, self.state.host_term(), number)
     }
 
-    /// Whether a term's holder was removed, or runs in a later incarnation, which does not host.
+    /// Rule 1: whether a term is over, because its holder was removed or has reloaded its page.
     pub(super) fn is_over(&self, Term { host, .. }: Term) -> bool {
-        let is_later = |it: Replica| it.player == host.player && it.incarnation > host.incarnation;
+        let is_reloaded_holder = |replica: Replica| {
+            replica.player == host.player && replica.incarnation > host.incarnation
+        };
         self.state.is_removed(host.player)
-            || is_later(self.me)
-            || self.peers.iter().any(|(_, it)| is_later(it.replica()))
+            || is_reloaded_holder(self.me)
+            || self.peers.iter().any(|(_, peer)| is_reloaded_holder(peer.replica()))
     }
 
     /// Whether a peer besides `rival` follows this host. A guest that is missing after a sleep may follow the rival.
     pub(super) fn has_follower_besides(&self, rival: PlayerId) -> bool {
-        self.peers.iter().any(|(_, it)| {
-            it.player() != rival && it.follows(self.me) && !it.liveness().is_missing_since_wake()
+        self.peers.iter().any(|(_, peer)| {
+            peer.player() != rival
+                && peer.follows(self.me)
+                && !peer.liveness().is_missing_since_wake()
         })
     }
 
-    /// The address of an alleged host. `None` if it is no member or is linked, or if any player is being dialled.
-    pub(super) fn unmet(&self, player: PlayerId) -> Option<Address> {
-        let dials = self
-            .connections
-            .iter()
-            .any(|(_, it)| it.is_offerer() && it.is_attempt() && it.address().player().is_some());
-        (self.state.is_member(player) && self.peers.with_player(player).is_none() && !dials)
-            .then_some(Address::Player { game: self.room, player })
+    /// The address at which to dial a player that a peer has named as the host. Returns `None` if that player is not a
+    /// member or is already linked, or while a dial to any player is under way.
+    pub(super) fn address_of_unmet(&self, player: PlayerId) -> Option<Address> {
+        let is_dialling_a_player = self.connections.iter().any(|(_, link)| {
+            link.is_offerer() && link.is_attempt() && link.address().player().is_some()
+        });
+        let is_linked = self.peers.with_player(player).is_some();
+        if !self.state.is_member(player) || is_linked || is_dialling_a_player {
+            return None;
+        }
+        Some(Address::Player { game: self.room, player })
     }
 
-    /// Whether this player has never reached the signalling server, and can do nothing without it: as a newcomer that
-    /// depends on a host, or as the host of a room that waits for newcomers, who can't find it.
+    /// Whether this player has failed to reach the signalling server at all, and can do nothing without it.
     pub(super) fn is_cut_off(&self, role: Role) -> bool {
-        self.connections.is_cut_off()
-            && if role.is_host() {
-                self.presence().players().len() <= 1 && self.conditions.needs_newcomers
-            } else {
-                !self.is_member() && !self.conditions.newcomer_may_host
-            }
+        if !self.connections.is_cut_off() {
+            return false;
+        }
+        if role.is_host() {
+            // The host is alone, and the newcomers that it needs can't find it.
+            self.presence().players().len() <= 1 && self.conditions.needs_newcomers
+        } else {
+            // A newcomer that may not host depends on finding a host.
+            !self.is_member() && !self.conditions.newcomer_may_host
+        }
     }
 
-    /// A search for a host that is known to be alive. A newcomer has nothing to host, and never claims.
+    /// A search for a host that is believed to be alive. A member claims a term itself if the search takes too long.
     pub(super) fn search_for_living_host(&self) -> Discovery {
         if self.is_member() {
             Discovery::of_living_host(self.me.player, self.now)
@@ -124,12 +141,14 @@ impl Context<'_> {
         }
     }
 
+    /// Rule 1: classifies this player by whether it may claim a term when its search finds nobody.
     pub(super) fn searcher(&self) -> Searcher {
-        let may_found = self.membership.has_old_state() || self.conditions.newcomer_may_host;
-        match (self.is_member(), may_found) {
-            (true, _) => Searcher::Member,
-            (false, true) => Searcher::Founder,
-            (false, false) => Searcher::Newcomer,
+        if self.is_member() {
+            Searcher::Member
+        } else if self.membership.has_old_state() || self.conditions.newcomer_may_host {
+            Searcher::Founder
+        } else {
+            Searcher::Newcomer
         }
     }
 
@@ -141,9 +160,16 @@ impl Context<'_> {
                 .map(|index| Address::Host { game: room, index })
                 .collect();
         }
-        let host = self.state.host_term().map(|term| term.host.player);
-        let host = host.filter(|&it| it != self.me.player && self.peers.with_player(it).is_none());
-        let known = host.map(|player| Address::Player { game: room, player });
-        known.into_iter().chain([Address::Host { game: room, index: 0 }]).collect()
+
+        let mut addresses = Vec::new();
+        // The holder of the highest known term can also be reached at its own address.
+        if let Some(Term { host, .. }) = self.state.host_term()
+            && host.player != self.me.player
+            && self.peers.with_player(host.player).is_none()
+        {
+            addresses.push(Address::Player { game: room, player: host.player });
+        }
+        addresses.push(Address::Host { game: room, index: 0 });
+        addresses
     }
 }

@@ -1,5 +1,5 @@
-//! The search for the host, as values: which addresses are dialled when, and who may take the
-//! host's place meanwhile. A *sweep* dials every address at which the host may be.
+//! The search for the host: when to dial which addresses, and whose turn it is to claim the next term meanwhile. A
+//! *sweep* dials every address at which the host may be.
 //!
 //! A guest may fail to connect to the new host although that host has answered its offer to connect. The answer shows
 //! that the host is alive, so the guest tries once more before it claims a term itself.
@@ -19,11 +19,11 @@ use crate::status::Ending;
 /// A search for the host.
 #[derive(Clone, Debug)]
 pub(crate) struct Discovery {
-    /// The players who may claim the host's place, in this order. Empty for a player who was in no
-    /// room, or who came back to it alone.
-    line: Vec<PlayerId>,
+    /// The rest of the line of succession: the players who may claim the next term, in this order. Empty if this player
+    /// waits for nobody's claim.
+    succession: Vec<PlayerId>,
     /// The deadline for a claim by the first player in line.
-    patience_until: Instant,
+    claim_deadline: Instant,
     /// Whether the claim waits for one more sweep if a dial was answered, and no connection was made.
     has_second_try: bool,
     dialling: Dialling,
@@ -44,11 +44,11 @@ pub(crate) struct Discovery {
     found_nobody: bool,
 }
 
-/// How far a sweep is. It begins at the addresses where the host most likely is. A host
+/// The progress of a sweep. It begins at the addresses where the host most likely is. A host
 /// that vanished may still hold the first host address, so the further ones are dialled too.
 #[derive(Clone, Copy, Debug)]
 enum Dialling {
-    /// The sweep begins then.
+    /// The sweep begins at this time.
     From(Instant),
     /// The first addresses were dialled; the further ones are next at this time.
     FirstUntil(Instant),
@@ -85,7 +85,7 @@ pub(crate) enum DialEnd {
 pub(super) enum Searcher {
     /// The player is no member, and waits for a host.
     Newcomer,
-    /// The player is no member, but begins the room anew if it finds nobody. Either its application allows that, or
+    /// The player is no member, but begins the room again if it finds nobody. Either its application allows that, or
     /// the player was a member with a version of the page whose saved state this page can't read.
     Founder,
     /// The player is a member. If it finds nobody, it hosts the room itself.
@@ -99,7 +99,7 @@ pub(super) enum Conclusion {
     TryAgain,
     /// This player can't join.
     End(Ending),
-    /// Everybody in line has had its time, so the room goes on with this player.
+    /// Nobody was found, and nobody else is waited for, so this player claims the next term.
     Claim,
 }
 
@@ -109,25 +109,24 @@ impl Discovery {
         Self::begin(Vec::new(), now + limits::CLAIM_PATIENCE, now)
     }
 
-    /// A search after the host was lost: the first in line gets some time for its claim before
-    /// anything is dialled.
-    pub(super) fn after_loss(line: Vec<PlayerId>, now: Instant) -> Self {
-        let patience = limits::CLAIM_PATIENCE;
-        Self::begin(line, now + patience, now + patience / 2)
+    /// A search after the host was lost. Nothing is dialled at first, because the successor's claim normally arrives on
+    /// the standby link.
+    pub(super) fn after_loss(succession: Vec<PlayerId>, now: Instant) -> Self {
+        let timeout = limits::CLAIM_PATIENCE;
+        Self::begin(succession, now + timeout, now + timeout / 2)
     }
 
-    /// A search for a host that another player has heard of. There is time for two sweeps
-    /// before this player claims the host's place itself, also if the first one takes all of
-    /// [`limits::LINK_TIMEOUT`].
+    /// A search for a host that is believed to be alive. If a dial is answered but fails, there is time for a second
+    /// sweep before this player claims a term itself, even if the first sweep takes all of [`limits::LINK_TIMEOUT`].
     pub(super) fn of_living_host(me: PlayerId, now: Instant) -> Self {
         let search = Self::begin(Vec::from([me]), now + limits::LINK_TIMEOUT, now);
         Self { has_second_try: true, ..search }
     }
 
-    fn begin(line: Vec<PlayerId>, patience_until: Instant, dial_at: Instant) -> Self {
+    fn begin(succession: Vec<PlayerId>, claim_deadline: Instant, dial_at: Instant) -> Self {
         Self {
-            line,
-            patience_until,
+            succession,
+            claim_deadline,
             has_second_try: false,
             dialling: Dialling::From(dial_at),
             dials: Vec::new(),
@@ -141,8 +140,8 @@ impl Discovery {
     }
 
     /// The players who may claim the host's place, in this order.
-    pub(crate) fn line(&self) -> &[PlayerId] {
-        &self.line
+    pub(crate) fn succession(&self) -> &[PlayerId] {
+        &self.succession
     }
 
     /// Whether nobody hosts the room, as far as this search has found out.
@@ -150,71 +149,81 @@ impl Discovery {
         self.found_nobody
     }
 
-    /// Whether it is this player's turn to claim the host's place. `is_answered` says whether a
-    /// dialled link was answered: then somebody is there, and the link's own time-out bounds the
-    /// wait.
-    pub(super) fn advance_line(
+    /// Rule 4: passes the turn to the next player in the line of succession if the first has missed its deadline.
+    /// Returns whether this player should claim now. `is_answered` says whether the offer on a dialled link was
+    /// answered.
+    pub(super) fn advance_succession(
         &mut self,
         now: Instant,
         me: PlayerId,
         is_answered: &dyn Fn(LinkId) -> bool,
     ) -> bool {
-        if self.patience_until > now || self.line.is_empty() {
+        if self.claim_deadline > now || self.succession.is_empty() {
             return false;
         }
+
         if self.dials.iter().any(|&id| is_answered(id)) {
-            self.patience_until = now + limits::CLAIM_PATIENCE;
+            // Somebody is there, and may be the host. The link's own timeout bounds this wait.
+            self.claim_deadline = now + limits::CLAIM_PATIENCE;
             return false;
         }
-        if self.was_answered && core::mem::take(&mut self.has_second_try) {
-            // A dial whose offer was lost would hold the next sweep back until the patience is over.
+
+        if self.was_answered && self.has_second_try {
+            // The answer shows that the host is alive, although no connection was made. Allow one more sweep.
+            self.has_second_try = false;
+            // Don't wait for the remaining dials: one whose offer was lost would delay that sweep past the deadline.
             if matches!(self.dialling, Dialling::Everywhere) {
                 self.dialling = Dialling::From(now);
             }
-            self.patience_until = now + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE;
+            self.claim_deadline = now + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE;
             return false;
         }
-        if self.line.first() != Some(&me) {
-            self.line.remove(0);
-            self.patience_until = now + limits::CLAIM_PATIENCE;
+
+        if self.succession.first() != Some(&me) {
+            self.succession.remove(0);
+            self.claim_deadline = now + limits::CLAIM_PATIENCE;
         }
-        self.line.first() == Some(&me)
+        self.succession.first() == Some(&me)
     }
 
+    /// Extends the wait for a claim by a span in which this page was stalled.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
-        self.patience_until = self.patience_until + span;
+        self.claim_deadline = self.claim_deadline + span;
     }
 
     /// The step that is due, if any.
     pub(super) fn next_step(&self, now: Instant, is_server_open: bool) -> Option<DiscoveryStep> {
-        let is_idle = self.dials.is_empty();
+        let all_dials_ended = self.dials.is_empty();
         match self.dialling {
-            Dialling::From(at) => (at <= now && is_server_open).then_some(DiscoveryStep::DialFirst),
-            Dialling::FirstUntil(at) => {
-                (at <= now || is_idle).then_some(DiscoveryStep::DialFurther)
+            Dialling::From(at) if at <= now && is_server_open => Some(DiscoveryStep::DialFirst),
+            Dialling::FirstUntil(at) if at <= now || all_dials_ended => {
+                Some(DiscoveryStep::DialFurther)
             }
-            Dialling::Everywhere => is_idle.then_some(DiscoveryStep::Conclude),
+            Dialling::Everywhere if all_dials_ended => Some(DiscoveryStep::Conclude),
+            _ => None,
         }
     }
 
-    /// When something is due next.
+    /// The earlier of the deadline for a claim and the time of the next dials.
     pub(super) fn next_wake(&self, now: Instant) -> Option<Instant> {
-        let patience = (!self.line.is_empty()).then_some(self.patience_until);
-        let dial = match self.dialling {
-            Dialling::From(at) | Dialling::FirstUntil(at) => Some(at).filter(|&at| at > now),
-            Dialling::Everywhere => None,
+        let claim_deadline = (!self.succession.is_empty()).then_some(self.claim_deadline);
+        let next_dial = match self.dialling {
+            Dialling::From(at) | Dialling::FirstUntil(at) if at > now => Some(at),
+            // The sweep waits for the server, or for its dials to end.
+            _ => None,
         };
-        patience.into_iter().chain(dial).min()
+        claim_deadline.into_iter().chain(next_dial).min()
     }
 
-    /// The dials of a step begin.
+    /// Records that the addresses of `step` are being dialled. The first step starts a new sweep.
     pub(super) fn begin_dials(&mut self, step: DiscoveryStep, now: Instant) {
-        self.dialling = Dialling::Everywhere;
         if step == DiscoveryStep::DialFirst {
             self.was_answered = false;
             self.had_path = false;
             self.is_undecided = false;
             self.dialling = Dialling::FirstUntil(now + limits::NEXT_HOST_ADDRESS_AFTER);
+        } else {
+            self.dialling = Dialling::Everywhere;
         }
     }
 
@@ -227,14 +236,14 @@ impl Discovery {
         let Some(position) = self.dials.iter().position(|&dial| dial == id) else { return };
         self.dials.remove(position);
         match end {
-            DialEnd::Gone(Failure::NotOpened { answered }) => self.was_answered |= answered,
+            DialEnd::Gone(Failure::NotOpened { answered: true }) => self.was_answered = true,
             DialEnd::Gone(Failure::BrokenOff) => {
                 self.was_answered = true;
                 self.had_path = true;
             }
             DialEnd::MetGuest | DialEnd::Gone(Failure::OfferLost) => self.is_undecided = true,
             DialEnd::Refused(ending) => self.refusal = Some(ending),
-            DialEnd::MetRemoved => {}
+            DialEnd::MetRemoved | DialEnd::Gone(Failure::NotOpened { answered: false }) => {}
         }
     }
 
@@ -243,26 +252,36 @@ impl Discovery {
         core::mem::take(&mut self.dials)
     }
 
-    /// Ends a sweep in which every dial failed, and returns what follows.
+    /// Ends a sweep in which every dial failed, schedules the next sweep, and returns what this player should do.
     pub(super) fn conclude(
         &mut self,
         now: Instant,
         searcher: Searcher,
         is_server_open: bool,
     ) -> Conclusion {
-        let may_claim = searcher != Searcher::Newcomer;
+        // Without the server, a failed dial does not show that its address is free.
         self.found_nobody = !self.was_answered && !self.is_undecided && is_server_open;
-        let is_absent = self.found_nobody && !may_claim;
-        let pause = if is_absent { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
-        self.dialling = Dialling::From(now + pause);
-        let refusal = self.refusal.take().filter(|&refusal| self.is_final(refusal, searcher));
         self.answered_sweeps = if self.was_answered { self.answered_sweeps + 1 } else { 0 };
-        let sweeps =
+
+        // Rule 1: a mere newcomer never claims, so in an empty room it waits for a host.
+        let may_claim = searcher != Searcher::Newcomer;
+        let waits_for_host = self.found_nobody && !may_claim;
+        let pause = if waits_for_host { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
+        self.dialling = Dialling::From(now + pause);
+
+        // A refusal counts only for the sweep in which it arrived.
+        let refusal = self.refusal.take();
+        if let Some(ending) = refusal
+            && self.is_final(ending, searcher)
+        {
+            return Conclusion::End(ending);
+        }
+
+        let max_sweeps =
             if self.had_path { limits::BROKEN_OFF_SWEEPS } else { limits::NO_ROUTE_SWEEPS };
-        let has_no_route = self.answered_sweeps >= sweeps && searcher != Searcher::Member;
-        if let Some(ending) = refusal.or(has_no_route.then_some(Ending::NoRoute)) {
-            Conclusion::End(ending)
-        } else if may_claim && self.found_nobody && self.line.is_empty() {
+        if self.answered_sweeps >= max_sweeps && searcher != Searcher::Member {
+            Conclusion::End(Ending::NoRoute)
+        } else if may_claim && self.found_nobody && self.succession.is_empty() {
             Conclusion::Claim
         } else {
             Conclusion::TryAgain
@@ -277,7 +296,7 @@ impl Discovery {
     fn is_final(&self, refusal: Ending, searcher: Searcher) -> bool {
         match refusal {
             _ if searcher == Searcher::Newcomer => true,
-            Ending::Version { theirs } => theirs > PROTOCOL_VERSION && self.line.len() <= 1,
+            Ending::Version { theirs } => theirs > PROTOCOL_VERSION && self.succession.len() <= 1,
             _ => searcher != Searcher::Member,
         }
     }

@@ -11,7 +11,7 @@ use super::context::Context;
 use crate::limits;
 use crate::outbox::Outbox;
 
-/// The players to whom a host would give its place.
+/// The election's state while this player hosts.
 #[derive(Clone, Debug)]
 pub(super) struct Hosting {
     /// The former host, whose place this player took because it was lost.
@@ -30,12 +30,13 @@ impl Hosting {
         Self { former, asked: None, ask_at: None, beacon_at: None, contests: Contests::default() }
     }
 
-    /// Whether `player` may take over: this host has asked it to, or it is the former host.
+    /// Rule 5: whether `player` may take over even from an incumbent, because it was asked to or is the former host.
     pub(super) fn yields_to(&self, player: PlayerId) -> bool {
-        [self.asked, self.former.map(|it| it.replica.player)].contains(&Some(player))
+        self.asked == Some(player)
+            || self.former.is_some_and(|former| former.replica.player == player)
     }
 
-    /// Asks a connected player to host.
+    /// Rule 6: asks a player to host. Does nothing if the player is not connected, or is a display.
     pub(super) fn ask(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
         if let Some(link) = context.peers.with_player(player)
             && !context.state.is_display(player)
@@ -45,47 +46,75 @@ impl Hosting {
         }
     }
 
-    /// Returns the successor if it is relayed and a beacon is due. An only guest needs no beacons, because nobody could
-    /// confirm its [suspicion](super::suspicion).
-    pub(super) fn take_beacon(&mut self, context: &Context, out: &mut Outbox) -> Option<PlayerId> {
+    /// If a beacon is due, schedules the next one, and returns the successor to send it to.
+    pub(super) fn poll_beacon(&mut self, context: &Context, out: &mut Outbox) -> Option<PlayerId> {
         let successor = context.presence().successor(context.me.player)?;
         let link = context.peers.with_player(successor)?;
-        if !context.peers.is_relayed(link) || context.presence().players().len() <= 2 {
+        // Only a relayed successor needs beacons, and only if another guest could confirm its suspicion.
+        if !context.peers.is_relayed(link) || !context.has_several_guests() {
             return None;
         }
-        let pending = self.beacon_at.filter(|&at| at > context.now);
-        out.wake_at(
-            *self.beacon_at.insert(pending.unwrap_or(context.now + limits::BEACON_INTERVAL)),
-        );
-        pending.is_none().then_some(successor)
+        if let Some(at) = self.beacon_at
+            && at > context.now
+        {
+            out.wake_at(at);
+            return None;
+        }
+
+        let next_beacon = context.now + limits::BEACON_INTERVAL;
+        self.beacon_at = Some(next_beacon);
+        out.wake_at(next_beacon);
+        Some(successor)
     }
 
-    /// Unless the application is urgent, asks a better host to take over: the former host if it was away only briefly,
-    /// or any player if this host is a display, which has no buttons. The request is repeated, because a new arrival
-    /// ignores it.
+    /// Rule 6: asks a [better host](better_host) to take over, unless the application is urgent.
     pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) {
         let now = context.now;
-        let returned = self
-            .former
-            .filter(|former| context.peers.iter().any(|(_, it)| former.is_back(it.replica(), now)));
+        let is_back = |former: &FormerHost| {
+            context.peers.iter().any(|(_, peer)| former.is_back(peer.replica(), now))
+        };
+        let returned = self.former.filter(is_back);
         if context.conditions.is_urgent {
-            // The former host gets its place back once the urgency is over, however long that takes.
-            let until = now + limits::HAND_BACK_TIME;
-            self.former = returned
-                .map(|it| FormerHost { until, same_page_until: until, ..it })
-                .or(self.former);
+            // A former host that has returned gets its place back once the urgency is over, however long that takes.
+            if let Some(former) = returned {
+                let deadline = now + limits::HAND_BACK_TIME;
+                self.former = Some(FormerHost {
+                    reloaded_until: deadline,
+                    same_page_until: deadline,
+                    ..former
+                });
+            }
             return;
         }
-        let is_display = |player| context.state.is_display(player);
-        let mut players = context.presence().players().iter().copied();
-        let anybody = players.find(|&player| is_display(context.me.player) && !is_display(player));
-        let returned = returned.map(|it| it.replica.player).filter(|&player| !is_display(player));
-        let Some(heir) = returned.or(anybody) else { return };
-        let ask_at = self.ask_at.filter(|&at| at > now);
-        out.wake_at(*self.ask_at.insert(ask_at.unwrap_or(now + limits::HAND_BACK_INTERVAL)));
-        if ask_at.is_none() {
-            self.ask(heir, context, out);
+
+        let Some(next_host) = better_host(returned, context) else { return };
+        if let Some(at) = self.ask_at
+            && at > now
+        {
+            out.wake_at(at);
+            return;
         }
+
+        // The request is repeated, because a guest ignores it until its clock is synchronised.
+        let next_request = now + limits::HAND_BACK_INTERVAL;
+        self.ask_at = Some(next_request);
+        out.wake_at(next_request);
+        self.ask(next_host, context, out);
+    }
+}
+
+/// The player that should host instead of this one: the former host if it has `returned` in time, or the first in the
+/// line of succession if this host is a display. A display has no buttons, so it is never the better host.
+fn better_host(returned: Option<FormerHost>, context: &Context) -> Option<PlayerId> {
+    let is_display = |player| context.state.is_display(player);
+    if let Some(former) = returned
+        && !is_display(former.replica.player)
+    {
+        Some(former.replica.player)
+    } else if is_display(context.me.player) {
+        context.presence().players().iter().copied().find(|&player| !is_display(player))
+    } else {
+        None
     }
 }
 
@@ -94,7 +123,7 @@ impl Hosting {
 pub(super) struct FormerHost {
     replica: Replica,
     /// The deadline for its return if its page was reloaded.
-    until: Instant,
+    reloaded_until: Instant,
     /// The deadline for its return if its page was not reloaded.
     same_page_until: Instant,
 }
@@ -107,16 +136,21 @@ impl FormerHost {
         relieved_by: Option<(Replica, Instant)>,
         now: Instant,
     ) -> Self {
-        let has_failed_before =
-            relieved_by.is_some_and(|(it, at)| it == replica && at + limits::HAND_BACK_PAUSE > now);
+        let has_failed_before = relieved_by
+            .is_some_and(|(host, at)| host == replica && at + limits::HAND_BACK_PAUSE > now);
         let absence = if has_failed_before { Duration::ZERO } else { limits::SHORT_ABSENCE };
-        Self { replica, until: now + limits::HAND_BACK_TIME, same_page_until: now + absence }
+        Self {
+            replica,
+            reloaded_until: now + limits::HAND_BACK_TIME,
+            same_page_until: now + absence,
+        }
     }
 
-    /// Whether `it` is the former host, and has returned in time.
-    pub(super) fn is_back(&self, it: Replica, now: Instant) -> bool {
-        let is_later =
-            it.player == self.replica.player && it.incarnation > self.replica.incarnation;
-        (is_later && now < self.until) || (it == self.replica && now < self.same_page_until)
+    /// Whether `peer` is the former host, and has returned in time.
+    pub(super) fn is_back(&self, peer: Replica, now: Instant) -> bool {
+        let is_reloaded =
+            peer.player == self.replica.player && peer.incarnation > self.replica.incarnation;
+        let is_same_page = peer == self.replica;
+        (is_reloaded && now < self.reloaded_until) || (is_same_page && now < self.same_page_until)
     }
 }

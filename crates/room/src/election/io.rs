@@ -1,12 +1,13 @@
-//! What the election takes in, and what it returns.
+//! The inputs and the events of the election.
 
-use protocol::id::{Address, PlayerId, Replica};
+use protocol::id::{Address, PlayerId};
 use protocol::peer::Refusal;
 use protocol::stage::{Claim, Term};
 
 use super::case::Via;
 use crate::connections::Failure;
 use crate::input::LinkId;
+use crate::peers::LostPeer;
 use crate::status::Ending;
 
 /// Something that has happened.
@@ -53,8 +54,8 @@ pub(crate) enum Input {
 pub(crate) struct Lost {
     pub(crate) link: LinkId,
     pub(crate) failure: Failure,
-    /// The link's peer, and whether the peer said goodbye.
-    pub(crate) peer: Option<(Replica, bool)>,
+    /// `None` if the link was never established.
+    pub(crate) peer: Option<LostPeer>,
 }
 
 /// What the rest of the session must do, in this order.
@@ -63,11 +64,11 @@ pub(crate) enum Event {
     BecameHost(Term),
     BecameGuest(LinkId),
     SteppedDown,
-    /// Another's claim is the highest from now on.
+    /// Another player's claim is the highest from now on.
     Learned(Claim),
     /// This host goes on in a higher term.
     Outbid(Term),
-    /// The host is another one from now on.
+    /// The host has changed to this player.
     HostChanged(PlayerId),
     /// The host was lost without a goodbye, and may come back.
     HostVanished(PlayerId),
@@ -87,7 +88,7 @@ pub(crate) enum Event {
     Close(LinkId),
     /// Tell a peer that this player does not host, and close its link.
     Dismiss(LinkId),
-    /// Refuse a claim that its sender can't have.
+    /// Refuse a claim whose term number is implausibly high.
     Refuse(LinkId),
     End(Ending),
 }

@@ -1,4 +1,4 @@
-//! Whose refusal may end this session.
+//! Decides whether a peer's refusal ends this session.
 
 use protocol::peer::Refusal;
 
@@ -7,15 +7,8 @@ use crate::input::LinkId;
 use crate::role::Role;
 use crate::status::Ending;
 
-/// The ending that a refusal causes, or `None` if its sender has no authority to end this session. These peers have it:
-///
-/// - the host;
-/// - while this player looks for the host: the peer at an address where it has dialled the host, if
-///   the refusal answers this player's hello, and the peer has proved who it is;
-/// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says that this
-///   player was removed. So is a member that also hosts, unless this player is the incumbent. If such a member says
-///   that the invitation was replaced, it is believed only while nobody else is connected: its own invitation may be
-///   the replaced one, without its knowledge.
+/// The ending that a refusal on link `id` causes, or `None` if it only closes that link. Only a peer that has proved
+/// who it is can have the authority to end this session.
 pub(super) fn ending(
     refusal: Refusal,
     id: LinkId,
@@ -23,24 +16,34 @@ pub(super) fn ending(
     is_incumbent: bool,
     context: &Context,
 ) -> Option<Ending> {
-    let (link, peer) = context.connections.get(id).zip(context.peers.get(id))?;
+    let link = context.connections.get(id)?;
+    let peer = context.peers.get(id)?;
     let has_authority = match role {
         Role::Guest(host_link) => host_link == id,
+        // From anybody but this player's host, a refusal counts only as the answer to this player's hello.
         _ if peer.has_answered() => false,
+        // A searching player believes the peer that it has dialled at a host address, or at the known host's address.
         Role::Neither => {
             let host = context.state.host_term().map(|term| term.host.player);
-            link.is_offerer() && link.address().player().is_none_or(|it| Some(it) == host)
+            link.is_offerer() && link.address().player().is_none_or(|dialled| Some(dialled) == host)
         }
         Role::Host => match refusal {
+            // A former host of this player may have removed it.
             Refusal::Removed if context.membership.has_followed(peer.player()) => true,
+            // Otherwise only a rival counts: a member that hosts too.
             _ if !peer.said_it_hosts() => false,
             Refusal::Removed => !is_incumbent,
+            // The rival's own invitation may be the replaced one, without its knowledge. So this host gives up only if
+            // nobody else is connected.
             Refusal::Uninvited => !context.peers.has_any_besides(peer.player()),
             _ => false,
         },
     };
+    if !has_authority {
+        return None;
+    }
+
     match refusal {
-        _ if !has_authority => None,
         Refusal::Version { ours: theirs } => Some(Ending::Version { theirs }),
         Refusal::Removed => Some(Ending::Removed),
         Refusal::Full => Some(Ending::Full),

@@ -12,62 +12,85 @@ use crate::limits;
 use crate::outbox::Outbox;
 use crate::peers::Peer;
 
-/// The last attempt at a standby link: the dialled player, the backoff, and the time at which the backoff ends.
+/// The backoff between a guest's attempts at a standby link.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Standby(Option<(PlayerId, Duration, Instant)>);
+pub(super) struct Standby {
+    /// `None` before the first attempt, and once the successor has accepted a link.
+    last_attempt: Option<Attempt>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Attempt {
+    player: PlayerId,
+    backoff: Duration,
+    retry_at: Instant,
+}
 
 impl Standby {
-    /// Returns the links that this side has offered and that serve no purpose any more, and the address to dial.
+    /// Maintains the standby link. Returns the links to close, which this guest has dialled and no longer needs, and
+    /// the successor's address if it should be dialled now.
     pub(super) fn advance(
         &mut self,
         host_link: LinkId,
         context: &Context,
         out: &mut Outbox,
     ) -> (Vec<LinkId>, Option<Address>) {
-        let mut unused = Vec::new();
-        if context.peers.has_refusals(host_link)
-            && context.conditions.is_urgent
-            && context
-                .connections
-                .iter()
-                .any(|(id, it)| id != host_link && it.is_offerer() && !it.is_attempt())
-        {
-            // The host has lied. It would name another successor as soon as the present one leaves it.
-            return (unused, None);
+        let has_standby_link = || {
+            let mut links = context.connections.iter();
+            links.any(|(id, link)| id != host_link && link.is_offerer() && !link.is_attempt())
+        };
+        let host_has_lied = context.peers.has_refusals(host_link);
+        if host_has_lied && context.conditions.is_urgent && has_standby_link() {
+            // Keep the existing link. The host would name another successor as soon as the current one leaves it.
+            return (Vec::new(), None);
         }
+
         let host = context.peers.get(host_link).map(Peer::player);
-        let successor = host.and_then(|host| context.presence().successor(host));
-        let successor = successor.filter(|&player| player != context.me.player);
+        let successor = host
+            .and_then(|host| context.presence().successor(host))
+            .filter(|&player| player != context.me.player);
         let mut is_linked = false;
+        let mut unused = Vec::new();
         for (id, link) in context.connections.iter() {
             let peer = context.peers.get(id);
             let player = peer.map(Peer::player).or(link.address().player());
             if player == host {
-                // A second link to the host is closed once both sides know which one stays.
-            } else if player.is_some() && player == successor {
+                // A second link to the host is left to `Peers::choose_link`.
+                continue;
+            }
+            if player.is_some() && player == successor {
                 is_linked = true;
-                // Until it answers, the successor may refuse the link, and would be dialled again and again.
-                self.0.take_if(|_| peer.is_some_and(Peer::has_answered));
+                // Until it answers, the successor may still refuse the link, so the backoff must not be reset earlier.
+                if peer.is_some_and(Peer::has_answered) {
+                    self.last_attempt = None;
+                }
             } else if link.is_offerer() && link.is_older_than_an_attempt(context.now) {
                 unused.push(id);
             }
         }
-        let may_dial = !is_linked && context.connections.has_server();
-        let dialled =
-            successor.filter(|&player| may_dial && self.take_dial(player, context.now, out));
-        (unused, dialled.map(|player| Address::Player { game: context.room, player }))
+
+        let Some(player) = successor else { return (unused, None) };
+        if is_linked || !context.connections.has_server() {
+            return (unused, None);
+        }
+        let may_dial = self.try_attempt(player, context.now, out);
+        (unused, may_dial.then_some(Address::Player { game: context.room, player }))
     }
 
-    /// Whether `player` may be dialled now; if so, records the attempt. The backoff grows, as there may be no path.
-    fn take_dial(&mut self, player: PlayerId, now: Instant, out: &mut Outbox) -> bool {
-        let last = self.0.filter(|&(dialled, ..)| dialled == player);
-        if let Some((.., at)) = last.filter(|&(.., at)| at > now) {
-            out.wake_at(at);
+    /// Records an attempt to dial `player`, or returns `false` if the backoff is not over yet. The backoff doubles with
+    /// each attempt at the same player, because there may be no path to it.
+    fn try_attempt(&mut self, player: PlayerId, now: Instant, out: &mut Outbox) -> bool {
+        let last = self.last_attempt.filter(|attempt| attempt.player == player);
+        if let Some(last) = last
+            && last.retry_at > now
+        {
+            out.wake_at(last.retry_at);
             return false;
         }
-        let (shortest, longest) = limits::STANDBY_RETRY;
-        let pause = last.map_or(shortest, |(_, pause, _)| (pause * 2).min(longest));
-        self.0 = Some((player, pause, now + pause));
+
+        let (min_backoff, max_backoff) = limits::STANDBY_RETRY;
+        let backoff = last.map_or(min_backoff, |last| (last.backoff * 2).min(max_backoff));
+        self.last_attempt = Some(Attempt { player, backoff, retry_at: now + backoff });
         true
     }
 }
@@ -84,8 +107,8 @@ mod tests {
         let mut pause_of = |player| {
             let mut out = Outbox::default();
             assert!(
-                standby.take_dial(player, now, &mut out)
-                    && !standby.take_dial(player, now, &mut out)
+                standby.try_attempt(player, now, &mut out)
+                    && !standby.try_attempt(player, now, &mut out)
             );
             let before = core::mem::replace(&mut now, out.next_wake().unwrap());
             now.saturating_since(before).as_secs()

@@ -1,13 +1,15 @@
-//! How a lost host is noticed within a second.
+//! Rule 3: how the guests detect a lost host within a second.
 //!
-//! A guest gives its host up after two seconds of silence, because pages and networks often stand still
-//! for a moment. While the application is [urgent](crate::Conditions::is_urgent), that is too long.
-//! Two guests that both hear nothing know more than one: the
-//! successor, who pings the host most often, asks the others when an answer is overdue. Each of them sends the
-//! host several pings, and confirms the suspicion if none is answered. The successor takes over as soon as it
-//! suspects the host and one of them has confirmed that. A path that died, or a page
-//! that stood still itself, concerns one guest only, so it does not change the host. Each guest waits as long as
-//! its own path to the host needs.
+//! Normally a guest gives up on its host only after two seconds of silence, because pages and networks often stall for
+//! a moment. While the application is [urgent](crate::Conditions::is_urgent), that is too long, so two guests decide
+//! together:
+//!
+//! 1. The successor pings the host most often. When a pong is overdue, it asks the other guests, its *witnesses*.
+//! 2. Each witness sends the host several pings, and confirms the suspicion if none is answered.
+//! 3. The successor takes over as soon as it suspects the host and one witness has confirmed that.
+//!
+//! A dead path or a stalled page affects only one guest, so it does not change the host. Each guest adapts its wait to
+//! the round trip of its own path to the host.
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
@@ -15,7 +17,7 @@
 //! Through the server's relay, witnesses prove little: when the host's socket stalls, all of them hear nothing. So the
 //! host sends a relayed successor *beacons* on three quiet sockets, which hardly ever stall together. When these stop
 //! too, the successor's own socket may be the one that stalls. So it sends itself an *echo* through the server, and
-//! asks the others only when that has come back without a beacon before it. A relayed link has a long time-out, so its
+//! asks the others only when that has come back without a beacon before it. A relayed link has a long timeout, so its
 //! guest watches the host at all times.
 //!
 //! When the successor opens a new socket to the server, it restarts the wait for beacons, because beacons may have been
@@ -50,7 +52,7 @@ pub(super) struct Suspicion {
     next_question: Instant,
     /// When the successor's question last made this guest ping a host that was not silent.
     probed_at: Option<Instant>,
-    /// When the last beacon came. Anybody may send one, so it never extends the link's time-out.
+    /// When the last beacon came. Anybody may send one, so it never extends the link's timeout.
     beacon_at: Instant,
     /// When the last echo came.
     echo_at: Instant,
@@ -59,32 +61,37 @@ pub(super) struct Suspicion {
 /// What follows from another guest's suspicion.
 pub(super) enum Finding {
     HostLost,
-    /// The host is to be pinged at once.
+    /// This guest should ping the host at once.
     Doubt,
 }
 
 impl Suspicion {
-    /// How often a guest pings a link's peer. While the host is silent, the guest tests its other links more often.
+    /// How often this guest pings the peer of `link`.
     pub(super) fn pace(&self, link: LinkId, host_link: LinkId, context: &Context) -> PingPace {
         let host = context.peers.get(host_link).map(Peer::liveness);
         let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= context.now);
         if link != host_link {
-            let is_silent = host.is_some_and(|host| is_past(host.suspicious_from()))
-                && !context.peers.is_relayed(link);
-            PingPace::WhenQuiet(if is_silent { limits::PING_RETRY } else { limits::STANDBY_QUIET })
-        } else if !context.knows_time() {
+            // A standby link may be needed soon if the host is suspected, so a direct one is then tested more often.
+            let is_host_suspected = host.is_some_and(|host| is_past(host.suspicious_from()));
+            if is_host_suspected && !context.peers.is_relayed(link) {
+                return PingPace::WhenQuiet(limits::PING_RETRY);
+            }
+            return PingPace::WhenQuiet(limits::STANDBY_QUIET);
+        }
+
+        let was_asked = self.asked_by.is_some();
+        if !context.knows_time() {
             PingPace::ClockBurst
-        } else if !context.conditions.is_urgent && self.asked_by.is_none() {
+        } else if !context.conditions.is_urgent && !was_asked {
             PingPace::Clock
         } else if is_successor(context) {
-            let is_only_guest = context.presence().players().len() <= 2;
-            PingPace::Watch(if is_only_guest {
-                limits::LONE_WATCH_QUIET
+            if context.has_several_guests() {
+                PingPace::Watch(limits::WATCH_QUIET)
             } else {
-                limits::WATCH_QUIET
-            })
-        } else if self.asked_by.is_some() || host.is_some_and(|host| is_past(host.overdue_from())) {
-            // If an answer is overdue, the successor's question may still be on its way.
+                PingPace::Watch(limits::LONE_WATCH_QUIET)
+            }
+        } else if was_asked || host.is_some_and(|host| is_past(host.overdue_from())) {
+            // An overdue pong is reason enough to start confirming: the successor's question may be on its way.
             PingPace::Confirm
         } else {
             PingPace::Clock
@@ -95,13 +102,14 @@ impl Suspicion {
         self.beacon_at = now;
     }
 
-    /// An echo has come, so the successor may ask at once.
+    /// Records an echo, and lets the successor ask its witnesses at once.
     pub(super) const fn record_echo(&mut self, now: Instant) {
         self.echo_at = now;
         self.next_question = now;
     }
 
-    /// Tells the others that the host is silent. The successor asks all of them, and they answer it.
+    /// Reports a silent host when that is due: the successor asks the other guests, and a guest that was asked
+    /// confirms. Returns [`Event::Echo`] if the successor must test its own socket first.
     pub(super) fn advance(
         &mut self,
         host_link: LinkId,
@@ -111,19 +119,28 @@ impl Suspicion {
         let host = context.peers.get(host_link)?.liveness();
         let term = context.state.host_term()?;
         if host.silent_since().is_none() {
+            // The host is there, so there is nothing to confirm.
             self.asked_by = None;
-        } else if is_successor(context) {
+            return None;
+        }
+        if is_successor(context) {
             return self.ask(term, host_link, host, context, out);
-        } else if self.asked_by.is_some()
-            && is_due(host.confirmed_from(), context.now, out)
-            && let Some(link) = self.asked_by.take().filter(|&it| context.peers.get(it).is_some())
+        }
+
+        if let Some(asker) = self.asked_by
+            && is_due_or_schedule(host.confirmed_from(), context.now, out)
         {
-            out.send_live(link, &Message::Suspect(term));
+            self.asked_by = None;
+            let is_still_linked = context.peers.get(asker).is_some();
+            if is_still_linked {
+                out.send_live(asker, &Message::Suspect(term));
+            }
         }
         None
     }
 
-    /// As the successor of a silent host: asks the other guests if that is due, or first asks for an echo.
+    /// As the successor of a silent host: asks the other guests to confirm the silence, if a question is due. Returns
+    /// [`Event::Echo`] instead if this guest's own socket may be the cause of the silence.
     fn ask(
         &mut self,
         term: Term,
@@ -132,22 +149,26 @@ impl Suspicion {
         context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
-        let (due, interval) = if host.is_relayed() {
-            (self.long_silence_from(host), limits::PING_RETRY)
-        } else {
-            (host.overdue_from(), limits::WATCH_RETRY)
-        };
-        let due = due.map(|at| at.max(self.next_question));
-        if !is_watched(host_link, context) || !is_due(due, context.now, out) {
+        if !is_watched(host_link, context) {
             return None;
         }
+        let suspected_from =
+            if host.is_relayed() { self.long_silence_from(host) } else { host.overdue_from() };
+        let ask_at = suspected_from.map(|at| at.max(self.next_question));
+        if !is_due_or_schedule(ask_at, context.now, out) {
+            return None;
+        }
+
+        let interval = if host.is_relayed() { limits::PING_RETRY } else { limits::WATCH_RETRY };
         self.next_question = context.now + interval;
         out.wake_at(self.next_question);
+
         let is_certain = self.is_certain(host, context.now);
         if host.is_relayed() && !is_certain {
             return Some(Event::Echo);
         }
         for (link, peer) in context.peers.iter() {
+            // The confirmation of a relayed witness counts only once this guest is certain itself.
             if link != host_link && (is_certain || !peer.liveness().is_relayed()) {
                 out.send_live(link, &Message::Suspect(term));
             }
@@ -158,12 +179,12 @@ impl Suspicion {
     /// As the successor: the time from which packet loss can hardly explain the host's silence.
     fn long_silence_from(&self, host: &Liveness) -> Option<Instant> {
         let confirmed = host.confirmed_from()?;
-        let last_sign = host.heard_at().max(self.beacon_at);
-        Some(if host.is_relayed() {
-            confirmed.max(last_sign + limits::BEACON_TIMEOUT)
-        } else {
-            confirmed
-        })
+        if !host.is_relayed() {
+            return Some(confirmed);
+        }
+        // On the relay, the beacons must have stopped too.
+        let last_sign_of_life = host.heard_at().max(self.beacon_at);
+        Some(confirmed.max(last_sign_of_life + limits::BEACON_TIMEOUT))
     }
 
     /// As the successor: whether its own evidence is so strong that a relayed witness is enough. On the relay it knows
@@ -173,7 +194,8 @@ impl Suspicion {
         self.long_silence_from(host).is_some_and(|at| at <= known_until)
     }
 
-    /// Another guest hears nothing of the host with this term, or the successor asks.
+    /// Handles a peer's message that the host of `term` is silent. The successor takes the message as a confirmation,
+    /// and any other guest as a question.
     pub(super) fn receive(
         &mut self,
         link: LinkId,
@@ -181,55 +203,67 @@ impl Suspicion {
         host_link: LinkId,
         context: &Context,
     ) -> Option<Finding> {
-        if context.state.host_term() != Some(term) || host_link == link {
+        let is_about_current_host = context.state.host_term() == Some(term);
+        if !is_about_current_host || link == host_link {
             return None;
         }
         let host = context.peers.get(host_link)?.liveness();
+
         if is_successor(context) {
-            let may_stall = host.is_relayed() || context.peers.is_relayed(link);
-            let is_lost = if may_stall {
+            // A stalled relay looks like a lost host, so the successor then needs stronger evidence of its own.
+            let involves_relay = host.is_relayed() || context.peers.is_relayed(link);
+            let is_lost = if involves_relay {
                 self.is_certain(host, context.now)
             } else {
-                host.suspicious_from()? <= context.now
+                host.suspicious_from().is_some_and(|at| at <= context.now)
             };
             return is_lost.then_some(Finding::HostLost);
         }
+
+        // `advance` answers the question once this guest's own pings confirm the silence.
         self.asked_by = Some(link);
+        let is_already_pinging = host.silent_since().is_some();
         // If each question led to a ping, another guest could make this one flood the host.
-        let is_due = self.probed_at.is_none_or(|at| at + limits::WATCH_QUIET <= context.now);
-        (host.silent_since().is_none() && is_due).then(|| {
-            self.probed_at = Some(context.now);
-            Finding::Doubt
-        })
+        let may_probe = self.probed_at.is_none_or(|at| at + limits::WATCH_QUIET <= context.now);
+        if is_already_pinging || !may_probe {
+            return None;
+        }
+        self.probed_at = Some(context.now);
+        Some(Finding::Doubt)
     }
 }
 
-/// The deferred claims that are now due: the successor's claim as soon as a [watched](is_watched) host is silent or has
-/// lied, and any member's claim once the host is lost.
+/// Rule 2: returns the deferred claims that are now due: the successor's claim as soon as a [watched](is_watched) host
+/// is silent or has lied, and any member's claim once the host is lost.
 pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
-    let (host, has_lied) = match role {
-        Role::Guest(link) if is_watched(link, context) => {
-            (context.peers.get(link), context.peers.has_refusals(link))
-        }
+    let host_link = match role {
+        Role::Guest(link) if is_watched(link, context) => Some(link),
         Role::Guest(_) | Role::Host => return Vec::new(),
-        Role::Neither => (None, false),
+        Role::Neither => None,
     };
-    let trusted = if has_lied { None } else { host };
-    let Some(due) = trusted.map_or(Some(context.now), |it| it.liveness().suspicious_from()) else {
+    let host = host_link.and_then(|link| context.peers.get(link));
+    let has_lied = host_link.is_some_and(|link| context.peers.has_refusals(link));
+    let due = match host {
+        Some(host) if !has_lied => host.liveness().suspicious_from(),
+        _ => Some(context.now),
+    };
+    if due.is_none() {
+        // This guest still hears its host.
         return Vec::new();
-    };
+    }
+
     let mut claims = Vec::new();
     for (link, peer) in context.peers.iter().filter(|(_, peer)| peer.claims_to_host()) {
         // A host that has lied may have named another successor since this player made its standby link.
-        let is_next = |host: &Peer| {
+        let is_successor_of = |host: &Peer| {
             context.presence().successor(host.player()) == Some(peer.player())
                 || (has_lied && context.connections.get(link).is_some_and(Link::is_offerer))
         };
-        let claim = peer.claim().filter(|claim| Some(claim.term) > context.state.host_term());
-        if let Some(claim) = claim
+        if let Some(claim) = peer.claim()
+            && Some(claim.term) > context.state.host_term()
             && context.state.is_member(peer.player())
-            && host.is_none_or(is_next)
-            && is_due(Some(due), context.now, out)
+            && host.is_none_or(is_successor_of)
+            && is_due_or_schedule(due, context.now, out)
         {
             claims.push((link, claim));
         }
@@ -237,19 +271,20 @@ pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec
     claims
 }
 
-/// Whether the time-out of the link to the host is too long to wait for: while the application is urgent, and on
-/// the relay.
+/// Whether the guests watch the host, because the link's timeout is too long to wait for. They do so while the
+/// application is urgent, and on the relay.
 fn is_watched(host_link: LinkId, context: &Context) -> bool {
     context.conditions.is_urgent || context.peers.is_relayed(host_link)
 }
 
-/// Whether a time has come. If it is still to come, the session is woken then.
-fn is_due(at: Option<Instant>, now: Instant, out: &mut Outbox) -> bool {
+/// Returns whether `at` has been reached, and schedules a wake-up if it is in the future. `None` is never due.
+fn is_due_or_schedule(at: Option<Instant>, now: Instant, out: &mut Outbox) -> bool {
     let Some(at) = at else { return false };
     if at > now {
         out.wake_at(at);
+        return false;
     }
-    at <= now
+    true
 }
 
 /// Whether this guest takes over if the host is lost.

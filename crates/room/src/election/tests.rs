@@ -156,7 +156,7 @@ fn a_host_that_steps_down_tells_everybody_and_searches_if_it_has_no_link_to_the_
     let claim = claim(term(5, 2));
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Hello));
     assert_eq!(events[1..], [Event::HostChanged(player(2)), Event::SteppedDown, Event::Tell(link)]);
-    assert_eq!(election.search().map(Discovery::line), Some(&[player(0)][..]));
+    assert_eq!(election.search().map(Discovery::succession), Some(&[player(0)][..]));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! A peer has proved who it is. This file decides whether its link stays, and whether a host lets it in.
+//! Decides whether a peer that has finished its handshake keeps its link, and whether a host makes it a member.
 
 use alloc::vec::Vec;
 
@@ -54,10 +54,13 @@ impl Membership {
             }
             return Err(RefusalReason::Removed);
         }
+
         let was_member = context.state.is_member(player);
         let is_known = was_member || is_invited;
-        let is_outdated =
-            context.conditions.required_feature.is_some_and(|it| !hello.features().contains(it));
+        let is_outdated = context
+            .conditions
+            .required_feature
+            .is_some_and(|feature| !hello.features().contains(feature));
         let reception = match context.role {
             Role::Host if is_outdated => Reception::Refused(RefusalReason::Outdated),
             Role::Neither if !is_known => Reception::Stranger,
@@ -67,7 +70,8 @@ impl Membership {
         Ok(Arrival { was_member, code, reception })
     }
 
-    /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
+    /// As the host: decides whether a peer may join. Returns the delta that makes it a member, or `None` if it already
+    /// is one.
     pub(crate) fn enrol(
         &self,
         peer: &Peer,

@@ -9,7 +9,7 @@ use protocol::time::Instant;
 
 use crate::limits;
 
-/// Whom a host has lost, and for whom it waits.
+/// The players that a host has lost, and those that it currently waits for.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Awaited {
     /// The players who were lost without a goodbye.
@@ -30,16 +30,22 @@ impl Awaited {
         }
     }
 
-    /// Somebody has found this host, which was alone. The others whom it had lost may come back too.
+    /// Starts a new wait, for the lost players and for those of the previous wait. A host that was alone calls this
+    /// when somebody finds it, because the others may then come back too.
     pub(super) fn wait_for_lost(&mut self, now: Instant) {
-        core::mem::take(&mut self.players).into_iter().for_each(|it| self.record_loss(it));
-        *self = Self::new(core::mem::take(&mut self.lost), now);
+        for player in core::mem::take(&mut self.players) {
+            self.record_loss(player);
+        }
+        let lost = core::mem::take(&mut self.lost);
+        *self = Self::new(lost, now);
     }
 
+    /// Extends the wait by a span in which this page was stalled.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.until = self.until + span;
     }
 
+    /// The awaited players and the end of the wait, or `None` once the wait is over.
     pub(super) fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
         (self.until > now).then_some((&self.players, self.until))
     }

@@ -82,35 +82,37 @@ impl Presence {
     }
 
     /// Cancels the pending announcement that a player has left. Returns whether there was one.
-    fn take_back(&mut self, player: PlayerId) -> bool {
+    fn cancel_departure(&mut self, player: PlayerId) -> bool {
         let before = self.departures.len();
         self.departures.retain(|&(departed, _)| departed != player);
         self.departures.len() < before
     }
 
-    /// The next player whose departure is to be announced.
+    /// Removes and returns a player whose departure is due to be announced.
     fn take_departure(&mut self, now: Instant) -> Option<PlayerId> {
         let position = self.departures.iter().position(|&(_, at)| at <= now)?;
-        Some(self.departures.remove(position).0)
+        let (player, _) = self.departures.remove(position);
+        Some(player)
     }
 }
 
 impl Membership {
-    /// A player says that it leaves.
+    /// Records that a player has left on purpose. The list holds only members, each once, which bounds its size.
     pub(crate) fn record_goodbye(&mut self, player: PlayerId, state: &RoomState) {
         self.presence.goodbyes.retain(|&other| other != player);
         self.presence.goodbyes.push(player);
         self.presence.goodbyes.retain(|&player| state.is_member(player));
     }
 
-    /// A player has made a new link, so its goodbye no longer holds. The list of connected players may never have
-    /// lacked that player, if this page had no host meanwhile.
+    /// Forgets the goodbye of a player that has made a new link. `set_presence` may not notice the return: if this page
+    /// had no host meanwhile, the player never left the list of connected players.
     pub(crate) fn record_return(&mut self, player: PlayerId) {
         self.presence.goodbyes.retain(|&other| other != player);
     }
 
-    /// As the host: counts who is connected. Returns `None` if that has not changed.
-    pub(crate) fn count_presence(
+    /// As the host: rebuilds the list of connected players from the links. Returns who came and left, or `None` if the
+    /// list has not changed.
+    pub(crate) fn refresh_presence(
         &mut self,
         context: &Context,
         out: &mut Outbox,
@@ -118,25 +120,29 @@ impl Membership {
         if !context.role.is_host() {
             return None;
         }
+
         let is_connected =
-            |&it: &PlayerId| it == self.me || context.peers.with_player(it).is_some();
-        let (mut players, displays): (Vec<_>, Vec<_>) = (context.state.members().into_iter())
-            .filter(is_connected)
-            .partition(|&player| !context.state.is_display(player));
+            |&player: &PlayerId| player == self.me || context.peers.with_player(player).is_some();
+        let connected = context.state.members().into_iter().filter(is_connected);
+        let (mut players, displays): (Vec<_>, Vec<_>) =
+            connected.partition(|&player| !context.state.is_display(player));
         // The list is also the line of succession, so displays come last.
         players.extend(displays);
         if players == self.presence.players {
             return None;
         }
-        if self.presence.is_alone(self.me) {
+
+        let was_alone = self.presence.is_alone(self.me);
+        if was_alone {
             self.awaited.wait_for_lost(context.now);
             // If this host reloaded from a save in which it was alone, it would not look for its successor.
             out.saving.save_at_once();
         }
-        Some(self.set_presence(players, context, out))
+        let turnover = self.set_presence(players, context, out);
+        Some(turnover)
     }
 
-    /// As the host: who is connected, and how well.
+    /// As the host: the connected players with their round trips, as they are reported to the guests.
     pub(crate) fn report(&self, context: &Context) -> Vec<Present> {
         let present = |&player: &PlayerId| {
             let round_trip_ms = self.round_trip(player, context.role, context.peers).map(in_millis);
@@ -145,7 +151,7 @@ impl Membership {
         self.presence.players.iter().map(present).collect()
     }
 
-    /// As a guest: takes the host's report.
+    /// As a guest: adopts the host's list of connected players. Returns who came and left.
     pub(crate) fn receive_report(
         &mut self,
         report: &[Present],
@@ -163,11 +169,11 @@ impl Membership {
         role: Role,
         peers: &Peers,
     ) -> Option<Duration> {
-        let link = match role.host_link() {
-            Some(host_link) if player == self.me => host_link,
-            Some(_) => return self.presence.reported_round_trip(player),
-            None if role.is_host() => peers.with_player(player)?,
-            None => return None,
+        let link = match role {
+            Role::Guest(host_link) if player == self.me => host_link,
+            Role::Guest(_) => return self.presence.reported_round_trip(player),
+            Role::Host => peers.with_player(player)?,
+            Role::Neither => return None,
         };
         peers.get(link)?.liveness().round_trip()
     }
@@ -179,7 +185,9 @@ impl Membership {
                 out.event(Event::Left { name });
             }
         }
-        self.presence.departures.iter().for_each(|&(_, at)| out.wake_at(at));
+        for &(_, announce_at) in &self.presence.departures {
+            out.wake_at(announce_at);
+        }
     }
 
     /// Replaces the list of connected players, and emits events for those who came and left. There are no events if
@@ -195,21 +203,28 @@ impl Membership {
         if before != *after {
             out.saving.mark_unsaved();
         }
-        let came: Vec<PlayerId> = after.iter().copied().filter(|it| !before.contains(it)).collect();
-        let left: Vec<PlayerId> = before.iter().copied().filter(|it| !after.contains(it)).collect();
+        let came: Vec<PlayerId> =
+            after.iter().copied().filter(|player| !before.contains(player)).collect();
+        let left: Vec<PlayerId> =
+            before.iter().copied().filter(|player| !after.contains(player)).collect();
         self.presence.goodbyes.retain(|player| !came.contains(player));
-        if !before.contains(&self.me) {
+        let has_just_arrived = !before.contains(&self.me);
+        if has_just_arrived {
             return Turnover { came, left };
         }
+
         for &player in &came {
-            if !self.presence.take_back(player)
-                && let Some(name) = context.state.announced_name(player)
-            {
+            let has_only_reloaded = self.presence.cancel_departure(player);
+            if !has_only_reloaded && let Some(name) = context.state.announced_name(player) {
                 out.event(Event::Joined { name });
             }
         }
-        let members = left.iter().filter(|&&player| context.state.is_member(player));
-        self.presence.departures.extend(members.map(|&it| (it, context.now + limits::RELOAD_TIME)));
+        // `advance` announces a departure later, unless the player returns first. A removal has its own event.
+        for &player in &left {
+            if context.state.is_member(player) {
+                self.presence.departures.push((player, context.now + limits::RELOAD_TIME));
+            }
+        }
         Turnover { came, left }
     }
 }

@@ -31,7 +31,7 @@ impl Membership {
         claim: Option<Claim>,
         has_guests: bool,
     ) -> Hello {
-        // No other link of this session has this id, and no other session has this secret.
+        // The nonce is unique: no other link of this session has this id, and no other session has this secret.
         let random = hash(Purpose::Nonce, &[&identity.secret.0, &id.0.to_be_bytes()]);
         Hello {
             version: PROTOCOL_VERSION,
@@ -52,9 +52,11 @@ impl Membership {
         &self.profile.profile
     }
 
-    /// The present profile if `delta` has a profile of this player, which may come from an earlier page and replace it.
+    /// Returns this player's current profile if `delta` may have overwritten it, so that the caller can set it again. A
+    /// profile of this player in a peer's delta may come from before a reload.
     pub(crate) fn profile_to_restore(&self, delta: &Delta) -> Option<Profile> {
-        delta.profiles.iter().any(|&(of, _)| of == self.me).then(|| self.profile.profile.clone())
+        let has_own_profile = delta.profiles.iter().any(|&(player, _)| player == self.me);
+        has_own_profile.then(|| self.profile.profile.clone())
     }
 
     /// If the profile has changed, asks the shell to sign it and returns it as a delta.
@@ -69,13 +71,15 @@ impl Membership {
                 self.profile = held;
                 return None;
             }
+            // The higher stamp wins when profiles are merged.
             Some(held) => held.stamp.saturating_add(1),
+            None if self.profile.profile != profile => self.profile.stamp.saturating_add(1),
             // The state has lost the profile, but the other players still have it.
-            None if self.profile.profile == profile && self.profile.signed_by.is_some() => {
-                return None;
-            }
-            None => self.profile.stamp.saturating_add(u32::from(self.profile.profile != profile)),
+            None if self.profile.signed_by.is_some() => return None,
+            // The profile is unchanged, but has never been signed.
+            None => self.profile.stamp,
         };
+
         self.profile = StampedProfile { stamp, profile, signed_by: None };
         out.command(Command::Sign { statement: self.profile.statement(self.me) });
         Some(self.profile_delta())
@@ -95,15 +99,22 @@ impl Membership {
         if Member::statement(self.me) == statement {
             self.request = Some(signed_by);
             // The player who made the room entered itself as a member before its request was signed.
-            let own = context.state.member(self.me).filter(|own| own.request.is_none())?;
-            let members = Vec::from([Member { request: self.request, ..own }]);
-            Some(Delta { members, ..Delta::default() })
-        } else if self.profile.statement(self.me) == statement {
-            self.profile.signed_by = Some(signed_by);
-            Some(self.profile_delta())
-        } else {
-            let removal = self.sign_removal(statement, signed_by)?;
-            context.role.is_host().then_some(removal)
+            if let Some(own) = context.state.member(self.me)
+                && own.request.is_none()
+            {
+                let members = Vec::from([Member { request: self.request, ..own }]);
+                return Some(Delta { members, ..Delta::default() });
+            }
+            return None;
         }
+
+        if self.profile.statement(self.me) == statement {
+            self.profile.signed_by = Some(signed_by);
+            return Some(self.profile_delta());
+        }
+
+        let removal = self.sign_removal(statement, signed_by);
+        // The removal is dropped if this player has stepped down while the shell was signing it.
+        if context.role.is_host() { removal } else { None }
     }
 }

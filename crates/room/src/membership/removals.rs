@@ -43,11 +43,10 @@ impl Membership {
         statement: Statement,
         signed_by: SignedBy,
     ) -> Option<Delta> {
-        let at = self
-            .removals
-            .iter()
-            .position(|&(it, term)| Removal::statement(it, term) == statement)?;
-        let (player, term) = self.removals.swap_remove(at);
+        let mut statements =
+            self.removals.iter().map(|&(player, term)| Removal::statement(player, term));
+        let index = statements.position(|pending| pending == statement)?;
+        let (player, term) = self.removals.swap_remove(index);
         Some(Delta {
             removals: Vec::from([Removal { player, term, signed_by }]),
             ..Delta::default()
@@ -69,18 +68,22 @@ impl Membership {
         }
     }
 
-    /// Judges a delta that holds this player's own removal and is the peer's first after the handshake. A host
-    /// believes the removal, whoever sends it, if the signer is one of its former hosts and is still a member.
+    /// Judges this player's own removal, if a peer sends it as its first message after the handshake. Returns `None`
+    /// for any other delta, which is then handled as usual.
     pub(crate) fn own_removal(
         &self,
         id: LinkId,
         delta: &Delta,
         context: &Context,
     ) -> Option<OwnRemoval> {
-        let signer = delta.removals.iter().find(|it| it.player == self.me)?.term.host.player;
-        if context.peers.get(id)?.has_answered() {
+        let removal = delta.removals.iter().find(|removal| removal.player == self.me)?;
+        let sender = context.peers.get(id)?;
+        if sender.has_answered() {
             return None;
         }
+
+        // The sender does not matter. A host believes a signer that was once its own host, and is still a member.
+        let signer = removal.term.host.player;
         let is_believed =
             context.role.is_host() && self.has_followed(signer) && context.state.is_member(signer);
         Some(if is_believed { OwnRemoval::Believed } else { OwnRemoval::Ignored })
@@ -91,11 +94,12 @@ impl Membership {
         state.is_removed(self.me).then_some(Ending::Removed)
     }
 
-    /// This player follows a host. At the bound, the hosts that the state has forgotten make room.
+    /// Remembers that this player has followed `host`. If the set is full, first drops the hosts that the state has
+    /// forgotten.
     pub(crate) fn record_host(&mut self, host: PlayerId, state: &RoomState) {
         if self.followed.len() >= limits::MEMBERS {
             self.followed =
-                self.followed.iter().copied().filter(|&it| state.remembers(it)).collect();
+                self.followed.iter().copied().filter(|&former| state.remembers(former)).collect();
         }
         if self.followed.len() < limits::MEMBERS {
             self.followed.insert(host);

@@ -36,14 +36,14 @@ fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
         owners.peers.remove(owners.link(1));
         let (membership, context) = owners.membership();
         assert!(
-            membership.count_presence(&context, &mut out).is_some()
-                && membership.count_presence(&context, &mut out).is_none()
+            membership.refresh_presence(&context, &mut out).is_some()
+                && membership.refresh_presence(&context, &mut out).is_none()
         );
         if comes_back {
             owners.connect(1, &hello(1, None), true);
         }
         let (membership, context) = owners.membership();
-        assert_eq!(membership.count_presence(&context, &mut out).is_some(), comes_back);
+        assert_eq!(membership.refresh_presence(&context, &mut out).is_some(), comes_back);
         membership.advance(context.now + limits::RELOAD_TIME - MICRO, context.state, &mut out);
         assert_eq!(out.take_all(), []);
         membership.advance(context.now + limits::RELOAD_TIME, context.state, &mut out);
@@ -90,7 +90,8 @@ fn every_goodbye_is_remembered() {
 fn a_host_waits_for_the_guests_that_it_lost_without_a_goodbye() {
     let Owners { mut membership, now, .. } = Owners::new(0, 3);
     for (index, said_goodbye) in [(1, false), (2, true)] {
-        membership.record_lost_link(Some((replica(index), said_goodbye)), Role::Host);
+        let peer = LostPeer { replica: replica(index), said_goodbye };
+        membership.record_lost_link(Some(peer), Role::Host);
     }
     membership.awaited.wait_for_lost(now);
     assert_eq!(membership.awaited(now).unwrap().0, [player(1)]);

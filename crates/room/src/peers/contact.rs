@@ -6,9 +6,9 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use super::allowance::Allowance;
 use super::greeting::Greeting;
 use super::peer::Peer;
+use super::rate_limits::RateLimits;
 use super::unverified::Unverified;
 use crate::limits;
 
@@ -20,12 +20,12 @@ pub(super) struct Contact {
     pub(super) unverified: Option<Unverified>,
     /// How many of its messages were refused, without those that may only be late.
     pub(super) refusals: u32,
-    pub(super) allowance: Allowance,
+    pub(super) rate_limits: RateLimits,
     /// Whether it is heard through the server's relay.
     is_relayed: bool,
 }
 
-/// How far a link is.
+/// The progress of a link towards being established.
 #[derive(Clone, Debug)]
 pub(super) enum Progress {
     /// The channels are not both open here yet. These control messages have arrived meanwhile, at most
@@ -37,18 +37,28 @@ pub(super) enum Progress {
     Established(Box<Peer>),
 }
 
+/// The result of [`Contact::buffer_if_blocked`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Buffering {
+    /// The message can be handled now.
+    NotNeeded,
+    Buffered,
+    /// The message was dropped, because the buffer is full.
+    Full,
+}
+
 impl Contact {
     pub(super) fn new(now: Instant) -> Self {
         Self {
             progress: Progress::Negotiating(Vec::new()),
             unverified: None,
             refusals: 0,
-            allowance: Allowance::new(now),
+            rate_limits: RateLimits::new(now),
             is_relayed: false,
         }
     }
 
-    /// The other end is heard through the relay from now on, or directly.
+    /// Records whether the other end is heard through the relay or directly.
     pub(super) fn set_relayed(&mut self, is_relayed: bool) {
         self.is_relayed = is_relayed;
         if let Some(peer) = self.peer_mut() {
@@ -56,24 +66,26 @@ impl Contact {
         }
     }
 
-    /// The other end has proved who it is.
+    /// Ends the handshake, and makes `peer` the other end of the link.
     pub(super) fn establish(&mut self, mut peer: Peer) {
         peer.liveness.set_relayed(self.is_relayed);
         self.progress = Progress::Established(Box::new(peer));
     }
 
-    /// Buffers a control message that can't be handled yet, because the channels are not both open here or an earlier
-    /// message is being verified. Returns `Some(true)` if it was buffered, `Some(false)` if the buffer is full, and
-    /// `None` if it need not wait.
-    pub(super) fn keep(&mut self, bytes: &[u8]) -> Option<bool> {
-        let Progress::Negotiating(early) = &mut self.progress else {
-            return Some(self.unverified.as_mut()?.keep(bytes));
-        };
-        let has_room = early.len() < limits::EARLY_MESSAGES;
-        if has_room {
+    /// Buffers a control message if it can't be handled yet, because the channels are not both open here or an earlier
+    /// message is being verified.
+    pub(super) fn buffer_if_blocked(&mut self, bytes: &[u8]) -> Buffering {
+        if let Progress::Negotiating(early) = &mut self.progress {
+            if early.len() >= limits::EARLY_MESSAGES {
+                return Buffering::Full;
+            }
             early.push(bytes.to_vec());
+            return Buffering::Buffered;
         }
-        Some(has_room)
+
+        let Some(unverified) = &mut self.unverified else { return Buffering::NotNeeded };
+        let is_buffered = unverified.buffer(bytes);
+        if is_buffered { Buffering::Buffered } else { Buffering::Full }
     }
 
     /// The state of the handshake, while it lasts.
@@ -108,9 +120,10 @@ impl Contact {
         }
     }
 
-    /// Extends the time-out and the allowances by a span in which this page was stalled.
-    pub(super) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
-        self.allowance.extend_deadlines(now, span);
+    /// Makes up for a span in which this page was stalled: extends the timeout, and lets the backlog pass the rate
+    /// limits.
+    pub(super) fn compensate_stall(&mut self, now: Instant, span: Duration) {
+        self.rate_limits.allow_backlog(now, span);
         match &mut self.progress {
             Progress::Negotiating(_) => {}
             Progress::Greeting(greeting) => greeting.extend_deadlines(span),
@@ -141,8 +154,8 @@ mod tests {
         let messages: Vec<Vec<u8>> =
             (0_u8..).take(limits::EARLY_MESSAGES + 1).map(|n| alloc::vec![n]).collect();
         let (last, first) = messages.split_last().unwrap();
-        assert!(first.iter().all(|bytes| link.keep(bytes) == Some(true)));
-        assert_eq!(link.keep(last), Some(false));
+        assert!(first.iter().all(|bytes| link.buffer_if_blocked(bytes) == Buffering::Buffered));
+        assert_eq!(link.buffer_if_blocked(last), Buffering::Full);
         assert!(matches!(link.progress, Progress::Negotiating(kept) if kept == first));
     }
 }

@@ -54,13 +54,14 @@ impl Greeting {
         self.binding.player
     }
 
-    /// The peer's hello arrived. Returns the statement that this side has to sign, or `None` if the
+    /// Records the peer's hello. Returns the statement that this side has to sign, or `None` if the
     /// peer has sent a hello before.
     pub(crate) fn receive_hello(&mut self, hello: &Hello) -> Option<Statement> {
         if self.peers_hello.is_some() {
             return None;
         }
         self.peers_hello = Some(Box::new(hello.clone()));
+        // Both ends need the same key, so both use the offerer's statement.
         self.restart_key = self.statement(Side::Offerer);
         self.statement(self.binding.side)
     }
@@ -70,11 +71,14 @@ impl Greeting {
         self.restart_key
     }
 
-    /// Returns `true` if the handshake was waiting for our signature of this statement, and marks our proof as given.
-    pub(crate) fn record_own_proof(&mut self, statement: Statement) -> bool {
-        let is_awaited = !self.has_proved && self.statement(self.binding.side) == Some(statement);
-        self.has_proved |= is_awaited;
-        is_awaited
+    /// Whether the handshake waits for this side's signature of `statement`.
+    pub(crate) fn awaits_own_proof(&self, statement: Statement) -> bool {
+        !self.has_proved && self.statement(self.binding.side) == Some(statement)
+    }
+
+    /// Records that this side has sent its proof.
+    pub(crate) fn record_own_proof(&mut self) {
+        self.has_proved = true;
     }
 
     /// The peer's hello, and the statement that the peer has to sign. `None` before its hello and after its proof.
@@ -95,24 +99,30 @@ impl Greeting {
 
     /// Once both sides have proved themselves, takes the peer's hello and whether the peer knows the invite code.
     pub(crate) fn take_outcome(&mut self) -> Option<(Box<Hello>, bool)> {
-        let is_over = self.has_proved && self.has_peer_proved;
-        let hello = if is_over { self.peers_hello.take() } else { None };
-        hello.map(|hello| (hello, self.is_peer_invited))
+        if !self.has_proved || !self.has_peer_proved {
+            return None;
+        }
+        let hello = self.peers_hello.take()?;
+        Some((hello, self.is_peer_invited))
     }
 
-    /// The statement of one side, once both hellos are known.
+    /// The statement that `signer` must sign, which covers both session descriptions and both hellos. `None` without
+    /// the peer's hello.
     fn statement(&self, signer: Side) -> Option<Statement> {
         let peers_hello = hash_hello(self.peers_hello.as_ref()?);
-        let Binding { own, peers, .. } = self.binding;
-        let own = (own, self.own_hello);
-        let peers = (peers, peers_hello);
-        let (offerers, answerers) =
-            if self.binding.side == Side::Offerer { (own, peers) } else { (peers, own) };
-        let transcript = Transcript {
-            offer: offerers.0,
-            answer: answerers.0,
-            offerers_hello: offerers.1,
-            answerers_hello: answerers.1,
+        let transcript = match self.binding.side {
+            Side::Offerer => Transcript {
+                offer: self.binding.own,
+                answer: self.binding.peers,
+                offerers_hello: self.own_hello,
+                answerers_hello: peers_hello,
+            },
+            Side::Answerer => Transcript {
+                offer: self.binding.peers,
+                answer: self.binding.own,
+                offerers_hello: peers_hello,
+                answerers_hello: self.own_hello,
+            },
         };
         Some(transcript.statement(signer))
     }

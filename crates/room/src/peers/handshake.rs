@@ -29,7 +29,7 @@ use crate::outbox::Outbox;
 use crate::output::{Command, RefusalReason};
 
 impl Peers {
-    /// The channels of a link are open: sends this side's hello. Returns the messages that arrived before.
+    /// Starts the handshake by sending this side's hello. Returns the messages that arrived before the channels opened.
     pub(crate) fn greet(
         &mut self,
         now: Instant,
@@ -41,14 +41,15 @@ impl Peers {
         let contact = self.contacts.entry(id).or_insert_with(|| Contact::new(now));
         let greeting = Progress::Greeting(Greeting::new(binding, &hello, now));
         out.send(id, Message::Hello(hello));
-        match core::mem::replace(&mut contact.progress, greeting) {
+        let previous = core::mem::replace(&mut contact.progress, greeting);
+        match previous {
             Progress::Negotiating(early) => early,
             Progress::Greeting(_) | Progress::Established(_) => Vec::new(),
         }
     }
 
-    /// The peer says who it is. This side proves itself in answer. `last_incarnation` is the highest one of
-    /// that player in the state.
+    /// Checks and records a peer's hello, and asks the shell to sign this side's proof. `last_incarnation` is the
+    /// highest incarnation of that player in the state.
     pub(crate) fn receive_hello(
         &mut self,
         id: LinkId,
@@ -58,18 +59,24 @@ impl Peers {
         out: &mut Outbox,
     ) -> Result<(), RefusalReason> {
         let replica = hello.replica();
-        let is_possible = self.is_incarnation_possible(hello.replica(), last_incarnation);
+        let is_incarnation_possible = self.is_incarnation_possible(replica, last_incarnation);
         let greeting = self.greeting_mut(id).ok_or(RefusalReason::OutOfPlace)?;
-        let is_another = greeting.addressed().is_some_and(|player| player != replica.player);
+
         if hello.game != identity.room {
             return Err(RefusalReason::OtherGame);
-        } else if hello.application() != identity.application {
+        }
+        if hello.application() != identity.application {
             return Err(RefusalReason::OtherApplication);
-        } else if is_another || replica.player == identity.me.player {
+        }
+        let contradicts_address =
+            greeting.addressed().is_some_and(|player| player != replica.player);
+        if contradicts_address || replica.player == identity.me.player {
             return Err(RefusalReason::Impersonation);
-        } else if !is_possible {
+        }
+        if !is_incarnation_possible {
             return Err(RefusalReason::Impossible);
         }
+
         let statement = greeting.receive_hello(hello).ok_or(RefusalReason::OutOfPlace)?;
         out.command(Command::Sign { statement });
         Ok(())
@@ -83,15 +90,20 @@ impl Peers {
         codes: &InviteCodes,
         out: &mut Outbox,
     ) -> Option<LinkId> {
-        let is_awaited = |contact: &mut Contact| {
-            contact.greeting_mut().is_some_and(|it| it.record_own_proof(statement))
-        };
-        let id = self.contacts.iter_mut().find_map(|(&id, it)| is_awaited(it).then_some(id))?;
-        out.send(id, Message::Proof { signature, invitation: codes.prove(statement) });
-        Some(id)
+        for (&id, contact) in self.contacts.iter_mut() {
+            if let Some(greeting) = contact.greeting_mut()
+                && greeting.awaits_own_proof(statement)
+            {
+                greeting.record_own_proof();
+                out.send(id, Message::Proof { signature, invitation: codes.prove(statement) });
+                return Some(id);
+            }
+        }
+        None
     }
 
-    /// The peer has proved that it is who it said. `code` is the room's present invite code.
+    /// Records the peer's proof, whose signature is already verified, and whether the peer knows the room's current
+    /// invite `code`.
     pub(crate) fn receive_proof(
         &mut self,
         id: LinkId,
@@ -132,47 +144,64 @@ impl Peers {
 
     /// Marks all links to a player as unconfirmed: it has made a new link, so it may have lost the others.
     pub(crate) fn doubt_links_with(&mut self, player: PlayerId) {
-        let peers = self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut());
-        peers.filter(|peer| peer.player() == player).for_each(|peer| peer.is_confirmed = false);
+        for (_, contact) in self.contacts.iter_mut() {
+            if let Some(peer) = contact.peer_mut()
+                && peer.player() == player
+            {
+                peer.is_confirmed = false;
+            }
+        }
     }
 
-    /// Records a message after the handshake. Returns `true` if it confirms an unconfirmed link; a refusal never does.
+    /// Marks a link as confirmed, because a message after the handshake shows that the peer uses the link. A refusal
+    /// does not show that. Returns `true` if this message has confirmed a link that was unconfirmed.
     pub(crate) fn confirm(&mut self, id: LinkId, message: &Message) -> bool {
-        let (Some(peer), false) = (self.get_mut(id), matches!(message, Message::Refused(_))) else {
+        if matches!(message, Message::Refused(_)) {
             return false;
-        };
+        }
+        let Some(peer) = self.get_mut(id) else { return false };
+        let was_confirmed = peer.is_confirmed;
+        peer.is_confirmed = true;
         peer.has_answered = true;
-        !core::mem::replace(&mut peer.is_confirmed, true)
+        !was_confirmed
     }
 
-    /// Chooses one of several links to the same player; both sides choose the same one by [`outlasts`]. A spare link is
-    /// closed only after a message has arrived on the kept link while both existed. By then both sides know the kept
-    /// link, so neither is left without one. Links to an earlier incarnation are closed at once, since that page is
-    /// gone. Returns whether link `id` stays, and the links to close.
+    /// Chooses between link `id` and the other links to the same player. Both sides choose the same link, by
+    /// [`outlasts`]. Returns whether link `id` is the chosen one, and the spare links that can be closed now.
     pub(crate) fn choose_link(
         &self,
         id: LinkId,
         me: PlayerId,
         connections: &Connections,
     ) -> (bool, Vec<LinkId>) {
-        let mut stays = true;
-        let mut closed = Vec::new();
-        let Some((link, peer)) = connections.get(id).zip(self.get(id)) else {
-            return (stays, closed);
+        let (Some(link), Some(peer)) = (connections.get(id), self.get(id)) else {
+            return (true, Vec::new());
         };
-        for (other_id, other_peer) in self.iter().filter(|(_, it)| it.player() == peer.player()) {
-            if other_id == id || closed.contains(&id) {
+
+        let mut stays = true;
+        let mut to_close = Vec::new();
+        for (other_id, other_peer) in self.iter() {
+            let is_duplicate = other_id != id && other_peer.player() == peer.player();
+            if !is_duplicate || to_close.contains(&id) {
                 continue;
             }
-            let Some(other) = connections.get(other_id) else { continue };
-            let is_kept = outlasts(me, (link, peer), (other, other_peer));
-            stays &= is_kept;
-            let (kept, spare) = if is_kept { (peer, other_id) } else { (other_peer, id) };
-            if kept.is_confirmed || other_peer.replica() != peer.replica() {
-                closed.push(spare);
+            let Some(other_link) = connections.get(other_id) else { continue };
+            let wins = outlasts(me, (link, peer), (other_link, other_peer));
+            if !wins {
+                stays = false;
+            }
+
+            // The spare link stays open until a message has arrived on the winning link while both existed. By then
+            // both sides know the winner, so neither is left without a link. After a reload there is no need to wait,
+            // because the page at the end of the spare link is gone.
+            let winner = if wins { peer } else { other_peer };
+            let spare_id = if wins { other_id } else { id };
+            let has_reloaded = other_peer.replica() != peer.replica();
+            if winner.is_confirmed || has_reloaded {
+                to_close.push(spare_id);
             }
         }
-        (stays, closed)
+        (stays, to_close)
     }
 
     fn greeting_mut(&mut self, id: LinkId) -> Option<&mut Greeting> {
@@ -180,10 +209,10 @@ impl Peers {
     }
 
     /// Whether the replica's incarnation is plausible: not too far above the player's highest known incarnation.
-    fn is_incarnation_possible(&self, replica: Replica, last: u16) -> bool {
+    fn is_incarnation_possible(&self, replica: Replica, last_in_state: u16) -> bool {
         let connected = self.iter().map(|(_, peer)| peer.replica());
-        let connected = connected.filter(|known| known.player == replica.player);
-        let highest = connected.map(|known| known.incarnation).fold(last, u16::max);
+        let same_player = connected.filter(|known| known.player == replica.player);
+        let highest = same_player.map(|known| known.incarnation).fold(last_in_state, u16::max);
         replica.incarnation <= highest.saturating_add(limits::INCARNATION_JUMP)
     }
 }
@@ -204,7 +233,8 @@ fn outlasts(
     if peer.replica() != other_peer.replica() {
         peer.replica().incarnation > other_peer.replica().incarnation
     } else if link.is_offerer() != other.is_offerer() {
-        link.is_offerer() == (me > peer.player())
+        let own_offer_wins = me > peer.player();
+        link.is_offerer() == own_offer_wins
     } else {
         link.number() > other.number()
     }

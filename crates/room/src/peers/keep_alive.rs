@@ -18,7 +18,7 @@ use crate::outbox::Outbox;
 use crate::role::Role;
 
 impl Peers {
-    /// The links that took too long, or fell silent.
+    /// The links that have timed out: while connecting, in the handshake, or because the peer is silent.
     pub(crate) fn overdue(&self, now: Instant, connections: &Connections) -> Vec<LinkId> {
         let overdue = connections.iter().filter(|(id, link)| {
             let deadline = link.deadline().or_else(|| self.contacts.get(id)?.deadline());
@@ -27,22 +27,25 @@ impl Peers {
         overdue.map(|(id, _)| id).collect()
     }
 
-    /// Pings the peer of a link if that is due at this pace.
+    /// Pings the peer of a link if that is due at this pace, and schedules wake-ups for the next ping and the timeout.
     pub(crate) fn advance(&mut self, now: Instant, id: LinkId, pace: PingPace, out: &mut Outbox) {
         let Some(contact) = self.contacts.get_mut(&id) else { return };
         if let Some(deadline) = contact.deadline() {
             out.wake_at(deadline);
         }
+
         let Some(peer) = contact.peer_mut() else { return };
         let due = peer.liveness.next_ping(now, pace);
         if due > now {
-            return out.wake_at(due);
+            out.wake_at(due);
+            return;
         }
+
         self.last_nonce = self.last_nonce.wrapping_add(1);
         peer.liveness.record_ping(self.last_nonce, now);
         let round_trip_ms = peer.liveness.round_trip().map(in_millis);
         out.send_live(id, &Message::Ping { nonce: self.last_nonce, round_trip_ms });
-        out.wake_at(now + pace.shortest_interval());
+        out.wake_at(now + pace.min_interval());
     }
 
     /// Answers a ping with the room's time. A ping tells the round trip that its sender has measured.
@@ -69,7 +72,8 @@ impl Peers {
         role: Role,
     ) -> Option<Instant> {
         let sent = self.get_mut(id)?.liveness.record_pong(nonce, now)?;
-        (role == Role::Guest(id)).then_some(sent)
+        let is_from_host = role == Role::Guest(id);
+        is_from_host.then_some(sent)
     }
 
     /// If a link's peer is silent: its player, and the start of the silence.
@@ -78,16 +82,19 @@ impl Peers {
         Some((peer.player(), peer.liveness.silent_since()?))
     }
 
-    /// Makes the next ping on a link due at once.
+    /// Forgets the earlier pings on a link. If the link leads to the host, the next ping is then due at once.
     pub(crate) fn probe(&mut self, id: LinkId) {
         if let Some(peer) = self.get_mut(id) {
             peer.liveness.forget_pings();
         }
     }
 
-    /// Extends all time-outs and allowances by a span in which this page was stalled.
-    pub(crate) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
-        self.contacts.iter_mut().for_each(|(_, contact)| contact.extend_deadlines(now, span));
+    /// Makes up for a span in which this page was stalled: extends all timeouts, and lets the backlog pass the rate
+    /// limits.
+    pub(crate) fn compensate_stall(&mut self, now: Instant, span: Duration) {
+        for (_, contact) in self.contacts.iter_mut() {
+            contact.compensate_stall(now, span);
+        }
     }
 
     /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.

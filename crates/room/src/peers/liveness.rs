@@ -14,9 +14,9 @@ use protocol::time::Instant;
 use super::round_trip::RoundTrips;
 use crate::limits;
 
-/// The most pings that a pong may still answer; further ones push out the oldest. A session sends
+/// The maximum number of unanswered pings that are remembered; further ones push out the oldest. A session sends
 /// fewer within [`limits::PING_TIMEOUT`].
-const UNANSWERED_PINGS: usize = 64;
+const MAX_UNANSWERED_PINGS: usize = 64;
 
 /// A clock burst slows down at this many unanswered pings. A stalled socket delivers them all at once later, and the
 /// host treats more than [`limits::PINGS`] as a flood.
@@ -58,8 +58,8 @@ pub(crate) enum PingPace {
 }
 
 impl PingPace {
-    /// How long after a ping the next one may be due.
-    pub(crate) fn shortest_interval(self) -> Duration {
+    /// The minimum time between two pings at this pace.
+    pub(crate) fn min_interval(self) -> Duration {
         match self {
             Self::WhenQuiet(_) => limits::PING_RETRY,
             Self::Clock => limits::CLOCK_RETRY,
@@ -99,15 +99,15 @@ impl Liveness {
         self.heard_at
     }
 
-    /// A message of the peer arrived.
+    /// Records that a message of the peer has arrived, which ends its silence.
     pub(crate) fn record_message(&mut self, now: Instant) {
         self.heard_at = now;
         self.silent_since = None;
     }
 
-    /// A ping is sent.
+    /// Records a sent ping. The peer counts as silent from the first such ping until its next message.
     pub(crate) fn record_ping(&mut self, nonce: u32, now: Instant) {
-        if self.pings.len() == UNANSWERED_PINGS {
+        if self.pings.len() == MAX_UNANSWERED_PINGS {
             self.pings.remove(0);
         }
         self.pings.push((nonce, now));
@@ -115,9 +115,10 @@ impl Liveness {
         self.silent_since.get_or_insert(now);
     }
 
-    /// A pong arrived. Returns when its ping was sent, or `None` if that ping is not known.
+    /// Records a pong, and measures its round trip. Returns when its ping was sent, or `None` if that ping is not
+    /// known.
     pub(crate) fn record_pong(&mut self, nonce: u32, now: Instant) -> Option<Instant> {
-        let position = self.pings.iter().position(|&(sent, _)| sent == nonce)?;
+        let position = self.pings.iter().position(|&(pending, _)| pending == nonce)?;
         let (_, sent) = self.pings.remove(position);
         let round_trip = now.saturating_since(sent);
         self.round_trip = Some(round_trip);
@@ -132,12 +133,12 @@ impl Liveness {
         self.pinged_at = None;
     }
 
-    /// Leaves a span in which this page was stalled out of the peer's silence.
+    /// Extends the deadlines by a span in which this page was stalled. They all count from the start of the silence.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
 
-    /// Begins anew, as if the peer had been heard just now. This page woke up, and the peer may be gone.
+    /// Restarts the timeout after this page woke up. The peer may be gone, so it must answer a new ping.
     pub(crate) fn restart(&mut self, now: Instant) {
         self.record_message(now);
         self.forget_pings();
@@ -155,33 +156,44 @@ impl Liveness {
         !self.has_answered_since_wake && self.pings.len() > 1
     }
 
-    /// When the next ping is due.
+    /// When the next ping is due at this pace. The time may be in the past.
     pub(crate) fn next_ping(&self, now: Instant, pace: PingPace) -> Instant {
-        let pinged_at = self.pinged_at.unwrap_or(self.heard_at);
-        let last = self.heard_at.max(pinged_at);
-        let interval = match pace {
-            _ if self.is_held_back(pace) => limits::CLOCK_INTERVAL,
+        // If no ping was sent yet, the first is due at once.
+        let after_last_ping = |interval: Duration| self.pinged_at.map_or(now, |at| at + interval);
+        if self.is_held_back(pace) {
+            // The relay delays pings but does not lose them, so quick retries would only add to its load.
+            return after_last_ping(limits::CLOCK_INTERVAL);
+        }
+
+        let last_activity = self.pinged_at.map_or(self.heard_at, |at| at.max(self.heard_at));
+        let is_silent = self.silent_since.is_some();
+        match pace {
+            // After a sleep only a pong shows that the peer is there, so other messages don't delay the ping.
             PingPace::WhenQuiet(_) if !self.has_answered_since_wake => {
-                return self.pinged_at.map_or(now, |at| at + limits::PING_RETRY);
+                after_last_ping(limits::PING_RETRY)
             }
-            PingPace::WhenQuiet(_) if self.silent_since.is_some() => {
-                return last + limits::PING_RETRY;
+            PingPace::WhenQuiet(_) if is_silent => last_activity + limits::PING_RETRY,
+            PingPace::WhenQuiet(quiet) => last_activity + quiet,
+
+            PingPace::ClockBurst if self.pings.len() >= STALLED_PINGS => {
+                after_last_ping(limits::CLOCK_RETRY)
             }
-            PingPace::WhenQuiet(quiet) => return last + quiet,
-            PingPace::ClockBurst if self.pings.len() >= STALLED_PINGS => limits::CLOCK_RETRY,
-            PingPace::ClockBurst => limits::CLOCK_BURST_INTERVAL,
-            PingPace::Watch(_) if self.silent_since.is_some() => limits::WATCH_RETRY,
+            PingPace::ClockBurst => after_last_ping(limits::CLOCK_BURST_INTERVAL),
+
+            PingPace::Watch(_) if is_silent => after_last_ping(limits::WATCH_RETRY),
             PingPace::Watch(quiet) => {
-                let clock = self.pinged_at.map_or(now, |at| at + limits::CLOCK_INTERVAL);
-                return clock.min(last + quiet);
+                after_last_ping(limits::CLOCK_INTERVAL).min(last_activity + quiet)
             }
-            PingPace::Confirm if self.silent_since.is_some() && self.confirmed_from().is_none() => {
-                limits::CONFIRMING_INTERVAL
+
+            // Ping quickly until enough pings are under way to confirm the silence.
+            PingPace::Confirm if is_silent && self.confirmed_from().is_none() => {
+                after_last_ping(limits::CONFIRMING_INTERVAL)
             }
-            PingPace::Clock | PingPace::Confirm if self.awaits_pong() => limits::CLOCK_RETRY,
-            PingPace::Clock | PingPace::Confirm => limits::CLOCK_INTERVAL,
-        };
-        self.pinged_at.map_or(now, |at| at + interval)
+            PingPace::Clock | PingPace::Confirm if self.awaits_pong() => {
+                after_last_ping(limits::CLOCK_RETRY)
+            }
+            PingPace::Clock | PingPace::Confirm => after_last_ping(limits::CLOCK_INTERVAL),
+        }
     }
 
     /// Whether the link is relayed and already has as many pings in flight as this pace needs.
@@ -211,7 +223,7 @@ impl Liveness {
 
     /// The time at which a pong becomes overdue; `None` if the peer was heard since the last ping.
     pub(crate) fn overdue_from(&self) -> Option<Instant> {
-        Some(self.silent_since? + self.measured.timeout().max(least_wait()))
+        Some(self.silent_since? + self.measured.timeout().max(min_wait()))
     }
 
     /// The time at which the peer's silence becomes suspicious: several pongs are overdue, or the silence is confirmed.
@@ -220,8 +232,11 @@ impl Liveness {
         if self.is_relayed {
             return self.confirmed_from();
         }
-        let overdue = self.overdue_from()? + least_wait();
-        Some(self.confirmed_from().map_or(overdue, |confirmed| confirmed.min(overdue)))
+        let retries_overdue = self.overdue_from()? + min_wait();
+        match self.confirmed_from() {
+            Some(confirmed) => Some(confirmed.min(retries_overdue)),
+            None => Some(retries_overdue),
+        }
     }
 
     /// The time from which packet loss can hardly explain the peer's silence, because the pongs for
@@ -232,9 +247,9 @@ impl Liveness {
         if self.is_relayed {
             return Some(silent_since + limits::RELAYED_SUSPICION);
         }
-        let mut in_silence = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
-        let &(_, last) = in_silence.nth(limits::CONFIRMING_PINGS - 1)?;
-        Some(last + self.measured.average().max(least_wait()))
+        let mut unanswered = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
+        let &(_, last_sent_at) = unanswered.nth(limits::CONFIRMING_PINGS - 1)?;
+        Some(last_sent_at + self.measured.average().max(min_wait()))
     }
 
     /// The round trip of the last answered ping, or what the peer has measured.
@@ -242,14 +257,14 @@ impl Liveness {
         self.round_trip
     }
 
-    /// The peer has measured the round trip.
+    /// Records the round trip that the peer has measured and reported.
     pub(crate) fn set_round_trip(&mut self, round_trip: Duration) {
         self.round_trip = Some(round_trip);
     }
 }
 
 /// Half of the suspicion time. It is both the minimum wait for a pong and the time allowed for two more pings.
-fn least_wait() -> Duration {
+fn min_wait() -> Duration {
     limits::SUSPICION / 2
 }
 
@@ -384,7 +399,7 @@ mod tests {
     #[test]
     fn a_late_pong_answers_one_of_the_last_pings() {
         let mut peer = Liveness::new(at(0));
-        let last = u32::try_from(UNANSWERED_PINGS).expect("few");
+        let last = u32::try_from(MAX_UNANSWERED_PINGS).expect("few");
         for nonce in 0..=last {
             peer.record_ping(nonce, at(nonce.into()));
         }

@@ -31,6 +31,14 @@ pub struct Peer {
     pub(super) liveness: Liveness,
 }
 
+/// The peer of a link that is gone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LostPeer {
+    pub(crate) replica: Replica,
+    /// Whether the peer left on purpose.
+    pub(crate) said_goodbye: bool,
+}
+
 impl Peer {
     /// The sender of a hello, which has proved who it is just now.
     pub(super) fn new(
@@ -56,6 +64,7 @@ impl Peer {
         }
     }
 
+    /// The peer's signed request to join.
     pub(crate) fn request(&self) -> Option<SignedBy> {
         self.request
     }
@@ -127,6 +136,8 @@ impl Peer {
         self.proved_code == Some(code)
     }
 
+    /// Whether the peer has sent anything but a refusal after the handshake, which shows that it has accepted our
+    /// hello.
     pub(crate) fn has_answered(&self) -> bool {
         self.has_answered
     }

@@ -1,8 +1,8 @@
-//! From bytes to a message that can be believed. In this order:
+//! Turns received bytes into a checked message. Each message takes these steps:
 //!
-//! 1. It is charged to the link's allowance for messages of all kinds.
-//! 2. If it comes too early, a control message is kept for later ([`Contact::keep`]), and a live one is dropped.
-//! 3. It is decoded, and charged to the link's allowance for messages of its kind.
+//! 1. It is charged to the link's rate limit for messages of all kinds.
+//! 2. If it comes too early, a control message is [buffered](Contact::buffer_if_blocked), and a live one is dropped.
+//! 3. It is decoded, and charged to the link's rate limit for messages of its kind.
 //! 4. It is refused if it may not come at this point ([`is_in_place`]).
 //! 5. The shell verifies its signatures ([`verification`]).
 
@@ -14,7 +14,7 @@ use protocol::peer::{Channel, Message};
 use protocol::time::Instant;
 use protocol::wire::{self, Decoded};
 
-use super::contact::Contact;
+use super::contact::{Buffering, Contact};
 use super::unverified::Unverified;
 use super::verification::{self, Context};
 use super::{Peer, Peers};
@@ -35,7 +35,7 @@ pub(crate) enum Read<'a> {
 }
 
 impl Peers {
-    /// Charges a received message to its link's allowance. A message on a closed link passes, and `read` drops it.
+    /// Charges a received message to its link's rate limit. A message on a closed link passes, and `read` drops it.
     pub(crate) fn admit(
         &mut self,
         now: Instant,
@@ -46,7 +46,7 @@ impl Peers {
             return Ok(());
         }
         let contact = self.contacts.entry(id).or_insert_with(|| Contact::new(now));
-        if contact.allowance.admit_any(now) { Ok(()) } else { Err(RefusalReason::Flood) }
+        if contact.rate_limits.admit_any(now) { Ok(()) } else { Err(RefusalReason::Flood) }
     }
 
     pub(crate) fn set_relayed(&mut self, id: LinkId, is_relayed: bool) {
@@ -55,7 +55,8 @@ impl Peers {
         }
     }
 
-    /// Reads bytes that have just arrived, or that had to wait. Returns the message, unless it has to wait.
+    /// Decodes and checks bytes that have just arrived, or that were buffered. Returns `Ok(None)` if there is nothing
+    /// to handle now: the message was buffered or dropped, or the shell must verify its signatures first.
     pub(crate) fn read<'a>(
         &mut self,
         id: LinkId,
@@ -66,89 +67,118 @@ impl Peers {
     ) -> Result<Option<Read<'a>>, RefusalReason> {
         let now = context.now;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
-        let player = contact.peer_mut().map(|peer| {
+        if let Some(peer) = contact.peer_mut() {
             peer.liveness.record_message(now);
-            peer.player()
-        });
+        }
+        let player = contact.peer().map(Peer::player);
+        let is_established = player.is_some();
+
         match channel {
-            // There is no order between the channels: the message overtook the hello.
-            Channel::Live if player.is_none() => return Ok(None),
+            // There is no order between the channels, so the message has overtaken the handshake.
+            Channel::Live if !is_established => return Ok(None),
             // The live channel has no order, so its messages never wait.
             Channel::Live => {}
-            Channel::Control => match contact.keep(bytes) {
-                Some(true) => return Ok(None),
-                Some(false) => return Err(RefusalReason::OutOfPlace),
-                None => {}
+            Channel::Control => match contact.buffer_if_blocked(bytes) {
+                Buffering::Buffered => return Ok(None),
+                Buffering::Full => return Err(RefusalReason::OutOfPlace),
+                Buffering::NotNeeded => {}
             },
         }
-        if let Some(data) = application::data(bytes).filter(|_| player.is_some()) {
+
+        if is_established && let Some(data) = application::data(bytes) {
             return Ok(Some(Read::Data(data)));
         }
-        let mut message = match wire::decode(bytes, context.host_link == Some(id))? {
+        let is_host_link = context.host_link == Some(id);
+        let mut message = match wire::decode(bytes, is_host_link)? {
             Decoded::Message(message) => message,
-            // An extension of a later version may use either channel.
-            Decoded::Notices(known)
-                if player.is_some() && (channel == Channel::Control || known.is_empty()) =>
-            {
-                let is_from_host = context.host_link == Some(id)
-                    || contact.peer().is_some_and(Peer::claims_to_host);
-                if !is_from_host && !known.is_empty() && !contact.allowance.admit_notice(now) {
-                    return Err(RefusalReason::Flood);
-                }
-                return Ok(Some(Read::Notices(known)));
+            Decoded::Notices(notices) => {
+                admit_notices(contact, &notices, channel, is_host_link, now)?;
+                return Ok(Some(Read::Notices(notices)));
             }
-            Decoded::Notices(_) => return Err(RefusalReason::OutOfPlace),
         };
         if let Message::Presence { players, .. } = &mut message {
+            // An honest host never reports more players than that.
             players.truncate(limits::LINKS);
         }
-        if !contact.allowance.admit(now, &message) {
+        if !contact.rate_limits.admit(now, &message) {
             return Err(RefusalReason::Flood);
-        } else if !is_in_place(&message, channel, player.is_some()) {
+        }
+        if !is_in_place(&message, channel, is_established) {
             return Err(RefusalReason::OutOfPlace);
         }
+
         let (checks, cost) = verification::checks(context, contact.greeting(), &message)?;
         // A host forwards a guest's proofs, so it accepts only half as many as the other guests accept from the host.
         let cost = if context.guests > 1 { 2 * cost } else { cost };
-        // Before a peer has proved who it is, it sends one message with signatures.
-        if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
-            return Err(RefusalReason::Flood);
+        // A peer is not charged during its handshake, in which only one message is verified.
+        if let Some(player) = player {
+            let is_within_rate = self.account(now, player).admit_signatures(now, cost);
+            if !is_within_rate {
+                return Err(RefusalReason::Flood);
+            }
         }
         if checks.is_empty() {
             return Ok(Some(Read::Message(message)));
         }
+
+        // The message waits until `end_verification` returns it.
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         contact.unverified = Some(Unverified::new(message));
         out.command(Command::Verify { link: id, checks });
         Ok(None)
     }
 
-    /// The shell has verified signatures. Returns the messages that waited for it.
+    /// Takes the messages that waited for the shell's verification, if there are any. Drops them and returns an error
+    /// if a signature was invalid.
     pub(crate) fn end_verification(
         &mut self,
         id: LinkId,
         are_valid: bool,
     ) -> Result<Option<Unverified>, RefusalReason> {
-        match self.contacts.get_mut(&id).and_then(|contact| contact.unverified.take()) {
-            Some(_) if !are_valid => Err(RefusalReason::FalseSignature),
-            unverified => Ok(unverified),
-        }
+        let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
+        let Some(waiting) = contact.unverified.take() else { return Ok(None) };
+        if are_valid { Ok(Some(waiting)) } else { Err(RefusalReason::FalseSignature) }
     }
 
     /// Defers the loss of a link whose messages are still being verified, and returns whether it did. Those messages
     /// are handled first, because they may hold the last changes of a player that leaves.
     pub(crate) fn defer_loss(&mut self, id: LinkId) -> bool {
-        let unverified = self.contacts.get_mut(&id).and_then(|it| it.unverified.as_mut());
-        unverified.map(Unverified::record_link_down).is_some()
+        let Some(contact) = self.contacts.get_mut(&id) else { return false };
+        let Some(unverified) = &mut contact.unverified else { return false };
+        unverified.record_link_down();
+        true
     }
 
-    /// Whether a link is down, and only a verification still goes on.
+    /// Whether a link is down, and its loss is [deferred](Self::defer_loss).
     pub(crate) fn is_down(&self, id: LinkId) -> bool {
         self.contacts
             .get(&id)
-            .and_then(|it| it.unverified.as_ref())
+            .and_then(|contact| contact.unverified.as_ref())
             .is_some_and(Unverified::is_link_down)
     }
+}
+
+/// Checks that a contact may send these notices on this channel, and charges them to its rate limit.
+fn admit_notices(
+    contact: &mut Contact,
+    notices: &[Notice],
+    channel: Channel,
+    is_host_link: bool,
+    now: Instant,
+) -> Result<(), RefusalReason> {
+    let Some(peer) = contact.peer() else { return Err(RefusalReason::OutOfPlace) };
+    if notices.is_empty() {
+        // This is an unknown extension of a later version, which may use either channel.
+        return Ok(());
+    }
+    if channel != Channel::Control {
+        return Err(RefusalReason::OutOfPlace);
+    }
+    if is_host_link || peer.claims_to_host() {
+        // A host repeats notices with its presence reports, so only the limit on all messages applies.
+        return Ok(());
+    }
+    if contact.rate_limits.admit_notice(now) { Ok(()) } else { Err(RefusalReason::Flood) }
 }
 
 /// Whether a message may come on this channel, before or after the handshake.

@@ -24,12 +24,16 @@ impl Peers {
     ) -> Option<Refusal> {
         let contact = self.contacts.get_mut(&id)?;
         let is_tolerated = if reason.may_be_late() {
-            contact.allowance.admit_late(now)
+            contact.rate_limits.admit_late(now)
         } else {
             contact.refusals += 1;
             contact.refusals <= limits::REFUSALS
         };
-        let refusal = reason.refusal().or((!is_tolerated).then_some(Refusal::Misconduct));
+        let refusal = match reason.refusal() {
+            Some(refusal) => Some(refusal),
+            None if is_tolerated => None,
+            None => Some(Refusal::Misconduct),
+        };
         out.event(Event::Refused { player: contact.peer().map(Peer::player), refusal, reason });
         refusal
     }
@@ -63,7 +67,7 @@ impl Peers {
         if was_asked { Ok(()) } else { Err(RefusalReason::FalseProof) }
     }
 
-    /// Sends the answer to a pull, unless that exceeds the peer's allowance of bytes.
+    /// Sends the answer to a pull, unless that exceeds the peer's rate limit on bytes.
     pub(crate) fn send_answer(
         &mut self,
         now: Instant,
@@ -72,11 +76,14 @@ impl Peers {
         out: &mut Outbox,
     ) -> Result<(), RefusalReason> {
         let Some(player) = self.get(id).map(Peer::player) else { return Ok(()) };
-        let bytes = parts.iter().filter_map(|part| out.encode(part)).map(|it| it.len()).sum();
+        let bytes =
+            parts.iter().filter_map(|part| out.encode(part)).map(|encoded| encoded.len()).sum();
         if !self.account(now, player).admit_answer(now, bytes) {
             return Err(RefusalReason::Flood);
         }
-        parts.into_iter().for_each(|part| out.send(id, part));
+        for part in parts {
+            out.send(id, part);
+        }
         Ok(())
     }
 }

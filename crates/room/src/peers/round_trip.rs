@@ -16,13 +16,16 @@ pub(super) struct RoundTrips {
 }
 
 impl RoundTrips {
+    /// Updates the moving averages with a measurement. The weights are those of RFC 6298 section 2.
     pub(super) fn record(&mut self, round_trip: Duration) {
-        let (smoothed, variation) =
-            self.smoothed.map_or((round_trip, round_trip / 2), |smoothed| {
-                let distance = smoothed.abs_diff(round_trip);
-                ((smoothed * 7 + round_trip) / 8, (self.variation * 3 + distance) / 4)
-            });
-        *self = Self { smoothed: Some(smoothed), variation };
+        if let Some(smoothed) = self.smoothed {
+            let deviation = smoothed.abs_diff(round_trip);
+            self.smoothed = Some((smoothed * 7 + round_trip) / 8);
+            self.variation = (self.variation * 3 + deviation) / 4;
+        } else {
+            self.smoothed = Some(round_trip);
+            self.variation = round_trip / 2;
+        }
     }
 
     /// The moving average. It is zero before the first measurement.

@@ -8,6 +8,8 @@ use crate::input::LinkId;
 impl Peers {
     /// The statement that the peer of a link has to sign.
     pub(crate) fn awaited_proof(&self, id: LinkId) -> Option<Statement> {
-        Some(self.contacts.get(&id)?.greeting()?.awaited_proof()?.1)
+        let greeting = self.contacts.get(&id)?.greeting()?;
+        let (_hello, statement) = greeting.awaited_proof()?;
+        Some(statement)
     }
 }

@@ -26,16 +26,17 @@ impl Unverified {
 
     /// Buffers a message that arrived meanwhile. Returns `false` and drops the message if the buffer would exceed
     /// [`limits::UNVERIFIED_BYTES`].
-    pub(crate) fn keep(&mut self, bytes: &[u8]) -> bool {
+    pub(crate) fn buffer(&mut self, bytes: &[u8]) -> bool {
+        // The overhead counts too, so that empty messages can't grow the buffer without bound.
         self.bytes += bytes.len() + size_of::<Vec<u8>>();
-        let has_room = self.bytes <= limits::UNVERIFIED_BYTES;
-        if has_room {
+        let has_space = self.bytes <= limits::UNVERIFIED_BYTES;
+        if has_space {
             self.behind.push(bytes.to_vec());
         }
-        has_room
+        has_space
     }
 
-    /// The link is closed or lost. What arrived before still counts.
+    /// Records that the link is closed or lost. The buffered messages are still handled.
     pub(crate) fn record_link_down(&mut self) {
         self.is_link_down = true;
     }

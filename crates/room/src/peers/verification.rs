@@ -92,18 +92,22 @@ impl Checks<'_> {
         statement: Statement,
         signed_by: Option<SignedBy>,
     ) -> Result<(), RefusalReason> {
-        let is_players = |signed_by: &SignedBy| PlayerId::of(self.room, signed_by.key) == player;
-        let SignedBy { key, signature } =
-            signed_by.filter(is_players).ok_or(RefusalReason::FalseSignature)?;
+        let Some(SignedBy { key, signature }) = signed_by else {
+            return Err(RefusalReason::FalseSignature);
+        };
+        if PlayerId::of(self.room, key) != player {
+            return Err(RefusalReason::FalseSignature);
+        }
         self.list.push(Check { key, statement, signature });
         Ok(())
     }
 
-    /// Charges the sender for other checks of its message, which take as long as verifying so many signatures.
+    /// Charges the sender for other checks of its message, which take as long as verifying this many `signatures`.
     pub const fn add_work(&mut self, signatures: usize) {
         self.work = self.work.saturating_add(signatures);
     }
 
+    /// Adds the signatures of a hello. Its profile may still be unsigned, and is then not merged.
     fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
         let player = hello.replica().player;
         self.add_request(player, hello.request)?;
@@ -118,7 +122,8 @@ impl Checks<'_> {
         for member in &delta.members {
             self.add_request(member.player, member.request)?;
         }
-        for removal @ &Removal { player, term, signed_by } in &delta.removals {
+        for removal in &delta.removals {
+            let Removal { player, term, signed_by } = *removal;
             if self.held.removal(player) != Some(removal) {
                 self.add(term.host.player, Removal::statement(player, term), Some(signed_by))?;
             }
@@ -129,28 +134,31 @@ impl Checks<'_> {
         Ok(())
     }
 
+    /// Adds the holder's signature of a claim, unless the state already has the claim with that signature.
     fn add_claim(&mut self, claim: Option<Claim>) -> Result<(), RefusalReason> {
-        match claim {
-            Some(Claim { term, signed_by })
-                if signed_by.is_none() || claim != self.held.claim() =>
-            {
-                self.add(term.host.player, term.statement(), signed_by)
-            }
-            _ => Ok(()),
+        let Some(Claim { term, signed_by }) = claim else { return Ok(()) };
+        let is_verified = signed_by.is_some() && claim == self.held.claim();
+        if is_verified {
+            return Ok(());
         }
+        self.add(term.host.player, term.statement(), signed_by)
     }
 
+    /// Adds the signature of a player's request to join, unless the state already has that signature.
     fn add_request(
         &mut self,
         player: PlayerId,
         request: Option<SignedBy>,
     ) -> Result<(), RefusalReason> {
-        if request.is_some() && self.held.member(player).is_some_and(|it| it.request == request) {
+        let is_verified = request.is_some()
+            && self.held.member(player).is_some_and(|member| member.request == request);
+        if is_verified {
             return Ok(());
         }
         self.add(player, Member::statement(player), request)
     }
 
+    /// Adds a player's signature of its profile, unless the state already has exactly that profile.
     fn add_profile(
         &mut self,
         player: PlayerId,

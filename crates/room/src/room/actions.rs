@@ -32,7 +32,9 @@ impl Room {
 
     /// As the host: removes a player, who cannot return.
     pub fn remove(&mut self, app: &dyn Application, player: PlayerId) {
-        self.with_membership(app, |it, context, out| it.order_removal(player, context, out));
+        self.with_membership(app, |membership, context, out| {
+            membership.order_removal(player, context, out);
+        });
     }
 
     /// As the host: makes a new invite code, so that old invitations admit nobody new. The application must then
@@ -51,12 +53,12 @@ impl Room {
 impl Room {
     /// Merges a delta that this player has written.
     pub fn merge(&mut self, app: &mut dyn Application, delta: &Delta) {
-        // The application can leave out only what a peer has written.
+        // This can't fail, because the application rejects only entries that a peer has written.
         let _ = self.merge_from(app, delta, None);
     }
 
-    /// As a guest: leaves out of the host's delta the entries of the room that can't be true. Returns whether the host
-    /// is to blame for any.
+    /// As a guest: drops the room's entries that can't be true from the host's delta. Returns whether the host is to
+    /// blame for any of them.
     pub fn screen_from_host(&mut self, state: &RoomState, delta: &mut Delta) -> bool {
         state.screen_from_host(self.now, delta, &mut self.terms)
     }
@@ -73,12 +75,15 @@ impl Room {
         link: LinkId,
         delta: &Delta,
     ) -> Result<(), RefusalReason> {
-        let former_term = (self.role().host_link() == Some(link)).then(|| app.state().host_term());
+        let is_from_host = self.role().host_link() == Some(link);
+        // Only the delta of this player's host can change the term.
+        let former_term = if is_from_host { app.state().host_term() } else { None };
         let merged = self.merge_from(app, delta, Some(link));
+
         if let Some(profile) = self.membership.profile_to_restore(delta) {
             self.set_profile(app, profile);
         }
-        if let Some(former_term) = former_term {
+        if is_from_host {
             self.stop_if_removed(app);
             self.elect(app, election::Input::Merged(former_term));
         }
@@ -91,16 +96,20 @@ impl Room {
         self.merge(app, &self.membership.profile_delta());
     }
 
+    /// Lets the application merge a delta, announces its removals, and adopts its invite codes. `from` is `None` if
+    /// this player wrote the delta.
     fn merge_from(
         &mut self,
         app: &mut dyn Application,
         delta: &Delta,
         from: Option<LinkId>,
     ) -> Result<(), RefusalReason> {
+        // After the merge, a new removal could not be told from a known one.
         self.membership.announce_removals(&delta.removals, app.state(), &mut self.outbox);
-        let codes = app.conditions().invite_codes;
+
+        let codes_before = app.conditions().invite_codes;
         let merged = app.merge(self, delta, from);
-        self.membership.follow_codes(codes, app.conditions().invite_codes);
+        self.membership.follow_codes(codes_before, app.conditions().invite_codes);
         merged
     }
 }
@@ -114,13 +123,16 @@ impl Room {
 
     /// As the host: tells a guest who is connected. The room does so by itself whenever the list changes.
     pub fn send_presence(&mut self, app: &dyn Application, link: LinkId) {
-        let players = self.with_membership(app, |it, context, _| it.report(context));
+        let players =
+            self.with_membership(app, |membership, context, _| membership.report(context));
         app.send_presence(self, link, players);
     }
 
     /// As [`send_presence`](Self::send_presence), for all guests.
     pub fn send_presence_to_all(&mut self, app: &dyn Application) {
-        self.peers.links().into_iter().for_each(|link| self.send_presence(app, link));
+        for link in self.peers.links() {
+            self.send_presence(app, link);
+        }
     }
 
     /// Sends the answer to a peer's request for state.
@@ -146,10 +158,10 @@ impl Room {
         self.peers.charge_false_proofs(self.now, link, was_asked, self.election.role())
     }
 
-    /// Whether this player stays the host whatever the peer of a link says, because it has a group that works.
+    /// Whether this player is the incumbent, which stays the host whatever term the peer of `link` claims.
     pub fn is_incumbent_against(&mut self, app: &dyn Application, link: LinkId) -> bool {
-        self.with_election(app.state(), &app.conditions(), |it, context, _| {
-            it.is_incumbent_against(link, context)
+        self.with_election(app.state(), &app.conditions(), |election, context, _| {
+            election.is_incumbent_against(link, context)
         })
     }
 

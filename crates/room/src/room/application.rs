@@ -39,7 +39,7 @@ pub trait Application {
     ///
     /// # Errors
     ///
-    /// The reason for which some of the application's own entries were left out. The other entries are merged.
+    /// The reason for which some of the application's own entries were rejected. The other entries are merged.
     fn merge(
         &mut self,
         room: &mut Room,
@@ -69,7 +69,7 @@ pub trait Application {
     /// What a reload must bring back: [`Saved::state`](crate::Saved::state) and [`Saved::data`](crate::Saved::data).
     fn save(&mut self) -> (Delta, Vec<u8>);
 
-    /// The room's time after a reload goes on from no earlier than this.
+    /// A lower bound for the room's time that is saved, and from which the clock continues after a reload.
     #[doc(hidden)]
     fn latest_time(&self, _now: Instant) -> RoomTime {
         RoomTime::default()
@@ -163,7 +163,8 @@ pub enum Change<'a> {
         /// The players who are no longer on it.
         left: &'a [PlayerId],
     },
-    /// The page could not listen for so long. Every wait for a peer should be extended by this time.
+    /// The page was stalled for this long. Every wait for a peer should be extended by this time.
+    #[doc(alias = "WasStalled")]
     WasDeaf(Duration),
     /// The shell has signed a statement for which the room has no use.
     Signed(Statement, SignedBy),
@@ -183,7 +184,7 @@ pub enum Step {
     Link(LinkId),
     /// Make the changes that are due. The election has taken its step.
     Decide,
-    /// Send what is not state.
+    /// Send the messages that are not part of the replicated state.
     Announce,
     /// Send the changes of the state.
     Flush,

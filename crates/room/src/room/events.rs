@@ -16,16 +16,31 @@ use crate::output::{Command, Event, RefusalReason};
 use crate::state::RoomState;
 use crate::status::Ending;
 
+/// The result of [`Room::enrol`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Enrolment {
+    NewMember,
+    AlreadyMember,
+    /// The peer was refused, or its link is gone.
+    Refused,
+}
+
 /// The end of links.
 impl Room {
-    /// Returns the value of `answer`. On an error, refuses the peer for that reason and returns `None`.
+    /// Returns the value of `result`. On an error, refuses the peer for that reason and returns `None`.
     pub(super) fn or_refuse<T>(
         &mut self,
         app: &mut dyn Application,
         link: LinkId,
-        answer: Result<T, RefusalReason>,
+        result: Result<T, RefusalReason>,
     ) -> Option<T> {
-        answer.map_err(|reason| self.refuse(app, link, reason)).ok()
+        match result {
+            Ok(value) => Some(value),
+            Err(reason) => {
+                self.refuse(app, link, reason);
+                None
+            }
+        }
     }
 
     /// Tells the peer why the link ends, and closes it.
@@ -41,7 +56,7 @@ impl Room {
         }
     }
 
-    /// As the host: tells the guests to update that lack a feature which the application requires.
+    /// As the host: refuses the guests that lack a feature which the application requires.
     pub(super) fn refuse_outdated(&mut self, app: &mut dyn Application) {
         if self.role().is_host()
             && let Some(feature) = app.conditions().required_feature
@@ -55,11 +70,13 @@ impl Room {
     /// Removes closed links from the application and from `peers`, and queues them in `lost`.
     pub(super) fn collect_lost(&mut self, app: &mut dyn Application) {
         while let Some((link, failure)) = self.connections.poll_closed() {
-            self.lost.push_back(Lost { link, failure, peer: self.peers.remove(link) });
+            let peer = self.peers.remove(link);
+            self.lost.push_back(Lost { link, failure, peer });
             app.handle_change(self, Change::Unlinked(link));
         }
     }
 
+    /// Tells the membership and the election that a link is gone.
     pub(super) fn route_lost(&mut self, app: &mut dyn Application, lost: Lost) {
         self.membership.record_lost_link(lost.peer, self.election.role());
         self.update_presence(app);
@@ -91,15 +108,18 @@ impl Room {
 
 /// The election.
 impl Room {
+    /// Gives the election an input, and carries out the events that it returns.
     pub(crate) fn elect(&mut self, app: &mut dyn Application, input: election::Input) {
         let conditions = app.conditions();
-        for event in self.with_election(app.state(), &conditions, |it, context, out| {
-            it.step(input, context, out)
-        }) {
+        let events = self.with_election(app.state(), &conditions, |election, context, out| {
+            election.step(input, context, out)
+        });
+        for event in events {
             self.route_election(app, event);
         }
     }
 
+    /// Carries out one event of the election.
     fn route_election(&mut self, app: &mut dyn Application, event: election::Event) {
         use election::Event as E;
         let now = self.now;
@@ -107,6 +127,7 @@ impl Room {
         match event {
             E::BecameHost(term) => self.begin_hosting(app, term),
             E::BecameGuest(link) => {
+                // Synchronise with the new host's clock, starting with a ping at once.
                 self.clock.resample();
                 self.peers.probe(link);
                 if let Some(host) = self.peers.get(link) {
@@ -147,15 +168,25 @@ impl Room {
     fn begin_hosting(&mut self, app: &mut dyn Application, term: Term) {
         self.clock.restart_if_used_up(self.now);
         self.connections.set_hosting(self.now, true);
-        let first = self.with_membership(app, |it, context, _| it.begin_hosting(term, context));
+        let first_delta = self
+            .with_membership(app, |membership, context, _| membership.begin_hosting(term, context));
         app.handle_change(self, Change::BecameHost(term));
-        self.merge(app, &first);
+        self.merge(app, &first_delta);
         self.sign_own_claim(app.state());
-        let links = self.peers.links().into_iter();
-        let guests: Vec<_> =
-            links.filter_map(|link| Some((link, self.enrol(app, link)?))).collect();
+
+        let mut guests = Vec::new();
+        for link in self.peers.links() {
+            let enrolment = self.enrol(app, link);
+            if enrolment != Enrolment::Refused {
+                let was_member = enrolment == Enrolment::AlreadyMember;
+                guests.push((link, was_member));
+            }
+        }
+
         // On the relay all links share one socket, and a lost packet holds back what follows. So the claims go first.
-        guests.iter().for_each(|&(link, _)| self.send_claim(app.state(), link));
+        for &(link, _) in &guests {
+            self.send_claim(app.state(), link);
+        }
         for (link, was_member) in guests {
             self.send_presence(app, link);
             app.handle_change(self, Change::GuestInherited { link, was_member });
@@ -186,48 +217,66 @@ impl Room {
 
 /// The membership.
 impl Room {
-    /// As the host: makes a link's peer a member. Returns whether it already was one, or `None` if it is refused.
-    pub(super) fn enrol(&mut self, app: &mut dyn Application, link: LinkId) -> Option<bool> {
-        let entry = self.with_membership(app, |it, context, _| {
-            Some(it.enrol(context.peers.get(link)?, context))
-        })?;
-        let entry = self.or_refuse(app, link, entry)?;
-        if let Some(delta) = &entry {
-            self.merge(app, delta);
-            app.handle_change(self, Change::Enrolled(link));
+    /// As the host: makes a link's peer a member if it is not one yet, or refuses it.
+    pub(super) fn enrol(&mut self, app: &mut dyn Application, link: LinkId) -> Enrolment {
+        let decision = self.with_membership(app, |membership, context, _| {
+            context.peers.get(link).map(|peer| membership.enrol(peer, context))
+        });
+        let Some(decision) = decision else { return Enrolment::Refused };
+        match decision {
+            Ok(Some(new_member)) => {
+                self.merge(app, &new_member);
+                app.handle_change(self, Change::Enrolled(link));
+                Enrolment::NewMember
+            }
+            Ok(None) => Enrolment::AlreadyMember,
+            Err(reason) => {
+                self.refuse(app, link, reason);
+                Enrolment::Refused
+            }
         }
-        Some(entry.is_none())
     }
 
     /// As the host: sends the presence to all peers, if it has changed.
     pub(super) fn update_presence(&mut self, app: &mut dyn Application) {
-        if let Some(Turnover { came, left }) = self.with_membership(app, Membership::count_presence)
-        {
+        let turnover = self.with_membership(app, Membership::refresh_presence);
+        if let Some(Turnover { came, left }) = turnover {
             app.handle_change(self, Change::Presence { came: &came, left: &left });
             self.send_presence_to_all(app);
         }
     }
 
-    /// Hands a signature of this player to whoever waits for it.
+    /// Passes a signature from the shell to whatever waits for it: a handshake, this player's claim, the membership, or
+    /// else the application.
     pub(super) fn handle_signed(
         &mut self,
         app: &mut dyn Application,
         statement: Statement,
         signature: Signature,
     ) {
-        if let Some(link) =
-            self.peers.prove(statement, signature, self.membership.codes(), &mut self.outbox)
-        {
-            return self.conclude_handshake(app, link);
+        let proved_link =
+            self.peers.prove(statement, signature, self.membership.codes(), &mut self.outbox);
+        if let Some(link) = proved_link {
+            self.conclude_handshake(app, link);
+            return;
         }
+
+        // Queued messages may wait for the same signature as the state does.
         let signed_by = SignedBy { key: self.identity.key, signature };
         self.outbox.sign(statement, signed_by);
-        if let Some(term) = app.state().host_term().filter(|term| term.statement() == statement) {
+
+        if let Some(term) = app.state().host_term()
+            && term.statement() == statement
+        {
             let claim = Some(Claim { term, signed_by: Some(signed_by) });
             self.merge(app, &Delta { claim, ..Delta::default() });
-        } else if let Some(delta) =
-            self.with_membership(app, |it, context, _| it.sign(statement, signed_by, context))
-        {
+            return;
+        }
+
+        let signed_delta = self.with_membership(app, |membership, context, _| {
+            membership.sign(statement, signed_by, context)
+        });
+        if let Some(delta) = signed_delta {
             self.merge(app, &delta);
             self.dismiss_removed(app, &delta);
         } else {

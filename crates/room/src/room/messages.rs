@@ -9,8 +9,8 @@ use protocol::time::RoomTime;
 
 use super::Room;
 use super::application::{Application, Change, Received};
+use super::events::Enrolment;
 use crate::clock::ClockJump;
-use crate::connections::Binding;
 use crate::election::{Input, Via};
 use crate::input::LinkId;
 use crate::membership::{OwnRemoval, Reception, Turnover};
@@ -24,23 +24,31 @@ type Routed = Result<(), RefusalReason>;
 
 /// From a link to a message.
 impl Room {
+    /// Starts the handshake on a link whose channels have opened, and reads the messages that arrived before that.
     pub(super) fn handle_link_up(&mut self, app: &mut dyn Application, link: LinkId) {
-        let Some(binding) = self.connections.open(link) else { return };
-        let binding = self.identity.link_secret.iter().fold(binding, Binding::with_secret);
+        let Some(mut binding) = self.connections.open(link) else { return };
+        if let Some(secret) = &self.identity.link_secret {
+            binding = binding.with_secret(secret);
+        }
+
         let has_guests =
             self.role().is_host() && self.peers.has_any_besides(self.identity.me.player);
         let hello = self.membership.hello(link, &self.identity, app.state().claim(), has_guests);
-        for early in self.peers.greet(self.now, link, binding, hello, &mut self.outbox) {
-            self.read(app, link, Channel::Control, &early);
+        let early_messages = self.peers.greet(self.now, link, binding, hello, &mut self.outbox);
+        for bytes in early_messages {
+            self.read(app, link, Channel::Control, &bytes);
         }
     }
 
+    /// Records the loss of a link. If one of its messages is being verified, `handle_verified` does so later.
     pub(super) fn handle_link_down(&mut self, link: LinkId) {
-        if !self.peers.defer_loss(link) {
+        let is_deferred = self.peers.defer_loss(link);
+        if !is_deferred {
             self.connections.lose(link);
         }
     }
 
+    /// Reads a peer's message, unless it exceeds the link's rate limit.
     pub(super) fn handle_received(
         &mut self,
         app: &mut dyn Application,
@@ -54,23 +62,35 @@ impl Room {
         }
     }
 
+    /// Handles the message whose signatures the shell has verified, and then everything that was queued behind it.
     pub(super) fn handle_verified(
         &mut self,
         app: &mut dyn Application,
         link: LinkId,
         are_valid: bool,
     ) {
-        let verified = self.peers.end_verification(link, are_valid);
-        let Some(unverified) = self.or_refuse(app, link, verified).flatten() else { return };
-        let is_link_down = unverified.is_link_down();
-        let (mut message, behind) = unverified.into_messages();
+        let waiting = match self.peers.end_verification(link, are_valid) {
+            Ok(Some(waiting)) => waiting,
+            // The link was closed in the meantime.
+            Ok(None) => return,
+            Err(reason) => {
+                self.refuse(app, link, reason);
+                return;
+            }
+        };
+
+        let is_link_down = waiting.is_link_down();
+        let (mut message, queued) = waiting.into_messages();
         self.dispatch(app, link, &mut message);
-        behind.iter().for_each(|bytes| self.read(app, link, Channel::Control, bytes));
+        for bytes in &queued {
+            self.read(app, link, Channel::Control, bytes);
+        }
         if is_link_down {
             self.handle_link_down(link);
         }
     }
 
+    /// Decodes and checks a peer's bytes, and routes what they contain.
     fn read(&mut self, app: &mut dyn Application, link: LinkId, channel: Channel, bytes: &[u8]) {
         let context = peers::Context {
             now: self.now,
@@ -83,32 +103,49 @@ impl Room {
         match self.peers.read(link, channel, bytes, &context, &mut self.outbox) {
             Ok(Some(Read::Message(ref mut message))) => self.dispatch(app, link, message),
             Ok(Some(Read::Notices(notices))) => {
-                notices.into_iter().for_each(|it| self.route_notice(app, link, it));
+                for notice in notices {
+                    self.route_notice(app, link, notice);
+                }
             }
             Ok(Some(Read::Data(data))) => self.pass_on(app, link, Received::Data(channel, data)),
+            // The message has to wait, or was dropped.
             Ok(None) => {}
             Err(reason) => self.refuse(app, link, reason),
         }
     }
 
+    /// Handles a message whose signatures are valid. Ignores it if the sender's role does not allow such a message.
     fn dispatch(&mut self, app: &mut dyn Application, link: LinkId, message: &mut Message) {
+        // A peer may send this player's removal just before it refuses the link. That delta must not confirm the link.
         if let Message::Delta(delta) = message {
-            match self.with_membership(app, |it, context, _| it.own_removal(link, delta, context)) {
-                Some(OwnRemoval::Believed) => return self.end(app, Ending::Removed),
+            let own_removal = self.with_membership(app, |membership, context, _| {
+                membership.own_removal(link, delta, context)
+            });
+            match own_removal {
+                Some(OwnRemoval::Believed) => {
+                    self.end(app, Ending::Removed);
+                    return;
+                }
                 Some(OwnRemoval::Ignored) => return,
                 None => {}
             }
         }
-        if self.peers.confirm(link, message) {
+
+        let is_newly_confirmed = self.peers.confirm(link, message);
+        if is_newly_confirmed {
+            // Both sides know this link now, so a redundant link to the same player can be closed.
             self.keep_one_link(app, link);
         }
-        if self.role().relation_to(link).may_send(message)
-            && let Err(reason) = self.route_message(app, link, message)
-        {
+
+        if !self.role().relation_to(link).may_send(message) {
+            return;
+        }
+        if let Err(reason) = self.route_message(app, link, message) {
             self.refuse(app, link, reason);
         }
     }
 
+    /// Passes a message to the owner that handles it, or to the application. Digests and presence reports go to both.
     fn route_message(
         &mut self,
         app: &mut dyn Application,
@@ -118,8 +155,8 @@ impl Room {
         let out = &mut self.outbox;
         match *message {
             Message::Hello(ref hello) => {
-                let last = app.last_incarnation(hello.replica().player);
-                self.peers.receive_hello(link, hello, &self.identity, last, out)?;
+                let last_incarnation = app.last_incarnation(hello.replica().player);
+                self.peers.receive_hello(link, hello, &self.identity, last_incarnation, out)?;
             }
             Message::Proof { invitation, .. } => {
                 let code = self.membership.codes().present();
@@ -129,13 +166,8 @@ impl Room {
             Message::Refused(refusal) => self.elect(app, Input::Refused(link, refusal)),
             Message::Bye => self.receive_goodbye(app, link),
             Message::Ping { nonce, round_trip_ms } => {
-                self.peers.answer_ping(
-                    link,
-                    nonce,
-                    round_trip_ms,
-                    self.clock.shared(self.now),
-                    out,
-                );
+                let room_time = self.clock.shared(self.now);
+                self.peers.answer_ping(link, nonce, round_trip_ms, room_time, out);
             }
             Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),
@@ -146,9 +178,10 @@ impl Room {
                 app.receive(self, link, Received::Message(message))?;
             }
             Message::Presence { ref players, .. } => {
-                let Turnover { came, left } = self.with_membership(app, |it, context, out| {
-                    it.receive_report(players, context, out)
-                });
+                let Turnover { came, left } = self
+                    .with_membership(app, |membership, context, out| {
+                        membership.receive_report(players, context, out)
+                    });
                 app.handle_change(self, Change::Presence { came: &came, left: &left });
                 app.receive(self, link, Received::Message(message))?;
             }
@@ -157,6 +190,7 @@ impl Room {
         Ok(())
     }
 
+    /// Passes a notice to the application. An announced feature is recorded, and passed on only the first time.
     fn route_notice(&mut self, app: &mut dyn Application, link: LinkId, notice: Notice) {
         let is_news = match notice {
             Notice::Understands(feature) => self.peers.record_feature(link, feature),
@@ -167,6 +201,7 @@ impl Room {
         }
     }
 
+    /// Passes a peer's notice or data to the application, and refuses it if the application returns an error.
     fn pass_on(&mut self, app: &mut dyn Application, link: LinkId, received: Received<'_>) {
         if let Err(reason) = app.receive(self, link, received) {
             self.refuse(app, link, reason);
@@ -189,6 +224,7 @@ impl Room {
         self.clock.sample(sent, time, self.now).map_err(|ClockJump| RefusalReason::ClockJump)
     }
 
+    /// Records the highest term that a peer knows, and lets the election judge it.
     fn receive_claim(
         &mut self,
         app: &mut dyn Application,
@@ -196,7 +232,8 @@ impl Room {
         claim: Option<Claim>,
         via: Via,
     ) {
-        if self.peers.record_claim(link, claim, self.identity.me, self.role()) {
+        let is_new_follower = self.peers.record_claim(link, claim, self.identity.me, self.role());
+        if is_new_follower {
             // The peer ignored our presence reports while it followed another host.
             self.send_presence(app, link);
         }
@@ -209,14 +246,17 @@ impl Room {
     /// Establishes the link or refuses the peer, once both sides have proved themselves.
     pub(super) fn conclude_handshake(&mut self, app: &mut dyn Application, link: LinkId) {
         let Some((hello, is_invited)) = self.peers.take_outcome(link) else { return };
-        let arrival = self.with_membership(app, |it, context, out| {
-            it.receive(link, &hello, is_invited, context, out)
+        let arrival = self.with_membership(app, |membership, context, out| {
+            membership.receive(link, &hello, is_invited, context, out)
         });
         let Some(arrival) = self.or_refuse(app, link, arrival) else { return };
-        let key = self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);
-        let Some(key) = key else { return };
-        self.connections.establish(link, key);
+
+        let restart_key =
+            self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);
+        let Some(restart_key) = restart_key else { return };
+        self.connections.establish(link, restart_key);
         app.handle_change(self, Change::Linked(link));
+
         match arrival.reception {
             Reception::Refused(reason) => self.refuse(app, link, reason),
             Reception::Stranger => self.elect(app, Input::MetStranger(link)),
@@ -224,6 +264,7 @@ impl Room {
                 self.membership.record_return(hello.replica().player);
                 self.peers.doubt_links_with(hello.replica().player);
                 let stays = self.keep_one_link(app, link);
+                // The peer's term is judged first, because it may change this player's role.
                 self.elect(app, Input::Claim(link, hello.claim, Via::Hello));
                 match self.role() {
                     Role::Host => self.admit(app, link, &hello, arrival.was_member),
@@ -233,7 +274,9 @@ impl Room {
                 }
             }
         }
-        // Not earlier: a peer may take any message but a refusal as the sign that it was accepted.
+
+        // Features are announced last, because a peer may take any message but a refusal as the sign that it was
+        // accepted.
         for &feature in Feature::ANNOUNCED {
             self.peers.notify(link, &Notice::Understands(feature), &mut self.outbox);
         }
@@ -243,19 +286,25 @@ impl Room {
     fn keep_one_link(&mut self, app: &mut dyn Application, link: LinkId) -> bool {
         let (stays, spare) =
             self.peers.choose_link(link, self.identity.me.player, &self.connections);
-        spare.into_iter().for_each(|link| self.close(app, link));
+        for spare_link in spare {
+            self.close(app, spare_link);
+        }
         stays
     }
 
-    /// As the host: takes a guest in.
+    /// As the host: makes the peer of a new link a guest, or refuses it if it can't be a member.
     fn admit(&mut self, app: &mut dyn Application, link: LinkId, hello: &Hello, was_member: bool) {
-        if self.enrol(app, link).is_none() {
+        let enrolment = self.enrol(app, link);
+        if enrolment == Enrolment::Refused {
             return;
         }
+
+        // A hello does not wait for the signature of its profile, and an unsigned profile can't be passed on.
         if hello.profile.signed_by.is_some() {
             let profiles = [(hello.replica().player, hello.profile.clone())].into();
             self.merge(app, &Delta { profiles, ..Delta::default() });
         }
+        // If the guest knows a higher term, this host outbids it.
         self.elect(app, Input::Claim(link, hello.claim, Via::Admission));
         self.update_presence(app);
         self.send_presence(app, link);

@@ -94,8 +94,12 @@ impl Room {
 
     /// When the room or its application next needs a tick; `None` once the session has ended.
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
-        self.ending().map_or(self.page.next_wake(self.outbox.next_wake()), |_| None)
+        if self.ending().is_some() {
+            return None;
+        }
+        self.page.next_wake(self.outbox.next_wake())
     }
 
     /// The earliest time for which a wake-up was [asked for](Outbox::wake_at) after the last input.
@@ -110,6 +114,7 @@ impl Room {
         if let Some(ending) = self.ending() {
             return Connection::Ended(ending);
         }
+
         let me = self.identity.me.player;
         let is_member = app.state().is_member(me);
         let server = self.has_server();
@@ -139,7 +144,9 @@ impl Room {
             (Role::Guest(link), _) => {
                 LeadershipRole::Guest { host: self.peers.get(link).map(Peer::replica) }
             }
-            (Role::Neither, Some(search)) => LeadershipRole::Discovering { line: search.line() },
+            (Role::Neither, Some(search)) => {
+                LeadershipRole::Discovering { line: search.succession() }
+            }
             (Role::Neither, None) if self.ending().is_some() => LeadershipRole::Ended,
             (Role::Neither, None) => LeadershipRole::Unloaded,
         };

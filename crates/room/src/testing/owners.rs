@@ -37,20 +37,18 @@ pub struct Owners {
 }
 
 impl Owners {
-    /// Player `me` among so many players. It has a link to each of them, in their order.
+    /// Player `me` among this many players. It has a link to each of them, in their order.
     pub fn new(me: u64, players: u64) -> Self {
         let now = Instant::from_micros(1_000_000);
         let config = config(me, Opening::Join);
-        let key = config.key;
-        let secret = config.secret;
         let mut owners = Self {
             now,
             identity: Identity {
                 room: ROOM,
                 application: ApplicationId::SEESAW,
                 me: replica(me),
-                key,
-                secret,
+                key: config.key,
+                secret: config.secret,
                 link_secret: None,
             },
             role: if me == 0 { Role::Host } else { Role::Guest(LinkId(1)) },

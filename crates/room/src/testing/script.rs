@@ -75,7 +75,7 @@ pub struct Script<S: Subject> {
     has_server: bool,
 }
 
-/// Beginnings.
+/// Constructors.
 impl<S: Subject> Script<S> {
     /// A new session. Without a server, every socket that it opens fails.
     pub fn new(config: Config, has_server: bool) -> Self {
@@ -94,7 +94,7 @@ impl<S: Subject> Script<S> {
         script
     }
 
-    /// Player 0 hosts a room of so many players in term 1. It is not the incumbent.
+    /// Player 0 hosts a room of this many players in term 1. It is not the incumbent.
     pub fn host(players: u64) -> Self {
         let mut script = Self::new(config(0, Opening::Create), true);
         for index in 1..players {
@@ -132,9 +132,12 @@ impl<S: Subject> Script<S> {
         let commands = self.session.step(self.now, input, &mut self.events);
         let answers: Vec<_> = commands.iter().filter_map(|command| self.answer(command)).collect();
         self.commands.extend(commands);
-        answers.into_iter().for_each(|answer| self.input(answer.into()));
+        for answer in answers {
+            self.input(answer.into());
+        }
     }
 
+    /// The input with which the shell, the server or a peer answers a command, if any. Also records dialled addresses.
     fn answer(&mut self, command: &Command) -> Option<Input> {
         match *command {
             Command::Sign { statement } => Some(Input::Signed {
@@ -155,15 +158,16 @@ impl<S: Subject> Script<S> {
                 Some(Input::Signalled { socket, envelope: Envelope::bare(kind) })
             }
             Command::MakeOffer { link } => {
-                self.dialled.extend(self.room().connections.get(link).map(Link::address));
+                let address = self.room().connections.get(link).map(Link::address);
+                if let Some(address) = address {
+                    self.dialled.push(address);
+                }
                 None
             }
             Command::Send { link, ref bytes, .. } if !self.silent.contains(&link) => {
                 let Ok(Message::Ping { nonce, .. }) = peer::decode(bytes) else { return None };
-                Some(received(
-                    link,
-                    &Message::Pong { nonce, now: self.room().view().clock.shared(self.now) },
-                ))
+                let now = self.room().view().clock.shared(self.now);
+                Some(received(link, &Message::Pong { nonce, now }))
             }
             _ => None,
         }
@@ -195,7 +199,7 @@ impl<S: Subject> Script<S> {
 
     /// Player 0 reports that these players are connected.
     pub fn report_presence(&mut self, players: &[u64]) {
-        let present = |&it| Present { player: player(it), round_trip_ms: None, ready: false };
+        let present = |&index| Present { player: player(index), round_trip_ms: None, ready: false };
         let players = players.iter().map(present).collect();
         self.receive(self.link(0), Message::Presence { pause: None, players });
     }
@@ -221,7 +225,8 @@ impl<S: Subject> Script<S> {
 impl<S: Subject> Script<S> {
     /// A link whose channels are not open yet. `side` is that of the session.
     pub fn attempt(&mut self, side: Side, address: Address) -> LinkId {
-        self.session.parts().1.connections.attempt(side, address, self.now)
+        let (_, room) = self.session.parts();
+        room.connections.attempt(side, address, self.now)
     }
 
     /// A link on which a peer with the room's invitation has finished its handshake.
@@ -249,11 +254,14 @@ impl<S: Subject> Script<S> {
 
     /// The session's search reaches a peer with this hello at the first host address, and nobody at the others.
     pub fn answer_dials(&mut self, hello: &Hello) {
-        let dials = |script: &Self| Vec::from_iter(script.room().connections.iter().map(|it| it.0));
+        let dials =
+            |script: &Self| Vec::from_iter(script.room().connections.iter().map(|(link, _)| link));
         let link = dials(self)[0];
         self.input(Input::LinkUp { link }.into());
         self.receive(link, Message::Hello(hello.clone()));
-        dials(self).into_iter().for_each(|link| self.input(Input::LinkDown { link }.into()));
+        for link in dials(self) {
+            self.input(Input::LinkDown { link }.into());
+        }
     }
 
     /// A link that the session has offered to another guest of player 0.
@@ -306,7 +314,7 @@ impl<S: Subject> Script<S> {
     }
 }
 
-/// A message arrives on the channel that is meant for it.
+/// The input for the arrival of a message, on the channel that is meant for it.
 fn received(link: LinkId, message: &Message) -> Input {
     let channel = match message {
         Message::Ping { .. }

@@ -33,7 +33,7 @@ fn signals(script: &Script, from: Address) -> Vec<(SocketId, Input)> {
     script.commands.iter().filter_map(signal).collect()
 }
 
-/// A host of so many players, a second after it has last heard its successor on this path.
+/// A host of this many players, a second after it has last heard its successor on this path.
 fn host(players: u64, is_relayed: bool) -> Script {
     let mut host = Script::incumbent(players);
     host.input(Input::path_changed(host.link(1), is_relayed));

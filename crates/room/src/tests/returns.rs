@@ -64,7 +64,7 @@ fn a_guest_reads_the_clock_of_a_new_host_at_once() {
 }
 
 #[test]
-fn a_guest_that_wakes_up_reads_the_clock_anew() {
+fn a_guest_that_wakes_up_reads_the_clock_again() {
     let mut script = Script::guest(1, 2);
     script.input(Input::Resumed);
     assert_eq!(script.room().view().clock.samples(), 1);

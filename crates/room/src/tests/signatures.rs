@@ -17,7 +17,7 @@ fn a_page_writes_its_profile_again_if_an_earlier_page_has_chosen_another() {
 }
 
 #[test]
-fn a_profile_is_signed_and_stamped_anew_only_if_it_differs() {
+fn a_profile_is_signed_and_stamped_again_only_if_it_differs() {
     for has_lost_state in [false, true] {
         for (name, changes) in [("Ana", 0_u8), ("Bo", 1)] {
             let mut script = Script::guest(1, 2);

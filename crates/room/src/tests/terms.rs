@@ -50,7 +50,7 @@ fn the_incumbent_sends_its_next_claim_to_the_rival_alone() {
     assert_eq!([1, 2].map(|index| script.sent(script.link(index)).contains(&next)), [false, true]);
 }
 
-/// Player 2 takes itself for the incumbent too. It outbids each term of player 0, for so many seconds.
+/// Player 2 takes itself for the incumbent too. It outbids each term of player 0, for this many seconds.
 fn contest(script: &mut Script, seconds: u32) {
     let mut outbid = 0;
     for _ in 0..100 * seconds {

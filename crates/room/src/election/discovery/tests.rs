@@ -5,7 +5,7 @@ use core::time::Duration;
 use super::*;
 
 const START: Instant = Instant::from_micros(1_000_000);
-const PATIENCE: Duration = limits::CLAIM_PATIENCE;
+const TIMEOUT: Duration = limits::CLAIM_PATIENCE;
 const MICRO: Duration = Duration::from_micros(1);
 
 const NOBODY: &dyn Fn(LinkId) -> bool = &|_| false;
@@ -23,15 +23,15 @@ fn player(bits: u64) -> PlayerId {
 fn everybody_in_line_has_some_time_for_its_claim() {
     let me = player(2);
     let mut search = Discovery::after_loss(Vec::from([player(1), me]), START);
-    assert_eq!(search.next_wake(START), Some(START + PATIENCE / 2), "then it dials");
-    assert!(!search.advance_line(START + PATIENCE - MICRO, me, NOBODY));
-    assert!(search.advance_line(START + PATIENCE, me, NOBODY));
-    assert_eq!(search.line(), [me]);
+    assert_eq!(search.next_wake(START), Some(START + TIMEOUT / 2), "then it dials");
+    assert!(!search.advance_succession(START + TIMEOUT - MICRO, me, NOBODY));
+    assert!(search.advance_succession(START + TIMEOUT, me, NOBODY));
+    assert_eq!(search.succession(), [me]);
 
     let mut search = Discovery::after_loss(Vec::from([player(1), player(3), me]), START);
-    assert!(!search.advance_line(START + PATIENCE, me, NOBODY), "it is player 3's turn");
-    assert!(!search.advance_line(START + 2 * PATIENCE - MICRO, me, NOBODY));
-    assert!(search.advance_line(START + 2 * PATIENCE, me, NOBODY));
+    assert!(!search.advance_succession(START + TIMEOUT, me, NOBODY), "it is player 3's turn");
+    assert!(!search.advance_succession(START + 2 * TIMEOUT - MICRO, me, NOBODY));
+    assert!(search.advance_succession(START + 2 * TIMEOUT, me, NOBODY));
 }
 
 /// Somebody is there: a connection is being made.
@@ -41,9 +41,9 @@ fn nobody_claims_while_a_dial_is_answered() {
     let mut search = Discovery::after_loss(Vec::from([me]), START);
     dial(&mut search, DiscoveryStep::DialFirst, LinkId(7));
     let answered: &dyn Fn(LinkId) -> bool = &|id| id == LinkId(7);
-    assert!(!search.advance_line(START + PATIENCE, me, answered));
-    assert!(!search.advance_line(START + 2 * PATIENCE - MICRO, me, NOBODY));
-    assert!(search.advance_line(START + 2 * PATIENCE, me, NOBODY));
+    assert!(!search.advance_succession(START + TIMEOUT, me, answered));
+    assert!(!search.advance_succession(START + 2 * TIMEOUT - MICRO, me, NOBODY));
+    assert!(search.advance_succession(START + 2 * TIMEOUT, me, NOBODY));
 }
 
 /// Lost packets can make one connection fail on a path that works.
@@ -57,14 +57,15 @@ fn a_host_that_has_answered_is_dialled_once_more_before_a_claim() {
         search
     };
     let mut search = failed(Discovery::of_living_host(me, START), true);
-    let last = timeout + limits::DISCOVERY_RETRY + PATIENCE;
-    let claims = [timeout, last - MICRO, last].map(|now| search.advance_line(now, me, NOBODY));
+    let last = timeout + limits::DISCOVERY_RETRY + TIMEOUT;
+    let claims =
+        [timeout, last - MICRO, last].map(|now| search.advance_succession(now, me, NOBODY));
     assert_eq!(claims, [false, false, true]);
 
     let mut unanswered = failed(Discovery::of_living_host(me, START), false);
-    assert!(unanswered.advance_line(timeout, me, NOBODY));
+    assert!(unanswered.advance_succession(timeout, me, NOBODY));
     let mut lost = failed(Discovery::after_loss(Vec::from([me]), START), true);
-    assert!(lost.advance_line(timeout, me, NOBODY), "the others wait for this claim");
+    assert!(lost.advance_succession(timeout, me, NOBODY), "the others wait for this claim");
 }
 
 #[test]
@@ -87,8 +88,13 @@ fn a_sweep_begins_where_the_host_most_likely_is() {
 }
 
 /// The conclusion of a sweep in which one dial ended like this.
-fn conclusion(line: &[PlayerId], end: DialEnd, searcher: Searcher, is_open: bool) -> Conclusion {
-    let mut search = Discovery::after_loss(line.to_vec(), START);
+fn conclusion(
+    succession: &[PlayerId],
+    end: DialEnd,
+    searcher: Searcher,
+    is_open: bool,
+) -> Conclusion {
+    let mut search = Discovery::after_loss(succession.to_vec(), START);
     dial(&mut search, DiscoveryStep::DialFirst, LinkId(1));
     search.end_dial(LinkId(1), end);
     let conclusion = search.conclude(START, searcher, is_open);
@@ -103,7 +109,8 @@ fn conclusion(line: &[PlayerId], end: DialEnd, searcher: Searcher, is_open: bool
 fn a_member_claims_the_place_of_a_host_whom_nobody_reaches_and_a_newcomer_does_not() {
     let [failed, answered] =
         [false, true].map(|answered| DialEnd::Gone(Failure::NotOpened { answered }));
-    let of_member = |line: &[_], end, is_open| conclusion(line, end, Searcher::Member, is_open);
+    let of_member =
+        |succession: &[_], end, is_open| conclusion(succession, end, Searcher::Member, is_open);
     assert_eq!(of_member(&[], failed, true), Conclusion::Claim);
     assert_eq!(of_member(&[], DialEnd::MetRemoved, true), Conclusion::Claim);
     assert_eq!(of_member(&[player(1)], failed, true), Conclusion::TryAgain, "its turn comes");
@@ -139,9 +146,11 @@ fn a_newcomer_gives_up_only_after_several_sweeps_in_a_row_that_were_answered_in_
 #[test]
 fn a_refusal_counts_for_those_who_can_not_go_on_without_its_sender() {
     let version = |theirs| Ending::Version { theirs };
-    let [earlier, later] = [PROTOCOL_VERSION - 1, PROTOCOL_VERSION + 1].map(version);
-    let after =
-        |line: &[_], ending, searcher| conclusion(line, DialEnd::Refused(ending), searcher, true);
+    let earlier = version(PROTOCOL_VERSION - 1);
+    let later = version(PROTOCOL_VERSION + 1);
+    let after = |succession: &[_], ending, searcher| {
+        conclusion(succession, DialEnd::Refused(ending), searcher, true)
+    };
     let newcomer = Searcher::Newcomer;
     let member = Searcher::Member;
     for ending in [earlier, later, Ending::Uninvited] {
@@ -173,7 +182,7 @@ fn the_second_try_does_not_wait_for_a_dial_without_an_answer() {
     [1, 2].into_iter().for_each(|id| search.record_dial(LinkId(id)));
     search.end_dial(LinkId(2), DialEnd::Gone(Failure::BrokenOff));
     let now = start + limits::LINK_TIMEOUT;
-    assert!(!search.advance_line(now, me, &|_| false));
+    assert!(!search.advance_succession(now, me, &|_| false));
     assert_eq!(search.next_step(now, true), Some(DiscoveryStep::DialFirst));
 }
 
@@ -201,6 +210,6 @@ fn a_refusal_of_an_earlier_sweep_does_not_end_the_session_of_the_last_in_line() 
     let search = &mut Discovery::after_loss(Vec::from([player(1), player(2)]), START);
     let later = Ending::Version { theirs: PROTOCOL_VERSION + 1 };
     sweep(search, DialEnd::Refused(later), Searcher::Member);
-    search.advance_line(START + PATIENCE, player(2), NOBODY);
+    search.advance_succession(START + TIMEOUT, player(2), NOBODY);
     assert_eq!(sweep(search, DialEnd::MetGuest, Searcher::Member), Conclusion::TryAgain);
 }

@@ -1,5 +1,5 @@
-//! Rate limits on a peer's messages, and on the bytes sent in answer. A flood costs its sender the link, and everybody
-//! else little.
+//! Rate limits on a peer's messages, and on the bytes sent in answer. A peer that exceeds them loses its link, before
+//! it can cause much work for others.
 //!
 //! The bursts are what an honest peer sends at most during a stall. Its link is closed after some seconds of
 //! silence ([`limits::RELAYED_TIMEOUT`] at most), and everything that it has sent in that time may arrive at once.
@@ -13,9 +13,9 @@ use protocol::time::Instant;
 use crate::limits;
 use crate::token_bucket::TokenBucket;
 
-/// The allowances of one link, for messages that are cheap.
+/// The rate limits of one link, for messages that are cheap.
 #[derive(Clone, Debug)]
-pub(crate) struct Allowance {
+pub(crate) struct RateLimits {
     /// Messages of all kinds.
     messages: TokenBucket,
     pings: TokenBucket,
@@ -30,7 +30,7 @@ pub(crate) struct Allowance {
     late: TokenBucket,
 }
 
-impl Allowance {
+impl RateLimits {
     pub(crate) const fn new(now: Instant) -> Self {
         Self {
             messages: TokenBucket::new(limits::MESSAGES, now),
@@ -47,8 +47,9 @@ impl Allowance {
         }
     }
 
-    /// Makes room for what the peer may have sent while this page was stalled.
-    pub(super) fn extend_deadlines(&mut self, now: Instant, span: Duration) {
+    /// Fills all buckets beyond their bursts, to allow for what the peer has sent while this page was stalled for
+    /// `span`.
+    pub(super) fn allow_backlog(&mut self, now: Instant, span: Duration) {
         let Self {
             messages,
             pings,
@@ -70,23 +71,23 @@ impl Allowance {
         }
     }
 
-    /// A message arrived on the link. Returns whether the peer may send it.
+    /// Charges for a message of any kind. Returns `false` if that exceeds the rate limit.
     pub(crate) fn admit_any(&mut self, now: Instant) -> bool {
         self.messages.take(now, 1)
     }
 
-    /// Charges for a notice. Returns `false` if that exceeds the allowance.
+    /// Charges for a notice. Returns `false` if that exceeds the rate limit.
     pub(crate) fn admit_notice(&mut self, now: Instant) -> bool {
         self.notices.take(now, 1)
     }
 
-    /// Charges for a refused message that may only be late. Returns `false` if that exceeds the allowance.
+    /// Charges for a refused message that may only be late. Returns `false` if that exceeds the rate limit.
     pub(super) fn admit_late(&mut self, now: Instant) -> bool {
         self.late.take(now, 1)
     }
 
-    /// As [`admit_any`](Self::admit_any), for the kinds of messages that have a bound of their own:
-    /// those that are answered or passed on.
+    /// Charges a message to the rate limit of its kind. Returns `false` if that exceeds the limit. Only kinds that are
+    /// answered or passed on have a limit of their own.
     pub(crate) fn admit(&mut self, now: Instant, message: &Message) -> bool {
         match message {
             Message::Ping { .. } => self.pings.take(now, 1),
@@ -112,7 +113,7 @@ impl Allowance {
     }
 }
 
-/// The allowances for a player's expensive requests, shared by all its links. Otherwise a player could reset them by
+/// The rate limits for a player's expensive requests, shared by all its links. Otherwise a player could reset them by
 /// reconnecting.
 #[derive(Clone, Debug)]
 pub(crate) struct Account {
@@ -133,17 +134,17 @@ impl Account {
         }
     }
 
-    /// Charges for verifying `number` signatures. Returns `false` if that exceeds the allowance.
+    /// Charges for verifying `number` signatures. Returns `false` if that exceeds the rate limit.
     pub(crate) fn admit_signatures(&mut self, now: Instant, number: usize) -> bool {
         self.signatures.take(now, u32::try_from(number).unwrap_or(u32::MAX))
     }
 
-    /// Charges for a message with false proofs. Returns `false` if that exceeds the allowance.
+    /// Charges for a message with false proofs. Returns `false` if that exceeds the rate limit.
     pub(crate) fn admit_false_proofs(&mut self, now: Instant) -> bool {
         self.false_proofs.take(now, 1)
     }
 
-    /// Charges for the bytes of an answer to a pull. Returns `false` if that exceeds the allowance.
+    /// Charges for the bytes of an answer to a pull. Returns `false` if that exceeds the rate limit.
     pub(crate) fn admit_answer(&mut self, now: Instant, bytes: usize) -> bool {
         self.answers.take(now, u32::try_from(bytes).unwrap_or(u32::MAX))
     }
@@ -160,8 +161,8 @@ mod tests {
     fn answers_are_bounded_in_bytes() {
         let now = Instant::from_micros(0);
         let mut account = Account::new(now);
-        let [burst, per_second] = [limits::ANSWER_BYTES.burst, limits::ANSWER_BYTES.per_second]
-            .map(|bytes| usize::try_from(bytes).unwrap());
+        let burst = usize::try_from(limits::ANSWER_BYTES.burst).unwrap();
+        let per_second = usize::try_from(limits::ANSWER_BYTES.per_second).unwrap();
         assert!(!account.admit_answer(now, burst + 1));
         assert!(account.admit_answer(now, burst));
         assert!(!account.admit_answer(now, 1));
