@@ -1,4 +1,4 @@
-//! Counters for many writers in one process, side by side in one run: the processor time that one
+//! Counters for many writers in one process, side by side in one run: the CPU time that one
 //! increment takes when 1 to 8 threads increment at once, and that of a read beside one writer.
 //!
 //! The time is that of all threads together, so that it does not contain those in which the machine

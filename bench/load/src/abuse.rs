@@ -84,9 +84,9 @@ async fn run_one(
     let watch = Watch::start(server.address).await?;
     let target = Target { address: server.address, time: plan.time, divisor: plan.divisor };
     let started = Instant::now();
-    let used = server.processor_time()?;
+    let used = server.cpu_time()?;
     let got = attack.run(target).await;
-    let used = server.processor_time()? - used;
+    let used = server.cpu_time()? - used;
     let load = used.as_secs_f64() / started.elapsed().as_secs_f64();
     let experience = watch.stop()?;
     drop(server);

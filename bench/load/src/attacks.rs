@@ -25,7 +25,7 @@ const CONNECTING: usize = 64;
 /// How long the server keeps messages for absent peers. It is less than by default, to shorten the attacks.
 pub(crate) const EXPIRY: Duration = Duration::from_secs(1);
 
-/// The most clients and connections that one address may have. These are the server's defaults.
+/// The maximum number of clients and connections that one address may have. These are the server's defaults.
 pub(crate) const ADDRESS_CLIENTS: usize = 1_000;
 pub(crate) const ADDRESS_CONNECTIONS: usize = 2_000;
 
@@ -62,7 +62,7 @@ pub(crate) enum Attack {
     UnreadResponses,
     /// Connections that register and end at once.
     Handshakes,
-    /// Frames that are not WebSocket's, and texts that are not messages.
+    /// Frames that are not WebSocket's, and strings that are not messages.
     Garbage,
     /// 16 clients fill the queues of absent peers.
     WaitingMessages,
@@ -158,7 +158,7 @@ async fn until_over<F: Future<Output = Result<usize>>>(
         }
     };
     let repeat: Result<(), _> = timeout(target.time, repeat).await;
-    debug_assert!(repeat.is_err(), "it ends by the time-out only");
+    debug_assert!(repeat.is_err(), "it ends by the timeout only");
     done
 }
 

@@ -52,11 +52,11 @@ enum Way {
 const SUBSCRIBERS: usize = 10_000;
 const CHANGES: usize = 20;
 
-/// How often the nodes are parted.
-const PARTINGS: usize = 5;
+/// How often the nodes are partitioned.
+const PARTITIONS: usize = 5;
 
-/// How long the nodes are parted.
-const PARTED: Duration = Duration::from_secs(3);
+/// How long the nodes are partitioned.
+const PARTITION_TIME: Duration = Duration::from_secs(3);
 
 /// How long anything may take that should take a second.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -93,8 +93,8 @@ struct Counting {
     per_second: f64,
     p50_ms: f64,
     p99_ms: f64,
-    /// The processor time of the server for one count, in microseconds.
-    processor_us: f64,
+    /// The CPU time of the server for one count, in microseconds.
+    cpu_us: f64,
 }
 
 /// Takes all measurements, with at most this many connections.
@@ -103,10 +103,10 @@ pub(crate) async fn measure(
     redis: &Path,
     webdis: Option<&Path>,
     nats: &Path,
-    most: usize,
+    max_clients: usize,
 ) -> Result<()> {
     compare(ours, redis, webdis).await?;
-    fan_out(ours, redis, SUBSCRIBERS.min(most)).await?;
+    fan_out(ours, redis, SUBSCRIBERS.min(max_clients)).await?;
     equality(ours, nats).await
 }
 
@@ -170,7 +170,7 @@ async fn compare(ours_path: &Path, redis_path: &Path, webdis_path: Option<&Path>
                 median(|it| it.per_second),
                 median(|it| it.p50_ms),
                 median(|it| it.p99_ms),
-                median(|it| it.processor_us),
+                median(|it| it.cpu_us),
             ]));
         }
     }
@@ -194,7 +194,7 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
     for number in 0..connections {
         streams.push(connect(address(number), server.address).await?);
     }
-    let used_before = server.processor_time()?;
+    let used_before = server.cpu_time()?;
     let started = Instant::now();
     let end = Instant::now() + COUNTING;
     let mut tasks = JoinSet::new();
@@ -206,7 +206,7 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
         delays.extend(measured??);
     }
     let seconds = started.elapsed().as_secs_f64();
-    let used = server.processor_time()? - used_before;
+    let used = server.cpu_time()? - used_before;
     let counted = match way {
         Way::Increment => read(server.address, "world").await?,
         Way::Element => read(server.address, element::NAME).await?,
@@ -228,7 +228,7 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
         per_second: delays.len() as f64 / seconds,
         p50_ms: percentile_ms(&delays, 50),
         p99_ms: percentile_ms(&delays, 99),
-        processor_us: used.as_secs_f64() * 1e6 / delays.len() as f64,
+        cpu_us: used.as_secs_f64() * 1e6 / delays.len() as f64,
     })
 }
 
@@ -373,9 +373,9 @@ async fn equality(path: &Path, nats: &Path) -> Result<()> {
     let mut expected = count_at_each(&nodes).await?;
     until_equal(&nodes, expected).await?;
     let mut times = Vec::new();
-    for _ in 0..PARTINGS {
+    for _ in 0..PARTITIONS {
         bus.process.signal("STOP")?;
-        let end = Instant::now() + PARTED;
+        let end = Instant::now() + PARTITION_TIME;
         while Instant::now() < end {
             expected += count_at_each(&nodes).await?;
         }
@@ -384,7 +384,7 @@ async fn equality(path: &Path, nats: &Path) -> Result<()> {
         until_equal(&nodes, expected).await?;
         times.push(healed.elapsed());
     }
-    let name = format!("after {} s without NATS, {PARTINGS} times", PARTED.as_secs());
+    let name = format!("after {} s without NATS, {PARTITIONS} times", PARTITION_TIME.as_secs());
     let row = json!([name, percentile_ms(&times, 50), percentile_ms(&times, 100)]);
     print_table(&["time until three nodes are equal", "median, in ms", "longest, in ms"], &[row]);
     Ok(())

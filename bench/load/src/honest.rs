@@ -19,7 +19,7 @@ const MESSAGE_INTERVAL: Duration = Duration::from_millis(100);
 const NEWCOMER_INTERVAL: Duration = Duration::from_millis(300);
 
 /// A message or a newcomer that takes longer counts as lost.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The receiving client of the pair.
 pub(crate) const VICTIM: &str = "victim";
@@ -89,7 +89,7 @@ async fn exchange(
             break;
         }
         let sent = Instant::now();
-        match timeout(PATIENCE, pass(&mut left, &mut right, number)).await {
+        match timeout(TIMEOUT, pass(&mut left, &mut right, number)).await {
             Ok(Ok(())) => delays.push(sent.elapsed()),
             Ok(Err(_)) | Err(_) => lost += 1,
         }
@@ -118,7 +118,7 @@ async fn newcomers(server: SocketAddr, stopped: &AtomicBool) -> (Vec<Duration>, 
         }
         let started = Instant::now();
         let id = format!("newcomer-{number}");
-        match timeout(PATIENCE, Client::register(ADDRESS, server, &id)).await {
+        match timeout(TIMEOUT, Client::register(ADDRESS, server, &id)).await {
             Ok(Ok(_)) => delays.push(started.elapsed()),
             Ok(Err(_)) | Err(_) => refused += 1,
         }

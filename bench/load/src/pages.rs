@@ -88,14 +88,14 @@ async fn compare(ours_path: &Path, redis_path: &Path, pages: usize) -> Result<()
     let mut answered = [0; 2];
     for round in 0..=ROUNDS {
         for (at, (_, kind, server)) in servers.iter().enumerate() {
-            let used = server.processor_time()?;
+            let used = server.cpu_time()?;
             let started = Instant::now();
             // The first round only creates the counters. It has no deadline, and is not measured.
             let end = (round > 0).then_some(started + COUNTING);
             let delays = count(server.address, *kind, pages, end).await?;
             let seconds = started.elapsed().as_secs_f64();
             let answers = delays.len() as f64;
-            let used = (server.processor_time()? - used).as_secs_f64() * 1e6 / answers;
+            let used = (server.cpu_time()? - used).as_secs_f64() * 1e6 / answers;
             if round > 0 {
                 measured[at].push([answers / seconds, percentile_ms(&delays, 99), used]);
             }

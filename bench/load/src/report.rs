@@ -5,7 +5,7 @@ use std::time::Duration;
 use anstream::println;
 use serde_json::{Value, json};
 
-/// Prints a table as a line of JSON. Each row is a list of cells, which are texts, numbers or null.
+/// Prints a table as a line of JSON. Each row is a list of cells, which are strings, numbers or null.
 pub(crate) fn print_table(columns: &[&str], rows: &[Value]) {
     println!("{}", json!({ "columns": columns, "rows": rows }));
 }

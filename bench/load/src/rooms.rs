@@ -107,11 +107,11 @@ async fn ask(
         None => BufReader::new(TcpStream::connect(server).await?),
     };
     http::Request::new("POST", server, ROUTE).send(&mut stream, body).await?;
-    let answer = http::Response::read(&mut stream).await?;
-    if answer.header("connection") != Some("close") {
+    let response = http::Response::read(&mut stream).await?;
+    if response.header("connection") != Some("close") {
         *connection = Some(stream);
     }
-    Response::decode(&answer.body).with_context(|| format!("the status is {}", answer.status))
+    Response::decode(&response.body).with_context(|| format!("the status is {}", response.status))
 }
 
 /// The blocks of a file, which may have holes.

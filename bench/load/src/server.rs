@@ -89,8 +89,8 @@ impl Server {
         Ok(kilobytes.context("no VmRSS")?.parse::<u64>()? * 1024)
     }
 
-    /// The processor time that the server has used.
-    pub(crate) fn processor_time(&self) -> Result<Duration> {
+    /// The CPU time that the server has used.
+    pub(crate) fn cpu_time(&self) -> Result<Duration> {
         let stat = self.read("stat")?;
         // The second field is the program's name in parentheses.
         let (_, fields) = stat.rsplit_once(") ").context("an unknown format")?;
@@ -103,7 +103,7 @@ impl Server {
         // Other systems have no such file, so they do not get here.
         #[cfg(not(unix))]
         let per_second = 100;
-        let of_backend = self.backend.as_ref().map(|it| it.processor_time()).transpose()?;
+        let of_backend = self.backend.as_ref().map(|it| it.cpu_time()).transpose()?;
         let own = Duration::from_millis((user + system) * 1_000 / per_second);
         Ok(own + of_backend.unwrap_or_default())
     }

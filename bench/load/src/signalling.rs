@@ -61,18 +61,18 @@ struct Idle {
 struct Relay {
     /// Messages relayed in a second.
     per_second: f64,
-    /// The processor time of the server for 10,000 messages, in milliseconds.
-    processor_ms: f64,
+    /// The CPU time of the server for 10,000 messages, in milliseconds.
+    cpu_ms: f64,
     /// The time that one message of a hundred exceeds, in milliseconds.
     p99_ms: f64,
 }
 
 /// Compares our server with the official one, with at most this many connections.
-pub(crate) async fn compare(ours: PathBuf, official: PathBuf, most: usize) -> Result<()> {
+pub(crate) async fn compare(ours: PathBuf, official: PathBuf, max_clients: usize) -> Result<()> {
     let options = WITHOUT_LIMITS.map(ToString::to_string).to_vec();
     let programs = [Program::Ours { path: ours, options }, Program::Official { script: official }];
     let mut rows = Vec::new();
-    for clients in CLIENTS.map(|clients| clients.min(most)) {
+    for clients in CLIENTS.map(|clients| clients.min(max_clients)) {
         let measured = in_turns(&programs, async |program| idle(program, clients).await).await?;
         let label = |what| format!("{clients} idle clients: {what}");
         rows.push(row(&label("memory of each, in bytes"), &measured, |it| it.bytes_per_client));
@@ -83,7 +83,7 @@ pub(crate) async fn compare(ours: PathBuf, official: PathBuf, most: usize) -> Re
     let label = |what| format!("{PAIRS} pairs: {what}");
     rows.push(row(&label("messages relayed a second"), &measured, |it| it.per_second));
     let processor = label("processor time for 10,000 messages, in ms");
-    rows.push(row(&processor, &measured, |it| it.processor_ms));
+    rows.push(row(&processor, &measured, |it| it.cpu_ms));
     rows.push(row(&label("delay of a message: 99 %, in ms"), &measured, |it| it.p99_ms));
     print_table(&[&format!("median of {ROUNDS} runs"), "ours", "official"], &rows);
     Ok(())
@@ -182,7 +182,7 @@ async fn relay(program: &Program) -> Result<Relay> {
         let right = Client::register(address(pair), server.address, &names[1]).await?;
         clients.push((left, right, names));
     }
-    let used_before = server.processor_time()?;
+    let used_before = server.cpu_time()?;
     let started = Instant::now();
     let end = Instant::now() + RELAYING;
     let local = LocalSet::new();
@@ -200,12 +200,12 @@ async fn relay(program: &Program) -> Result<Relay> {
         })
         .await?;
     let seconds = started.elapsed().as_secs_f64();
-    let used = server.processor_time()? - used_before;
+    let used = server.cpu_time()? - used_before;
     drop(server);
     ensure!(!delays.is_empty(), "nothing was relayed");
     Ok(Relay {
         per_second: delays.len() as f64 / seconds,
-        processor_ms: used.as_secs_f64() * 1e3 * 10_000.0 / delays.len() as f64,
+        cpu_ms: used.as_secs_f64() * 1e3 * 10_000.0 / delays.len() as f64,
         p99_ms: percentile_ms(&delays, 99),
     })
 }

@@ -1,6 +1,6 @@
-//! `session-bench <operation>` lets a session make or relay presses inside the function [`measured`], whose instructions
-//! callgrind counts, and prints the number of allocations. Without arguments it lists the operations. `cargo xtask
-//! bench --short` runs all of them.
+//! `session-bench <operation>` lets a session make or relay presses inside the function [`measured`], whose
+//! instructions callgrind counts, and prints the number of allocations. Without arguments it lists the operations.
+//! `cargo xtask bench --short` runs all of them.
 //!
 //! Each run includes one comparison of states and one save, which a session does once a second. These two cause all the
 //! allocations: the tests below show that presses allocate nothing.
@@ -45,7 +45,7 @@ fn main() -> ExitCode {
 struct Alone {
     session: Session,
     now: Instant,
-    /// The messages that it has sent on live channels, with room for all of them.
+    /// The messages that it has sent on live channels, with capacity for all of them.
     sent: Vec<Bytes>,
 }
 

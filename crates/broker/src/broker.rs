@@ -128,6 +128,7 @@ impl<P> Broker<P> {
     /// When the next timeout is due. If no other input comes before, the shell must pass
     /// [`Input::Tick`] at that time. `None` if there is nothing to wait for.
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         self.registry.next_check().into_iter().chain(self.queues.next_expiry()).min()
     }

@@ -32,9 +32,9 @@ impl<K: Ord> Budgets<K> {
     /// and [`limits::SIGNAL_IDLE_BUCKETS`] buckets are in use.
     pub fn spend(&mut self, now: Instant, key: K, bytes: usize) -> bool {
         let known = self.buckets.get(&key).copied();
-        let has_room = known.is_some() || self.buckets.len() < limits::SIGNAL_IDLE_BUCKETS;
+        let has_space = known.is_some() || self.buckets.len() < limits::SIGNAL_IDLE_BUCKETS;
         let mut bucket = known.unwrap_or(RateLimiter::new(now));
-        let is_paid = has_room && bucket.charge(now, bytes, self.rate) <= now;
+        let is_paid = has_space && bucket.charge(now, bytes, self.rate) <= now;
         if is_paid {
             self.buckets.insert(key, bucket);
         }

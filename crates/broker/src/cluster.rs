@@ -46,7 +46,7 @@ use crate::ids::{PeerId, SocketId, Source};
 /// NATS server accepts.
 const HOLDINGS_IN_MESSAGE: usize = 2_000;
 
-/// The most nodes that a node listens to. Further ones are ignored.
+/// The maximum number of nodes that a node listens to. Further ones are ignored.
 const NODES: usize = 64;
 
 /// How often a node sends its heartbeat.
@@ -220,6 +220,7 @@ impl<P> Cluster<P> {
 
     /// When the next timeout is due; `None` if there is none.
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         let heartbeat = self.connected_at.map(|_| self.next_heartbeat);
         let lost = self.directory.least_recently_heard();

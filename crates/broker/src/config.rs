@@ -20,20 +20,21 @@ pub struct Config {
     /// asked for a [shorter lease](crate::ConnectParams::lease).
     pub alive_timeout: Duration,
     /// The shortest lease that a client may ask for.
+    #[doc(alias = "min_lease")]
     pub shortest_lease: Duration,
     /// How long the queued messages of one sender to one absent peer are kept, counted from the
     /// first of them.
     pub expire_timeout: Duration,
-    /// The most clients that are registered at once.
+    /// The maximum number of clients that are registered at once.
     pub max_clients: usize,
-    /// The most clients that are registered at once from one [source](crate::Source).
+    /// The maximum number of clients that are registered at once from one [source](crate::Source).
     pub max_clients_per_source: usize,
-    /// The most messages that are queued from one sender to one absent peer.
+    /// The maximum number of messages that are queued from one sender to one absent peer.
     pub max_queued_per_sender: usize,
-    /// The most bytes that are queued for one absent peer, from all senders. [`admits_share`]
+    /// The maximum number of bytes that are queued for one absent peer, from all senders. [`admits_share`]
     /// divides them between the sources of the senders.
     pub max_queued_bytes_per_peer: usize,
-    /// The most bytes that are queued for all absent peers together. [`admits_share`] divides them
+    /// The maximum number of bytes that are queued for all absent peers together. [`admits_share`] divides them
     /// between the senders, and between their sources.
     pub max_queued_bytes: usize,
     /// How much one client may send, under one id, across reconnects.

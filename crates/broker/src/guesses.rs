@@ -99,7 +99,7 @@ impl Guesses {
         true
     }
 
-    /// Drops the accounts whose buckets are full, and makes room for the account `key`.
+    /// Drops the accounts whose buckets are full, and makes space for the account `key`.
     fn forget(&mut self, now: Instant, key: AccountKey) {
         while let Some(&(full_at, first)) = self.order.first() {
             let is_crowded =

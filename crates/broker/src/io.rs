@@ -125,7 +125,7 @@ pub enum Input<P> {
 /// Why a socket did not take a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeliveryFailure {
-    /// The socket's outbox has no room for a message from this source.
+    /// The socket's outbox has no space for a message from this source.
     Full,
     /// The socket is closed.
     Gone,
@@ -301,7 +301,7 @@ pub enum Event {
         /// The absent peer.
         dst: PeerId,
     },
-    /// A message to a client was dropped because the outbox of its socket had no room for it.
+    /// A message to a client was dropped because the outbox of its socket had no space for it.
     OutboxFull {
         /// The socket.
         socket: SocketId,

@@ -48,6 +48,7 @@ pub const CONNECTIONS_PER_SOURCE: usize = 2 * SIGNAL_CLIENTS_PER_SOURCE;
 pub const SIGNAL_ALIVE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The shortest lease that the signalling server grants: one heartbeat and some slack.
+#[doc(alias = "MIN_SIGNAL_LEASE")]
 pub const SHORTEST_SIGNAL_LEASE: Duration = Duration::from_secs(6);
 
 /// How many charged bytes a client may send to the signalling server at once: a host answering a

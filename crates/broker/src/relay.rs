@@ -24,7 +24,7 @@ use crate::rate_limiter::Rate;
 /// A link is counted as active for this long after its last frame. An idle link has a ping every four seconds.
 const LINK_LIFETIME: Duration = Duration::from_secs(10);
 
-/// The most links that are counted.
+/// The maximum number of links that are counted.
 const COUNTED_LINKS: usize = 100_000;
 
 /// The relay's rate limits. A frame is charged its length plus [`limits::RELAY_OVERHEAD_BYTES`]. While any limit is

@@ -24,9 +24,9 @@ pub enum Trouble {
     /// Nothing.
     #[default]
     None,
-    /// There is no room. Whatever is written fails, and has no effect.
+    /// There is no space. Whatever is written fails, and has no effect.
     Full,
-    /// There is no more room. The files can be overwritten in place, as on most file systems.
+    /// There is no more space. The files can be overwritten in place, as on most file systems.
     FullInPlace,
     /// One in this many steps fails. What it should have written may be on the disk or not.
     Errors(u64),

@@ -4,7 +4,7 @@ use std::io;
 
 use crate::pair::Pair;
 
-/// Why a store can't be used. The texts are for the operator.
+/// Why a store can't be used. The error messages are for the operator.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StoreError {

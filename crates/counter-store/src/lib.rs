@@ -3,7 +3,7 @@
 //!
 //! A commit is durable when [`Store::commit`] returns. A crash at any moment leaves either all of it or nothing.
 //! A commit goes to the log first, which takes one write and one sync. In redb it would take several pages, two
-//! syncs and several times the processor time. A *checkpoint* moves the logged rows into the database. It happens
+//! syncs and several times the CPU time. A *checkpoint* moves the logged rows into the database. It happens
 //! when the log is full, when the store's owner asks for it, after an error, and when the store is closed. The
 //! database records whether it needs its log, so a lost log is reported as an error.
 //!

@@ -44,7 +44,7 @@ pub(crate) type Hash = [u8; 32];
 #[derive(Debug)]
 pub(crate) struct Log<F> {
     file: F,
-    /// The room for records, in bytes.
+    /// The space for records, in bytes.
     capacity: usize,
     seal: Hash,
     /// The total length of the records, in bytes.
@@ -94,7 +94,7 @@ impl<F: StorageBackend> Log<F> {
         file.read(self.capacity as u64, &mut found).is_ok() && found == expected
     }
 
-    /// Adds a record, and waits until it is durable. Returns false if there is no room for it. After an
+    /// Adds a record, and waits until it is durable. Returns false if there is no space for it. After an
     /// error the log must not be used any more.
     pub(crate) fn append(&mut self, rows: &[Row]) -> io::Result<bool> {
         // Skip the encoding if the keys alone don't fit, because the rows of an import take tens of megabytes.
@@ -102,7 +102,7 @@ impl<F: StorageBackend> Log<F> {
             return Ok(false);
         }
         let mut body =
-            postcard::to_allocvec(rows).expect("a vector has room, and plain data no errors");
+            postcard::to_allocvec(rows).expect("encoding plain data into a vector can't fail");
         body.extend_from_slice(mark(&self.start));
         let length = self.length + LENGTH_BYTES + size_of::<Hash>() + body.len();
         if length > self.capacity {

@@ -97,9 +97,9 @@ impl<F: Files> Store<F> {
         let Some(mut log) = self.log.take() else {
             return self.take_over(&rows, Then::Log);
         };
-        let has_room = log.append(&rows)?;
+        let has_space = log.append(&rows)?;
         self.log = Some(log);
-        if !has_room {
+        if !has_space {
             return self.take_over(&rows, Then::Log);
         }
         self.logged.extend(rows);

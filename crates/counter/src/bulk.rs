@@ -82,7 +82,7 @@ pub(crate) const fn version(kind: Kind) -> u8 {
     }
 }
 
-/// The most bytes that a counter takes in a message.
+/// The maximum number of bytes that a counter takes in a message.
 pub(crate) fn size((name, entries): &Counts) -> usize {
     // Four bytes are for the two lengths.
     name.as_str().len() + 4 + ENTRY_BYTES * entries.len()

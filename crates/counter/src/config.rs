@@ -29,6 +29,7 @@ pub struct OnDemand {
     pub patterns: Vec<NamePattern>,
     /// Clients can't create a counter once the node has this many, not counting retired ones. The node still accepts
     /// counters from other nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
+    #[doc(alias = "max")]
     pub most: usize,
 }
 

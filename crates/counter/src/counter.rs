@@ -146,7 +146,7 @@ impl Counter {
         }
     }
 
-    /// Joins the count of a node. Returns false if there is no room for it.
+    /// Joins the count of a node. Returns false if there is no space for it.
     pub(crate) fn learn(&mut self, entry: Entry) -> bool {
         self.entries.learn(entry)
     }

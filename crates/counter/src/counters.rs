@@ -37,8 +37,8 @@ pub(crate) struct Counters {
     /// How many counters are named in heartbeats.
     named: usize,
     /// Clients can't create a counter once there are this many.
-    most: usize,
-    /// The counters that do not count towards `most`.
+    max_counters: usize,
+    /// The counters that do not count towards `max_counters`.
     retired: BTreeSet<Id>,
     /// A digest tree for each [`Kind`]. `None` if heartbeats name every counter that this node can have.
     trees: Option<[Tree; 2]>,
@@ -64,19 +64,20 @@ pub(crate) struct Counters {
 /// The result of merging counts from another node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Learned {
-    /// How many counts were dropped for lack of room.
+    /// How many counts were dropped for lack of space.
     pub(crate) ignored: u64,
     /// Whether the other node knows more of this node's own count than the node itself.
     pub(crate) is_outdated: bool,
 }
 
 impl Counters {
-    /// Restores the `configured` and the `saved` counters. If `most` is set, clients can create more, up to that limit.
+    /// Restores the `configured` and the `saved` counters. If `max_counters` is set, clients can create more, up to
+    /// that limit.
     pub(crate) fn new(
         now: Instant,
         node: Incarnation,
         configured: &[CounterName],
-        most: Option<usize>,
+        max_counters: Option<usize>,
         mut saved: Saved,
     ) -> Self {
         let mut this = Self {
@@ -86,7 +87,7 @@ impl Counters {
             by_place: BTreeMap::new(),
             configured: 0,
             named: 0,
-            most: most.unwrap_or_default().min(ALL_COUNTERS),
+            max_counters: max_counters.unwrap_or_default().min(ALL_COUNTERS),
             retired: BTreeSet::new(),
             trees: None,
             keys: Vec::new(),
@@ -112,7 +113,7 @@ impl Counters {
         }
 
         // A heartbeat can name only a limited number of plain names. Anything more is compared through trees.
-        let needs_trees = most.is_some()
+        let needs_trees = max_counters.is_some()
             || this.all.len() > COUNTERS
             || this.by_name.keys().any(|name| name.kind() == Kind::Text);
         this.named = if needs_trees { this.configured.min(COUNTERS) } else { this.all.len() };
@@ -141,7 +142,7 @@ impl Counters {
     /// # Errors
     /// The name needs a new counter, and the limit is reached.
     pub(crate) fn is_new(&self, name: &CounterName) -> Result<bool, Refusal> {
-        self.takes_room(self.id(name))
+        self.takes_space(self.id(name))
     }
 
     pub(crate) fn at(&self, id: Id) -> &Counter {
@@ -194,7 +195,7 @@ impl Counters {
         key: Option<IdempotencyKey>,
     ) -> Result<Id, Refusal> {
         let known = self.id(&name);
-        self.takes_room(known)?;
+        self.takes_space(known)?;
         let keys = self.keys_of(known);
         let key = key.map(|key| (name.clone(), key));
         if let Some(key) = &key {
@@ -202,7 +203,7 @@ impl Counters {
             if is_retry && let Some(id) = known {
                 return Ok(id);
             }
-            self.keys[keys].make_room(now)?;
+            self.keys[keys].make_space(now)?;
         }
         let id = known.unwrap_or_else(|| self.insert(self.empty(now, name)));
         self.all[id].add(amount)?;
@@ -214,16 +215,16 @@ impl Counters {
         Ok(id)
     }
 
-    /// Refuses corrections that would create more counters than there is room for.
-    pub(crate) fn check_room_for(
+    /// Refuses corrections that would create more counters than there is space for.
+    pub(crate) fn check_space_for(
         &self,
         all: &BTreeMap<CounterName, Correction>,
     ) -> Result<(), Refusal> {
         let making = all.iter().filter(|(_, correction)| correction.needs_counter());
-        self.check_room(making.filter(|(name, _)| self.is_vacant(self.id(name))).count())
+        self.check_space(making.filter(|(name, _)| self.is_vacant(self.id(name))).count())
     }
 
-    /// Queues corrections for the next commit. They must have passed [`Counters::check_room_for`].
+    /// Queues corrections for the next commit. They must have passed [`Counters::check_space_for`].
     pub(crate) fn correct(&mut self, now: Instant, all: BTreeMap<CounterName, Correction>) {
         for (name, correction) in all {
             let id = match self.id(&name) {
@@ -259,7 +260,7 @@ impl Counters {
 
         let Some(id) = known else { return self.first_hand_off(now, name, view, hands) };
         if view.amount != Value::default() {
-            self.takes_room(known)?;
+            self.takes_space(known)?;
         }
         let before = self.all[id].slots();
         let answer = self.all[id].hand_off(now, view, hands)?;
@@ -281,7 +282,7 @@ impl Counters {
         let mut counter = self.empty(now, name.clone());
         let answer = counter.hand_off(now, view, hands)?;
         if counter.is_changed() {
-            self.check_room(1)?;
+            self.check_space(1)?;
             self.shared_slots += counter.slots();
             let id = self.insert(counter);
             self.changed.insert(id);
@@ -449,17 +450,17 @@ impl Counters {
     }
 
     /// As [`Counters::is_new`], for a counter that was looked up.
-    fn takes_room(&self, id: Option<Id>) -> Result<bool, Refusal> {
+    fn takes_space(&self, id: Option<Id>) -> Result<bool, Refusal> {
         let is_vacant = self.is_vacant(id);
-        self.check_room(is_vacant.into()).map(|()| is_vacant)
+        self.check_space(is_vacant.into()).map(|()| is_vacant)
     }
 
-    /// Refuses unless there is room for `more` counters. Retired ones still take memory, so they count
+    /// Refuses unless there is space for `more` counters. Retired ones still take memory, so they count
     /// towards [`ALL_COUNTERS`].
-    pub(crate) fn check_room(&self, more: usize) -> Result<(), Refusal> {
-        for (held, most) in [(self.len(), self.most), (self.all.len(), ALL_COUNTERS)] {
-            if more > most.saturating_sub(held) {
-                return Err(Refusal::TooManyCounters { most });
+    pub(crate) fn check_space(&self, more: usize) -> Result<(), Refusal> {
+        for (held, limit) in [(self.len(), self.max_counters), (self.all.len(), ALL_COUNTERS)] {
+            if more > limit.saturating_sub(held) {
+                return Err(Refusal::TooManyCounters { most: limit });
             }
         }
         Ok(())
@@ -494,7 +495,7 @@ impl Counters {
         id.map_or(self.named, |id| id.min(self.named))
     }
 
-    /// Updates the counter's retirement and its digest in the tree. The digest leaves out counts that are not announced
+    /// Updates the counter's retirement and its digest in the tree. The digest omits counts that are not announced
     /// yet; otherwise the trees of busy nodes would never be equal.
     fn refresh(&mut self, id: Id) {
         self.note_retirement(id);

@@ -53,7 +53,7 @@ impl Entries {
         is_raised
     }
 
-    /// Joins an entry received from another node. Returns `false` if there is no room for it.
+    /// Joins an entry received from another node. Returns `false` if there is no space for it.
     pub(crate) fn learn(&mut self, (node, value): Entry) -> bool {
         let held = self.value(node);
         if held == Value::default() && self.len() >= INCARNATIONS {

@@ -59,7 +59,7 @@ pub enum Refusal {
     /// The view has more tokens than a client may hold.
     #[error("the view has more than {most} tokens")]
     TooManyTokens {
-        /// The most tokens allowed.
+        /// The maximum number of tokens allowed.
         most: usize,
     },
     /// The id of the client is that of the node.
@@ -77,7 +77,7 @@ pub enum Refusal {
     /// another node uses a copy of it. The node counts nothing until it begins a new incarnation.
     #[error("the store of this node is an old copy")]
     OldStore,
-    /// The name is allowed, but there is no room for another counter.
+    /// The name is allowed, but there is no space for another counter.
     #[error("no counter can be made: this node has its limit of {most}")]
     TooManyCounters {
         /// The limit on the number of counters.

@@ -72,7 +72,7 @@ impl HandOffs {
         sum.ok_or(Refusal::Overflow)?;
         let has_slot = NodeView::of(self.end.working(), view.client).slot.is_some();
         if view.amount != Value::default() && !has_slot {
-            self.make_room(now);
+            self.make_space(now);
         }
         self.merge(view)?;
         if brought != Value::default() {
@@ -101,7 +101,7 @@ impl HandOffs {
     }
 
     /// If all slots are taken, expires those that have reached `LEAST_AGE`.
-    fn make_room(&mut self, now: Instant) {
+    fn make_space(&mut self, now: Instant) {
         self.ages.note(now, self.end.working().next_slot());
         if self.slots() >= SLOTS {
             self.expire_before(self.ages.reached(now, LEAST_AGE));

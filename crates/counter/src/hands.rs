@@ -98,8 +98,8 @@ mod tests {
         assert!(hands.judge(now + retry_after, client, half).is_ok());
         let more = Value { p: HAND_OFF, n: 1 };
         assert_eq!(hands.judge(now, client, more), Err(Refusal::TooMuch { most: HAND_OFF }));
-        let most = Value { p: u64::MAX, n: u64::MAX };
-        assert_eq!(hands.judge(now, client, most), Err(Refusal::TooMuch { most: HAND_OFF }));
+        let max = Value { p: u64::MAX, n: u64::MAX };
+        assert_eq!(hands.judge(now, client, max), Err(Refusal::TooMuch { most: HAND_OFF }));
         hands.expire(now + Duration::from_hours(1));
         assert_eq!((hands.len(), hands.by_end.len()), (0, 0));
     }

@@ -12,7 +12,8 @@ use crate::limits::{KEY_AGE, KEYS, LEAST_AGE};
 use crate::names::{CounterName, IdempotencyKey};
 use crate::value::Value;
 
-/// The most keys that expire at once, so that the commit that deletes them stays short. The rest expire later.
+/// The maximum number of keys that expire at once, so that the commit that deletes them stays short. The rest expire
+/// later.
 const FORGOTTEN_AT_ONCE: usize = 10_000;
 
 /// An idempotency key, together with the name of its counter.
@@ -83,11 +84,11 @@ impl Keys {
         }
     }
 
-    /// Makes room for one more key.
+    /// Makes space for one more key.
     ///
     /// # Errors
     /// [`Refusal::Busy`] if all keys are too young to be forgotten.
-    pub(crate) fn make_room(&mut self, now: Instant) -> Result<(), Refusal> {
+    pub(crate) fn make_space(&mut self, now: Instant) -> Result<(), Refusal> {
         if self.used.len() >= KEYS && self.forget(self.ages.reached(now, LEAST_AGE), 1) == 0 {
             return Err(Refusal::Busy);
         }
@@ -111,10 +112,10 @@ impl Keys {
         self.ages.forget(now, KEY_AGE);
     }
 
-    /// Forgets up to `most` keys with numbers below `before`, the oldest first. Returns how many.
-    fn forget(&mut self, before: u64, most: usize) -> usize {
+    /// Forgets up to `max` keys with numbers below `before`, the oldest first. Returns how many.
+    fn forget(&mut self, before: u64, max: usize) -> usize {
         let mut forgotten = 0;
-        while forgotten < most
+        while forgotten < max
             && self.by_number.first().is_some_and(|(number, _)| *number < before)
             && let Some((_, key)) = self.by_number.pop_first()
         {
@@ -166,14 +167,14 @@ mod tests {
         let one = Value { p: 1, n: 0 };
         let mut keys = Keys::new(start, BTreeMap::new());
         for number in 0..KEYS {
-            keys.make_room(start).unwrap();
+            keys.make_space(start).unwrap();
             keys.remember(start, key(number), one);
         }
-        assert_eq!(keys.make_room(start), Err(Refusal::Busy));
+        assert_eq!(keys.make_space(start), Err(Refusal::Busy));
         let later = start + LEAST_AGE;
         keys.expire(later);
-        assert_eq!(keys.make_room(later), Err(Refusal::Busy));
-        assert_eq!(keys.make_room(later + LEAST_AGE), Ok(()));
+        assert_eq!(keys.make_space(later), Err(Refusal::Busy));
+        assert_eq!(keys.make_space(later + LEAST_AGE), Ok(()));
         assert_eq!(keys.is_repeated(&key(0), one), Ok(false));
         assert_eq!(keys.is_repeated(&key(1), one), Ok(true));
     }

@@ -15,19 +15,19 @@ pub const KEY_BYTES: usize = 64;
 /// The longest text for a node's version, in bytes. A longer one is cut.
 pub const VERSION_BYTES: usize = 32;
 
-/// The most counters that a heartbeat names, each with its digest. These *named* counters are the first in the
-/// configuration. All other counters are compared by ranges, and share one budget of [`KEYS`] and [`SHARED_SLOTS`].
+/// The maximum number of counters that a heartbeat names, each with its digest. These *named* counters are the first in
+/// the configuration. All other counters are compared by ranges, and share one budget of [`KEYS`] and [`SHARED_SLOTS`].
 pub const COUNTERS: usize = 256;
 
 /// The default limit on counters, which then take about 200 MB. A request that would create another counter is refused
 /// with [`Refusal::TooManyCounters`](crate::Refusal::TooManyCounters).
 pub const USUAL_COUNTERS: usize = 250_000;
 
-/// The most counters that a node takes from others. Further ones are ignored, and
+/// The maximum number of counters that a node takes from others. Further ones are ignored, and
 /// [`Numbers::ignored`](crate::Numbers::ignored) rises.
 pub const ALL_COUNTERS: usize = 1_000_000;
 
-/// The most ranges that a node asks for at once. The digests of their parts fit into one message.
+/// The maximum number of ranges that a node asks for at once. The digests of their parts fit into one message.
 pub const ASKED_RANGES: usize = 256;
 
 /// A node ends its response after this many bytes of counts, and the requester asks again for the rest. So a node that
@@ -37,13 +37,13 @@ pub const ANSWER_BYTES: usize = 4 * MESSAGE_BYTES;
 /// How long a node waits for the answer about some ranges. It then compares with the next node.
 pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The most incarnations that a counter has entries for: one for each node that ever counted, and another for each lost
-/// disk. Further entries are ignored, and [`Numbers::ignored`](crate::Numbers::ignored) rises. This many entries fit
-/// into one message.
+/// The maximum number of incarnations that a counter has entries for: one for each node that ever counted, and another
+/// for each lost disk. Further entries are ignored, and [`Numbers::ignored`](crate::Numbers::ignored) rises. This many
+/// entries fit into one message.
 pub const INCARNATIONS: usize = 1_024;
 
-/// The most other nodes that a node tracks. A new node evicts the node that has been silent longest, whose counts are
-/// kept.
+/// The maximum number of other nodes that a node tracks. A new node evicts the node that has been silent longest, whose
+/// counts are kept.
 pub const NODES: usize = 128;
 
 /// How long a silent node is tracked. If it comes back later, the status shows it as a new node; its counts are kept.
@@ -56,8 +56,8 @@ pub const MESSAGE_BYTES: usize = 64 * 1024;
 /// How long an idempotency key is remembered while its node runs.
 pub const KEY_AGE: Duration = Duration::from_hours(24);
 
-/// The most idempotency keys of one named counter, or of all other counters together: about 25 MB. At the limit, the
-/// oldest key is evicted if it has reached [`LEAST_AGE`]; otherwise the increment is refused with
+/// The maximum number of idempotency keys of one named counter, or of all other counters together: about 25 MB. At the
+/// limit, the oldest key is evicted if it has reached [`LEAST_AGE`]; otherwise the increment is refused with
 /// [`Refusal::Busy`](crate::Refusal::Busy).
 pub const KEYS: usize = 100_000;
 
@@ -65,22 +65,23 @@ pub const KEYS: usize = 100_000;
 /// than this, loses the amount of that one hand-off.
 pub const SLOT_AGE: Duration = Duration::from_hours(30 * 24);
 
-/// The most slots of a counter. Each slot is a hand-off that is in progress or was interrupted. At the limit, slots
-/// that have reached [`LEAST_AGE`] expire as they would after [`SLOT_AGE`]. If there are none, the node answers without
-/// a slot, and the client keeps its count and retries later. The limit is low because each commit with a hand-off
-/// writes all slots.
+/// The maximum number of slots of a counter. Each slot is a hand-off that is in progress or was interrupted. At the
+/// limit, slots that have reached [`LEAST_AGE`] expire as they would after [`SLOT_AGE`]. If there are none, the node
+/// answers without a slot, and the client keeps its count and retries later. The limit is low because each commit with
+/// a hand-off writes all slots.
 pub const SLOTS: usize = 4_096;
 
-/// The most slots of all counters that are not named, in total. At the limit, each of these counters behaves as if it
-/// had reached [`SLOTS`].
+/// The maximum number of slots of all counters that are not named, in total. At the limit, each of these counters
+/// behaves as if it had reached [`SLOTS`].
 pub const SHARED_SLOTS: usize = 4 * SLOTS;
 
 /// The minimum age at which an idempotency key or a slot may be evicted, even at the limit. Clients retry a request, or
 /// answer a slot, within seconds.
+#[doc(alias = "MIN_AGE")]
 pub const LEAST_AGE: Duration = Duration::from_mins(10);
 
-/// The most tokens in a client's view. A client holds a token for each node that became unreachable after the client
-/// answered that node's slot.
+/// The maximum number of tokens in a client's view. A client holds a token for each node that became unreachable after
+/// the client answered that node's slot.
 pub const TOKENS: usize = 8;
 
 /// The most that one hand-off may bring, in presses of both keys: an hour without a pause, at the
@@ -88,11 +89,11 @@ pub const TOKENS: usize = 8;
 /// hands it over in parts.
 pub const HAND_OFF: u64 = 3_600 * protocol::limits::PRESSES_PER_SECOND as u64;
 
-/// The most clients whose rate is tracked. An entry is needed only for as long as a person would take to make the
-/// presses that were handed over. At the limit, the entry that expires soonest is dropped.
+/// The maximum number of clients whose rate is tracked. An entry is needed only for as long as a person would take to
+/// make the presses that were handed over. At the limit, the entry that expires soonest is dropped.
 pub const HANDS: usize = 65_536;
 
-/// The least time between two announcements of one counter's changes, to other nodes and to
+/// The minimum time between two announcements of one counter's changes, to other nodes and to
 /// subscribers.
 pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
 

@@ -1,4 +1,4 @@
-//! Counter names and idempotency keys. Both are short texts from outside, and are validated here.
+//! Counter names and idempotency keys. Both are short strings from outside, and are validated here.
 
 use core::borrow::Borrow;
 use core::fmt;

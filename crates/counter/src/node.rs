@@ -175,7 +175,7 @@ impl Node {
                 admitted => admitted?,
             }
         }
-        self.counters.check_room_for(corrections)
+        self.counters.check_space_for(corrections)
     }
 
     /// Checks whether the node could hold `total` counters, including the existing ones. This lets a caller reject a
@@ -184,7 +184,7 @@ impl Node {
     /// # Errors
     /// [`Node::correct`] would refuse any corrections that need this many counters.
     pub fn check_total(&self, total: usize) -> Result<(), Refusal> {
-        self.counters.check_room(total.saturating_sub(self.counters.len()))
+        self.counters.check_space(total.saturating_sub(self.counters.len()))
     }
 
     /// The next output, if any. Call this until it returns `None`, after each input or after a batch of inputs. The
@@ -199,6 +199,7 @@ impl Node {
 
     /// When [`Input::Tick`] is due, if no other input comes before.
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Instant {
         self.clock.told_at(self.gossip.next_wake(&self.counters))
     }

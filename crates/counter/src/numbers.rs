@@ -12,6 +12,6 @@ pub struct Numbers {
     /// Clients whose pace is remembered.
     pub hands: usize,
     /// How many messages and entries of other nodes were ignored, because they could not be read or
-    /// there was no room for them.
+    /// there was no space for them.
     pub ignored: u64,
 }

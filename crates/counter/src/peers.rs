@@ -50,7 +50,7 @@ impl Peers {
             return false;
         }
         if self.0.len() >= NODES {
-            self.forget_most_silent();
+            self.forget_least_recently_heard();
         }
         let version = SoftwareVersion::default();
         let peer = Peer {
@@ -126,9 +126,10 @@ impl Peers {
         self.0.retain(|_, peer| now.saturating_since(peer.heard) < NODE_AGE);
     }
 
-    fn forget_most_silent(&mut self) {
-        let most_silent = self.0.iter().min_by_key(|(_, peer)| peer.heard).map(|(node, _)| *node);
-        if let Some(node) = most_silent {
+    fn forget_least_recently_heard(&mut self) {
+        let least_recently_heard =
+            self.0.iter().min_by_key(|(_, peer)| peer.heard).map(|(node, _)| *node);
+        if let Some(node) = least_recently_heard {
             self.0.remove(&node);
         }
     }

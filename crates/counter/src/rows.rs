@@ -66,7 +66,7 @@ fn key(kind: u8, counter: &CounterName, rest: &[u8]) -> Vec<u8> {
 }
 
 fn write(key: Vec<u8>, value: &impl Serialize) -> Row {
-    let value = postcard::to_allocvec(value).expect("a vector has room, and plain data no errors");
+    let value = postcard::to_allocvec(value).expect("encoding plain data into a vector can't fail");
     (key, Some(value))
 }
 

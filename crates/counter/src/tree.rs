@@ -21,10 +21,10 @@ pub(crate) const PARTS: usize = 16;
 const PART_BITS: u32 = PARTS.ilog2();
 
 /// The digests of ranges with this many digits are cached. With 100,000 counters, each such range holds about 25.
-const KEPT_DIGITS: u8 = 3;
+const CACHED_DIGITS: u8 = 3;
 
 /// The number of bits in a place that follow those digits.
-const LOWER_BITS: u32 = u64::BITS - PART_BITS * KEPT_DIGITS as u32;
+const LOWER_BITS: u32 = u64::BITS - PART_BITS * CACHED_DIGITS as u32;
 
 /// The places that begin with the same hexadecimal digits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,8 +56,8 @@ pub(crate) struct Tree {
     counters: BTreeSet<(u64, Id)>,
     /// The digest of each counter by its id, so that a change needs no search. Zero if it is not in the tree.
     digests: Vec<u64>,
-    /// The digests of the ranges of [`KEPT_DIGITS`].
-    kept: Vec<u64>,
+    /// The digests of the ranges of [`CACHED_DIGITS`].
+    cached: Vec<u64>,
 }
 
 impl Default for Tree {
@@ -65,7 +65,7 @@ impl Default for Tree {
         Self {
             counters: BTreeSet::new(),
             digests: Vec::new(),
-            kept: vec![0; kept_at(u64::MAX) + 1],
+            cached: vec![0; cached_at(u64::MAX) + 1],
         }
     }
 }
@@ -85,16 +85,16 @@ impl Tree {
             if former == 0 {
                 self.counters.insert((place, id));
             }
-            let kept = &mut self.kept[kept_at(place)];
-            *kept = kept.wrapping_sub(former).wrapping_add(digest);
+            let cached = &mut self.cached[cached_at(place)];
+            *cached = cached.wrapping_sub(former).wrapping_add(digest);
         }
     }
 
     /// The digest of a range, which is zero if the range has no counts.
     pub(crate) fn digest(&self, range: Range) -> u64 {
         let (first, last) = range.places().into_inner();
-        if range.digits <= KEPT_DIGITS {
-            sum(self.kept[kept_at(first)..=kept_at(last)].iter().copied())
+        if range.digits <= CACHED_DIGITS {
+            sum(self.cached[cached_at(first)..=cached_at(last)].iter().copied())
         } else {
             sum(self.within(range).map(|(_, digest)| digest))
         }
@@ -112,7 +112,7 @@ pub(crate) fn place(name: &CounterName) -> u64 {
     hash(0, name.as_str().bytes().map(u64::from))
 }
 
-fn kept_at(place: u64) -> usize {
+fn cached_at(place: u64) -> usize {
     usize::try_from(place >> LOWER_BITS).expect("it has twelve bits")
 }
 

@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn counts_are_texts_in_json_and_numbers_on_other_wires() {
+    fn counts_are_strings_in_json_and_numbers_on_other_wires() {
         let value = Value { p: u64::MAX, n: 3 };
         let json = serde_json::to_string(&value).unwrap();
         assert_eq!(json, r#"{"p":"18446744073709551615","n":"3"}"#);

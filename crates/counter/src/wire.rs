@@ -83,7 +83,7 @@ pub fn encode(from: Incarnation, message: Message) -> Vec<u8> {
 
 pub(crate) fn encode_as(version: u8, message: &impl Serialize) -> Vec<u8> {
     postcard::to_extend(message, vec![version])
-        .expect("a vector has room, and plain data no errors")
+        .expect("encoding plain data into a vector can't fail")
 }
 
 /// Reads a message.

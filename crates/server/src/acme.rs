@@ -50,7 +50,7 @@ pub struct AcmeConfig {
     pub http_port: u16,
 }
 
-/// Why the server can't start under its domain name. The texts are for the operator.
+/// Why the server can't start under its domain name. The error messages are for the operator.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum AcmeError {

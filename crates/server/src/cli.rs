@@ -276,9 +276,9 @@ fn duration(text: &str) -> Result<Duration, String> {
     };
     let number: u64 =
         digits.trim_end().parse().map_err(|_| "it is not a whole number".to_owned())?;
-    let longest = Duration::from_secs(3_600);
+    let max = Duration::from_secs(3_600);
     match number.checked_mul(unit_ms).map(Duration::from_millis) {
-        Some(duration) if duration <= longest => Ok(duration),
+        Some(duration) if duration <= max => Ok(duration),
         _ => Err("it is longer than an hour".to_owned()),
     }
 }

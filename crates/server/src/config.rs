@@ -82,10 +82,10 @@ pub struct Config {
     /// The capacity of a signalling socket's outbox, in [charged bytes](broker::charged_bytes). When a client reads too
     /// slowly, the messages that don't fit are dropped.
     pub outbox_bytes: usize,
-    /// The most connections that are open at once; `None` for what the operating system's limit of
+    /// The maximum number of connections that are open at once; `None` for what the operating system's limit of
     /// open files allows.
     pub max_connections: Option<usize>,
-    /// The most connections that are open at once from one source address, or from one IPv6 network
+    /// The maximum number of connections that are open at once from one source address, or from one IPv6 network
     /// of 64 bits.
     pub max_connections_per_address: usize,
     /// How long a client may take to send the head of a request. This includes the wait for its

@@ -3,7 +3,7 @@
 //!
 //! [`route`] turns an HTTP request into a [`RoomRequest`]. A store reads the room's [`index`], asks the [`rules`] for a
 //! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
-//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a back-up.
+//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup.
 
 mod error;
 mod file;
@@ -45,6 +45,7 @@ const WAITING_REQUESTS: usize = 1_024;
 
 /// Where a server keeps rooms, and within which limits. Built by [`Cli::kept_rooms`](crate::cli::Cli::kept_rooms).
 #[derive(Clone, Debug)]
+#[doc(alias = "persisted")]
 pub struct KeptRooms {
     /// The store of a server without NATS.
     pub(crate) file: PathBuf,

@@ -215,7 +215,7 @@ fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCou
         ],
     );
     let counted = Family::<[(&str, String); 2], Counter>::default();
-    // Counters that are made on demand are left out: each would be a time series.
+    // Counters that are made on demand are omitted: each would be a time series.
     for name in counter.names().iter().collect::<BTreeSet<_>>() {
         let value = counter.value(name);
         for (direction, count) in [("up", value.p), ("down", value.n)] {

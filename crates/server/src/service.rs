@@ -179,6 +179,7 @@ impl Server {
     /// # Errors
     ///
     /// If the store's file can't be used.
+    #[doc(alias = "persisted")]
     pub fn with_kept_rooms(mut self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
         let nats = self.config.nats.clone();
         let login = self.config.nats_login.clone();
@@ -333,7 +334,7 @@ impl Server {
         let max_connections = config.max_connections.unwrap_or_else(file_limit::max_connections);
         let refused = Router::new().fallback(async || StatusCode::TOO_MANY_REQUESTS);
         Port {
-            // Without `with_state`, axum builds the layers of a stateless handler anew for each request.
+            // Without `with_state`, axum builds the layers of a stateless handler again for each request.
             router: CatchPanic::new(router.with_state(())),
             headers: headers::Defaults::default(),
             tls: None,

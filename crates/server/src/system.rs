@@ -1,4 +1,5 @@
-//! Reads the system's clock and the files that options name, recognises a container, and raises the limit of open files.
+//! Reads the system's clock and the files that options name, recognises a container, and raises the limit of open
+//! files.
 
 pub(crate) mod clock;
 pub(crate) mod container;

@@ -10,12 +10,12 @@ use crate::world::World;
 impl World {
     /// Checks that the copy that `at` has of the count of `of` is within its bounds.
     pub(crate) fn check(&mut self, at: Incarnation, of: Incarnation, held: Value, bounds: Bounds) {
-        let Bounds { certain, most, .. } = bounds;
+        let Bounds { certain, max, .. } = bounds;
         if !certain.is_within(held) {
             self.fail(Violation::Lost { at, of, held, certain });
         }
-        if !held.is_within(most) {
-            self.fail(Violation::Exceeded { at, of, held, most });
+        if !held.is_within(max) {
+            self.fail(Violation::Exceeded { at, of, held, most: max });
         }
     }
 

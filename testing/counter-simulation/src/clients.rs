@@ -78,8 +78,8 @@ impl Page {
     }
 
     /// The page finds a saved state that may not be the last: an old copy, or that of another tab. So
-    /// it begins anew.
-    pub(crate) fn begin_anew(&mut self, id: u128) {
+    /// it begins again.
+    pub(crate) fn start_over(&mut self, id: u128) {
         self.life += 1;
         self.end = new_end(id);
         self.saved = self.end.clone();

@@ -20,7 +20,7 @@ enum Claim {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Bounds {
     pub(crate) certain: Value,
-    pub(crate) most: Value,
+    pub(crate) max: Value,
     /// Whether the node has lost its disk. What it acknowledged is certain no more.
     is_lost: bool,
 }
@@ -36,7 +36,7 @@ impl Ledger {
     pub(crate) fn offer(&mut self, id: ClaimId, amount: Value) {
         self.claims.entry(id).or_insert_with(|| {
             let bounds = self.nodes.entry(id.1).or_default();
-            bounds.most = plus(bounds.most, amount);
+            bounds.max = plus(bounds.max, amount);
             Claim::Possible(amount)
         });
     }
@@ -59,7 +59,7 @@ impl Ledger {
         if let Some(Claim::Possible(amount)) = self.claims.get(&id).copied() {
             self.claims.remove(&id);
             let bounds = self.nodes.entry(id.1).or_default();
-            bounds.most = Value { p: bounds.most.p - amount.p, n: bounds.most.n - amount.n };
+            bounds.max = Value { p: bounds.max.p - amount.p, n: bounds.max.n - amount.n };
         }
     }
 
@@ -74,8 +74,8 @@ impl Ledger {
     }
 
     /// The most that all nodes together can have counted.
-    pub(crate) fn most(&self) -> Value {
-        self.nodes.values().fold(Value::default(), |sum, bounds| plus(sum, bounds.most))
+    pub(crate) fn max(&self) -> Value {
+        self.nodes.values().fold(Value::default(), |sum, bounds| plus(sum, bounds.max))
     }
 
     /// The sum of all amounts that were sent, and neither acknowledged nor refused.

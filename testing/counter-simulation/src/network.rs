@@ -10,7 +10,7 @@ use crate::report::Tally;
 #[derive(Debug)]
 pub(crate) struct Network {
     quality: Quality,
-    /// The group of each machine, by the bits of a number, while they are parted.
+    /// The group of each machine, by the bits of a number, while they are partitioned.
     groups: u64,
     is_bus_down: bool,
 }
@@ -44,7 +44,7 @@ impl Network {
         self.is_bus_down = is_down;
     }
 
-    /// Nothing is lost, repeated or parted any more.
+    /// Nothing is lost, repeated or partitioned any more.
     pub(crate) const fn heal(&mut self) {
         self.quality.loss_percent = 0;
         self.quality.double_percent = 0;

@@ -36,7 +36,7 @@ pub(crate) enum Fault {
     Crash { machine: usize, back_after: Duration },
     /// As a crash, and the disk is lost as well.
     LoseDisk { machine: usize, back_after: Duration },
-    /// The nodes are parted into two groups, by the bits of a number.
+    /// The nodes are partitioned into two groups, by the bits of a number.
     Partition { groups: u64, span: Duration },
     /// The bus drops all messages. Its clients notice it or not.
     BusDown { span: Duration, is_noticed: bool },

@@ -9,7 +9,6 @@ use practice::random::Rng;
 use protocol::time::Instant;
 
 use crate::event::{Event, Repair, Who};
-use crate::machine::Machine;
 use crate::plan::{Fault, Plan};
 use crate::report::{Report, Violation};
 use crate::world::World;
@@ -105,7 +104,7 @@ impl Simulation {
             }
             Event::Turn { who } => world.turn(who),
             Event::Strike(fault) => strike(world, fault),
-            Event::Repair(repair) => mend(world, repair),
+            Event::Repair(repair) => apply_repair(world, repair),
             Event::Heal => {
                 world.heal();
                 world.queue.after(CHECK_INTERVAL, Event::Check);
@@ -193,12 +192,12 @@ fn strike(world: &mut World, fault: Fault) {
             return world.step(machine, Input::Tick);
         }
         Fault::Reload { page } => return world.pages[page].reload(),
-        Fault::OldSave { page } => return world.begin_anew(page),
+        Fault::OldSave { page } => return world.start_over(page),
     };
     world.queue.after(span, Event::Repair(repair));
 }
 
-fn mend(world: &mut World, repair: Repair) {
+fn apply_repair(world: &mut World, repair: Repair) {
     match repair {
         Repair::Start { machine } => world.start(machine),
         Repair::Unite => world.network.part(0),

@@ -139,9 +139,9 @@ impl World {
     }
 
     /// A page can't prove that its saved state is its last.
-    pub(crate) fn begin_anew(&mut self, index: usize) {
+    pub(crate) fn start_over(&mut self, index: usize) {
         let id = self.new_id();
-        self.pages[index].begin_anew(id);
+        self.pages[index].start_over(id);
     }
 
     pub(crate) fn heal(&mut self) {
@@ -172,10 +172,10 @@ impl World {
             Output::Answer { request, result } => self.answer(machine, request, result),
             Output::Publish { bytes } => self.publish(machine, &bytes),
             Output::Changed { value: told, .. } => {
-                let most = self.ledger.most();
+                let max = self.ledger.max();
                 self.told = self.told.join(told);
-                if !told.is_within(most) {
-                    self.fail(Violation::Invented { told, most });
+                if !told.is_within(max) {
+                    self.fail(Violation::Invented { told, most: max });
                 }
             }
             Output::StoreIsOld => {

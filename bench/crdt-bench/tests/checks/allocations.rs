@@ -39,7 +39,7 @@ fn a_merge_without_news_allocates_nothing() {
     assert_eq!(allocations(|| assert!(!set.merge(&same))), 0);
 }
 
-/// One allocation takes the entries aside, and one makes room for all.
+/// One allocation takes the entries aside, and one makes space for all.
 #[test]
 fn a_merge_of_disjoint_states_allocates_twice() {
     let mut counter: PnCounter<u64> = entries(1, SIZE).into_iter().collect();
@@ -51,7 +51,7 @@ fn a_merge_of_disjoint_states_allocates_twice() {
 fn construction_from_a_known_number_of_entries_allocates_as_a_vector_does() {
     let entries = entries(1, SIZE);
     let build = || drop(PnCounter::<u64>::from_iter(entries.iter().copied()));
-    // Entries may be left out, so the vector can't know their number, and grows by doubling.
+    // Entries may be omitted, so the vector can't know their number, and grows by doubling.
     let grow = || drop(entries.iter().copied().filter(|(key, ..)| *key > 0).collect::<Vec<_>>());
     assert_eq!(allocations(build), allocations(grow));
 }

@@ -3,14 +3,14 @@
 use crdt::document::Document;
 use crdt::{Error, List, Register};
 
-type Texts = List<Register<String>>;
+type Strings = List<Register<String>>;
 
-fn edit(document: &mut Document<Texts>, writer: usize, edit: impl FnOnce(&mut Texts)) {
+fn edit(document: &mut Document<Strings>, writer: usize, edit: impl FnOnce(&mut Strings)) {
     let edited = document.edit(writer as u64, 2 << 20, |list| {
         edit(list);
         Ok::<_, Error>(())
     });
-    edited.expect("removed rows free their room");
+    edited.expect("removed rows free their space");
 }
 
 #[test]

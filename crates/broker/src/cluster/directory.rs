@@ -9,8 +9,8 @@ use super::holding::{ClaimStamp, Holding, Summary, TokenDigest};
 use super::node_id::NodeId;
 use crate::ids::PeerId;
 
-/// The most ids of other nodes that a node remembers, which bounds its memory to about 200 MB. Clients of this node
-/// can't reach ids beyond the limit.
+/// The maximum number of ids of other nodes that a node remembers, which bounds its memory to about 200 MB. Clients of
+/// this node can't reach ids beyond the limit.
 const REMOTE_IDS: usize = 1_000_000;
 
 /// A change of the set of ids that other nodes hold.

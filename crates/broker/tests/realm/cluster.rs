@@ -30,7 +30,7 @@ fn calm(nodes: usize) -> impl Strategy<Value = Step> {
 
 fn stormy(nodes: usize) -> impl Strategy<Value = Step> {
     let fault = prop_oneof![
-        Just(Fault::Part),
+        Just(Fault::Partition),
         Just(Fault::Stall),
         (0..nodes).prop_map(Fault::Disconnect),
         (0..nodes).prop_map(Fault::Restart),
@@ -90,7 +90,7 @@ proptest! {
 fn the_first_of_two_clients_keeps_an_id_that_both_halves_gave() {
     let mut realm = Realm::new(2, 1);
     realm.advance(1_000);
-    realm.fault(Fault::Part);
+    realm.fault(Fault::Partition);
     realm.advance(3_000);
     realm.claim(0, "anna", 1);
     realm.advance(10);
@@ -164,11 +164,11 @@ fn the_newer_of_two_sockets_of_one_client_stays() {
     realm.claim(1, "anna", 1);
     realm.advance(500);
     assert_eq!(realm.holders("anna"), [(1, 1)], "connected");
-    realm.fault(Fault::Part);
+    realm.fault(Fault::Partition);
     realm.advance(3_000);
     realm.claim(0, "anna", 1);
     realm.advance(500);
-    assert_eq!(realm.holders("anna"), [(0, 1), (1, 1)], "parted");
+    assert_eq!(realm.holders("anna"), [(0, 1), (1, 1)], "partitioned");
     realm.fault(Fault::Heal);
     realm.advance(1_500);
     assert_eq!(realm.holders("anna"), [(0, 1)], "healed");
@@ -188,7 +188,7 @@ fn of_two_holders_one_stays_even_if_its_objection_is_lost() {
         realm.advance(200);
         assert_eq!(realm.holders("anna"), [(0, 1), (1, 1)], "seed {seed}");
         // Node 1 hears of that claim, and its objection is lost.
-        realm.fault(Fault::Part);
+        realm.fault(Fault::Partition);
         realm.advance(100);
         realm.fault(Fault::Heal);
         realm.advance(3_000);

@@ -101,15 +101,19 @@ fn parameters(query: &str) -> ConnectParams {
 
 #[test]
 fn the_broker_answers_as_the_official_server() {
-    let mut stories = 0;
-    for story in TRANSCRIPTS.split("\n\n").filter(|story| !story.trim().is_empty()) {
-        stories += 1;
+    let mut transcripts = 0;
+    for transcript in TRANSCRIPTS.split("\n\n").filter(|transcript| !transcript.trim().is_empty()) {
+        transcripts += 1;
         let mut replay = Replay::new();
         let mut expected = Vec::new();
         let compare = |replay: &mut Replay, expected: &mut Vec<&str>| {
-            assert_eq!(std::mem::take(&mut replay.received), std::mem::take(expected), "{story}");
+            assert_eq!(
+                std::mem::take(&mut replay.received),
+                std::mem::take(expected),
+                "{transcript}"
+            );
         };
-        for line in story.lines().filter(|line| !line.starts_with('#')) {
+        for line in transcript.lines().filter(|line| !line.starts_with('#')) {
             let mut words = line.splitn(4, ' ');
             let mut word = || words.next().unwrap_or_default();
             let direction = word();
@@ -123,5 +127,5 @@ fn the_broker_answers_as_the_official_server() {
         }
         compare(&mut replay, &mut expected);
     }
-    assert_eq!(stories, 12);
+    assert_eq!(transcripts, 12);
 }

@@ -172,7 +172,7 @@ impl Model {
         let of_peer = count(&|q| q.dst == dst);
         let of_sender = count(&|q| q.src == src);
         let of_sender_to_peer = count(&|q| q.dst == dst && q.src == src);
-        let has_room = |held: usize, total: usize, capacity: usize, divisor: usize| {
+        let has_space = |held: usize, total: usize, capacity: usize, divisor: usize| {
             let added = charged_bytes(100);
             let free = capacity - total;
             added <= free && (held == 0 || (held + added) * divisor <= free)
@@ -180,9 +180,9 @@ impl Model {
         let total = count(&|_| true);
         let limits = config();
         let admitted = of_route().count() < 3
-            && has_room(of_sender_to_peer, of_peer, limits.max_queued_bytes_per_peer, 2)
-            && has_room(of_sender, total, limits.max_queued_bytes, 8)
-            && has_room(of_sender, total, limits.max_queued_bytes, 32);
+            && has_space(of_sender_to_peer, of_peer, limits.max_queued_bytes_per_peer, 2)
+            && has_space(of_sender, total, limits.max_queued_bytes, 8)
+            && has_space(of_sender, total, limits.max_queued_bytes, 32);
         if !admitted {
             let socket = self.socket_of(src).expect("the sender is registered");
             return vec![Effect::Sent(socket, notification(Kind::Expire, dst, src))];

@@ -440,7 +440,7 @@ fn one_source_can_not_take_all_places() {
 }
 
 #[test]
-fn a_source_that_fills_the_queues_leaves_room_for_others() {
+fn a_source_that_fills_the_queues_leaves_space_for_others() {
     let config = Config { max_queued_bytes: 1_000_000, ..Config::default() };
     let mut realm = Realm::new(config);
     for socket in 1..=16 {
@@ -457,7 +457,7 @@ fn a_source_that_fills_the_queues_leaves_room_for_others() {
 }
 
 #[test]
-fn a_source_that_floods_an_absent_peer_leaves_room_for_others() {
+fn a_source_that_floods_an_absent_peer_leaves_space_for_others() {
     let config = Config { max_queued_bytes_per_peer: 90_000, ..Config::default() };
     let mut realm = Realm::new(config);
     for socket in 1..=16 {

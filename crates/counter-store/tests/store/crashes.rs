@@ -114,42 +114,42 @@ fn a_disk_with_errors_loses_no_commit_that_was_acknowledged() {
 }
 
 #[test]
-fn a_full_disk_refuses_commits_until_there_is_room() {
+fn a_full_disk_refuses_commits_until_there_is_space() {
     let disk = Disk::default();
-    let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("there is room");
-    store.commit(rows(1)).expect("there is room");
+    let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("there is space");
+    store.commit(rows(1)).expect("there is space");
     disk.set_trouble(Trouble::Full);
     for number in 2..5 {
         assert!(store.commit(rows(number)).is_err());
     }
-    let (_, pairs) = Store::open(disk.synced_copy(), 2, LOG_BYTES).expect("the copy has room");
+    let (_, pairs) = Store::open(disk.synced_copy(), 2, LOG_BYTES).expect("the copy has space");
     assert_eq!(stored(&pairs), 1);
     disk.set_trouble(Trouble::None);
-    store.commit(rows(5)).expect("there is room again");
-    let (_, pairs) = Store::open(disk.synced_copy(), 2, LOG_BYTES).expect("there is room");
+    store.commit(rows(5)).expect("there is space again");
+    let (_, pairs) = Store::open(disk.synced_copy(), 2, LOG_BYTES).expect("there is space");
     assert_eq!(stored(&pairs), 5);
 }
 
 #[test]
 fn a_store_can_be_opened_on_a_full_disk() {
     let disk = Disk::default();
-    let (mut store, _) = Store::open(disk.clone(), 1, 1 << 20).expect("there is room");
+    let (mut store, _) = Store::open(disk.clone(), 1, 1 << 20).expect("there is space");
     // The database must grow to take these over from the log.
     let many = |value: u8| (0..200_u8).map(|key| (vec![key], Some(vec![value; 1_000]))).collect();
-    store.commit(many(1)).expect("there is room");
+    store.commit(many(1)).expect("there is space");
     let copy = disk.synced_copy();
     copy.set_trouble(Trouble::FullInPlace);
     let (mut store, pairs) = Store::open(copy.clone(), 2, 1 << 20).expect("it can be read");
     assert_eq!(pairs.len(), 200);
     assert!(store.commit(many(2)).is_err());
     copy.set_trouble(Trouble::None);
-    store.commit(many(3)).expect("there is room again");
-    let (_, pairs) = Store::open(copy.synced_copy(), 3, 1 << 20).expect("there is room");
+    store.commit(many(3)).expect("there is space again");
+    let (_, pairs) = Store::open(copy.synced_copy(), 3, 1 << 20).expect("there is space");
     assert!(pairs.iter().all(|(_, value)| *value == [3; 1_000]));
 }
 
 #[test]
-fn a_new_store_on_a_full_disk_is_made_when_there_is_room() {
+fn a_new_store_on_a_full_disk_is_made_when_there_is_space() {
     for trouble in [Trouble::Full, Trouble::FullInPlace] {
         let disk = Disk::default();
         disk.set_trouble(trouble);
@@ -157,7 +157,7 @@ fn a_new_store_on_a_full_disk_is_made_when_there_is_room() {
         assert_eq!(pairs, []);
         assert!(store.commit(rows(1)).is_err());
         disk.set_trouble(Trouble::None);
-        store.commit(rows(2)).expect("there is room");
+        store.commit(rows(2)).expect("there is space");
         let (_, pairs) = Store::open(disk.synced_copy(), 2, LOG_BYTES).expect("it is whole");
         assert_eq!(stored(&pairs), 2);
         // A store that somebody deletes meanwhile is not made again without its rows.
@@ -173,13 +173,13 @@ fn a_new_store_on_a_full_disk_is_made_when_there_is_room() {
 fn a_store_that_another_program_has_written_to_meanwhile_is_left_alone() {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-    store.commit(rows(1)).expect("there is room");
+    store.commit(rows(1)).expect("there is space");
     disk.set_trouble(Trouble::Full);
     (2..4).for_each(|number| assert!(store.commit(rows(number)).is_err()));
     disk.set_trouble(Trouble::None);
     let (mut other, pairs) = Store::open(disk.clone(), 2, LOG_BYTES).expect("nobody has it open");
     assert_eq!(stored(&pairs), 1);
-    other.commit(rows(4)).expect("there is room");
+    other.commit(rows(4)).expect("there is space");
     drop(other);
     assert!(matches!(store.commit(rows(5)), Err(StoreError::Replaced)));
     drop(store);
@@ -190,13 +190,13 @@ fn a_store_that_another_program_has_written_to_meanwhile_is_left_alone() {
 fn a_log_that_was_left_beside_a_deleted_store_is_ignored() {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-    store.commit(rows(1)).expect("there is room");
+    store.commit(rows(1)).expect("there is space");
     let copy = disk.synced_copy();
     copy.remove(Part::Database).expect("it exists");
     let (mut store, pairs) = Store::open(copy.clone(), 2, LOG_BYTES).expect("a new store");
     assert_eq!(pairs, []);
     // The new database has a name that a crash does not lose.
-    store.commit(rows(2)).expect("there is room");
+    store.commit(rows(2)).expect("there is space");
     let (_, pairs) = Store::open(copy.synced_copy(), 3, LOG_BYTES).expect("it is whole");
     assert_eq!(stored(&pairs), 2);
 }
@@ -205,7 +205,7 @@ fn a_log_that_was_left_beside_a_deleted_store_is_ignored() {
 fn damage_before_the_end_of_the_log_is_no_crash() {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-    (1..4).for_each(|number| store.commit(rows(number)).expect("there is room"));
+    (1..4).for_each(|number| store.commit(rows(number)).expect("there is space"));
     // The bytes from 200 on are those of the second record.
     for (at, left, is_crash) in [(0, 0, false), (200, 1, false), (450, 2, true)] {
         let copy = disk.synced_copy();
@@ -236,11 +236,11 @@ fn log(disk: &Disk) -> impl StorageBackend {
 fn a_lost_log_is_an_error_unless_the_store_was_at_rest() {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-    store.commit(rows(1)).expect("there is room");
-    store.checkpoint().expect("there is room");
-    store.commit(rows(2)).expect("there is room");
+    store.commit(rows(1)).expect("there is space");
+    store.checkpoint().expect("there is space");
+    store.commit(rows(2)).expect("there is space");
     let busy = disk.synced_copy();
-    store.rest().expect("there is room");
+    store.rest().expect("there is space");
     for lose in LOSSES {
         let busy = busy.synced_copy();
         let resting = disk.synced_copy();
@@ -259,10 +259,10 @@ fn a_log_that_is_lost_while_the_store_is_open_is_made_again() {
     for lose in &LOSSES[..3] {
         let disk = Disk::default();
         let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-        store.commit(rows(1)).expect("there is room");
+        store.commit(rows(1)).expect("there is space");
         lose(&disk);
-        store.checkpoint().expect("there is room");
-        store.commit(rows(2)).expect("there is room");
+        store.checkpoint().expect("there is space");
+        store.commit(rows(2)).expect("there is space");
         assert_eq!(stored(&read(&disk.synced_copy()).expect("it is whole")), 2);
     }
 }
@@ -271,7 +271,7 @@ fn a_log_that_is_lost_while_the_store_is_open_is_made_again() {
 fn reading_takes_no_step_on_the_disk() {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
-    store.commit(rows(1)).expect("there is room");
+    store.commit(rows(1)).expect("there is space");
     let crashed = disk.synced_copy();
     let steps = crashed.steps();
     assert_eq!(stored(&read(&crashed).expect("it is whole")), 1);
@@ -293,8 +293,8 @@ fn a_newer_format_is_refused_by_name() {
     let database = redb::Database::builder().create_with_backend(file).expect("it is whole");
     let transaction = database.begin_write().expect("it works");
     let format = redb::TableDefinition::<(), u8>::new("format");
-    transaction.open_table(format).expect("it exists").insert((), 3).expect("there is room");
-    transaction.commit().expect("there is room");
+    transaction.open_table(format).expect("it exists").insert((), 3).expect("there is space");
+    transaction.commit().expect("there is space");
     drop(database);
     assert!(refusal(disk).contains("database has format 3"));
 }

@@ -9,7 +9,7 @@ use crate::support::{Rows, Shell, carry};
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// A node with room for `world` and two more counters.
+/// A node with space for `world` and two more counters.
 fn node(id: u128, rows: Rows) -> Shell {
     let mut shell = Shell::on_demand(id, "page-*", 3, rows);
     shell.handle(Input::BusConnected);
@@ -46,7 +46,7 @@ fn meet(shells: &mut [Shell]) -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn a_set_counter_has_its_value_everywhere_even_if_it_is_set_at_two_parted_nodes() {
+fn a_set_counter_has_its_value_everywhere_even_if_it_is_set_at_two_partitioned_nodes() {
     let mut shells = [node(1, Rows::new()), node(2, Rows::new())];
     for target in [500, 20, -3, 7] {
         // This count is not committed when the owner's request arrives.
@@ -64,7 +64,7 @@ fn a_set_counter_has_its_value_everywhere_even_if_it_is_set_at_two_parted_nodes(
 }
 
 #[test]
-fn a_retired_counter_leaves_room_at_all_nodes_until_somebody_counts_on_it() {
+fn a_retired_counter_leaves_space_at_all_nodes_until_somebody_counts_on_it() {
     let mut shells = [node(1, Rows::new()), node(2, Rows::new())];
     assert_eq!(count(&mut shells[0], "page-a").and(count(&mut shells[1], "page-junk")), Ok(()));
     meet(&mut shells);

@@ -93,8 +93,8 @@ fn messages_about_many_counters_keep_their_bytes() {
 
 #[test]
 fn the_longest_messages_fit() {
-    let most = Value { p: u64::MAX, n: u64::MAX };
-    let known = (0..limits::INCARNATIONS as u128).map(|id| (Incarnation(u128::MAX - id), most));
+    let max = Value { p: u64::MAX, n: u64::MAX };
+    let known = (0..limits::INCARNATIONS as u128).map(|id| (Incarnation(u128::MAX - id), max));
     let counter = "x".repeat(limits::NAME_BYTES).parse::<CounterName>().unwrap();
     let pull =
         Message::Pull { to: Incarnation(1), counter: counter.clone(), known: known.collect() };

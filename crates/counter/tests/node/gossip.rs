@@ -23,7 +23,7 @@ fn a_change_is_told_to_all() {
 }
 
 #[test]
-fn nodes_that_were_parted_are_equal_after_one_heartbeat() {
+fn nodes_that_were_partitioned_are_equal_after_one_heartbeat() {
     let mut shells: Vec<_> = (1..=4).map(Shell::new).collect();
     for (amount, shell) in (1..).zip(&mut shells) {
         shell.add(amount, None);

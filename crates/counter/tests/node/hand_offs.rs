@@ -101,11 +101,11 @@ fn a_token_reaches_its_node_through_another_one() {
 #[test]
 fn hands_can_not_bring_more_than_they_can_press() {
     let mut shell = Shell::new(1);
-    let most = limits::HAND_OFF;
-    let answer = shell.hand_off(ClientView::of(&client(7, (most, 1))));
-    assert_eq!(answer, Err(Refusal::TooMuch { most }));
+    let max = limits::HAND_OFF;
+    let answer = shell.hand_off(ClientView::of(&client(7, (max, 1))));
+    assert_eq!(answer, Err(Refusal::TooMuch { most: max }));
 
-    let mut client = client(8, (most, 0));
+    let mut client = client(8, (max, 0));
     visit(&mut client, &mut shell);
     visit(&mut client, &mut shell);
     client.add(&(50, 50)).unwrap();
@@ -115,7 +115,7 @@ fn hands_can_not_bring_more_than_they_can_press() {
     shell.pass(retry_after);
     visit(&mut client, &mut shell);
     visit(&mut client, &mut shell);
-    assert_eq!(shell.value(), Value { p: most + 50, n: 50 });
+    assert_eq!(shell.value(), Value { p: max + 50, n: 50 });
 }
 
 #[test]

@@ -252,7 +252,7 @@ fn counters_on_demand_have_keys_of_their_own_within_one_bound() {
     assert_eq!(shell.work().answers, [(refused, Err(Refusal::Busy))]);
     assert_eq!(shell.node.counter_count(), 101, "a refusal makes no counter");
     shell.add(1, Some("a"));
-    assert!(shell.work().answers[0].1.is_ok(), "a named counter has room of its own");
+    assert!(shell.work().answers[0].1.is_ok(), "a named counter has space of its own");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Shell, choices};
 
-/// More nodes than a client has room for tokens.
+/// More nodes than a client has space for tokens.
 const NODES: usize = limits::TOKENS + 4;
 
 const CLIENT: ClientId = ClientId(1_000);

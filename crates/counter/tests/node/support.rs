@@ -44,10 +44,11 @@ impl Shell {
         Self { node, rows, now, commits: 0, requests: 0 }
     }
 
-    /// A node with `world`, whose clients can make up to `most` counters that are like `pattern`.
-    pub(crate) fn on_demand(id: u128, pattern: &str, most: usize, rows: Rows) -> Self {
+    /// A node with `world`, whose clients can make up to `max_counters` counters that are like `pattern`.
+    pub(crate) fn on_demand(id: u128, pattern: &str, max_counters: usize, rows: Rows) -> Self {
         let shell = Self::new(id);
-        let demand = OnDemand { patterns: vec![pattern.parse().expect("a pattern")], most };
+        let demand =
+            OnDemand { patterns: vec![pattern.parse().expect("a pattern")], most: max_counters };
         let config = Config::new(vec![world()]);
         let node = Node::on_demand(config, demand, Incarnation(id), rows.clone(), shell.now);
         Self { node: node.expect("whole commits"), rows, ..shell }

@@ -15,7 +15,7 @@ pub(super) struct Issued {
     pub(super) validity: Range<SystemTime>,
 }
 
-/// Why a text is not an [`Issued`] certificate.
+/// Why a string is not an [`Issued`] certificate.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum UnusableCertificate {
     #[error("it is not a key and certificates in PEM: {0}")]

@@ -17,7 +17,7 @@ const HTTPS_PORT: u16 = 443;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Domain(String);
 
-/// Why a text is not a [`Domain`].
+/// Why a string is not a [`Domain`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum DomainError {
@@ -86,13 +86,13 @@ mod tests {
 
     #[test]
     fn what_is_no_name_is_refused_with_the_reason() {
-        for (error, texts) in [
+        for (error, strings) in [
             (DomainError::Address, &["192.0.2.1", "[2001:db8::1]", "::1"][..]),
             (DomainError::MoreThanName, &["games.example:8443", "games.example/a", "../a"]),
             (DomainError::International, &["bücher.example"]),
             (DomainError::Invalid, &["", "..", "a..", "*.example", "a.example,b.example"]),
         ] {
-            for text in texts {
+            for text in strings {
                 assert_eq!(text.parse::<Domain>(), Err(error), "{text}");
             }
         }

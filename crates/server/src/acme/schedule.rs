@@ -7,10 +7,10 @@ use std::time::{Duration, SystemTime};
 use super::failure::Failure;
 
 /// The longest pause that the server chooses itself. Let's Encrypt allows five failed validations an hour.
-const LONGEST_PAUSE: Duration = Duration::from_hours(1);
+const MAX_PAUSE: Duration = Duration::from_hours(1);
 
 /// The longest pause that an authority can ask for. No rate limit of Let's Encrypt lasts longer.
-const LONGEST_RETRY_AFTER: Duration = Duration::from_hours(7 * 24);
+const MAX_RETRY_AFTER: Duration = Duration::from_hours(7 * 24);
 
 /// When a certificate is renewed: with a third of its time left, as Let's Encrypt recommends.
 pub(super) fn renewal(validity: &Range<SystemTime>) -> SystemTime {
@@ -23,7 +23,7 @@ pub(super) fn retry_after(text: &str, now: SystemTime) -> Option<Duration> {
     let until = |date: SystemTime| date.duration_since(now).unwrap_or_default();
     let seconds = text.trim().parse().ok().map(Duration::from_secs);
     let pause = seconds.or_else(|| httpdate::parse_http_date(text.trim()).ok().map(until))?;
-    Some(pause.min(LONGEST_RETRY_AFTER))
+    Some(pause.min(MAX_RETRY_AFTER))
 }
 
 /// The retry backoff: counts the failures of each kind since the last certificate was issued.
@@ -42,10 +42,10 @@ impl Pauses {
             // These attempts count against the authority's rate limits.
             Failure::UnknownName | Failure::Unvalidated | Failure::Unusable => 60,
             // Only waiting or the operator can fix these.
-            Failure::RateLimited | Failure::Rejected => LONGEST_PAUSE.as_secs(),
+            Failure::RateLimited | Failure::Rejected => MAX_PAUSE.as_secs(),
         });
         let earlier = self.0.entry(failure).or_default();
-        let pause = first.saturating_mul(2_u32.saturating_pow(*earlier)).min(LONGEST_PAUSE);
+        let pause = first.saturating_mul(2_u32.saturating_pow(*earlier)).min(MAX_PAUSE);
         *earlier = earlier.saturating_add(1);
         pause.max(retry_after.unwrap_or_default())
     }

@@ -45,9 +45,9 @@ pub(super) struct CounterOptions {
           value_parser = secret_file, conflicts_with = "counter_secret")]
     counter_secret_file: Option<Secret>,
 
-    /// The most counters, not counting retired ones; a million at most
+    /// The maximum number of counters, not counting retired ones; a million at most
     #[arg(long, value_name = "COUNTERS", default_value_t = USUAL_COUNTERS,
-          value_parser = most_counters, env = "SEESAW_MAX_COUNTERS")]
+          value_parser = max_counters, env = "SEESAW_MAX_COUNTERS")]
     max_counters: usize,
 
     /// How many counters one address may make in an hour
@@ -112,9 +112,11 @@ fn secret_file(file: &str) -> Result<Secret, String> {
     text_file::read(file.as_ref()).map_err(|error| format!("can't read the file: {error}"))?.parse()
 }
 
-fn most_counters(text: &str) -> Result<usize, String> {
+fn max_counters(text: &str) -> Result<usize, String> {
     match limit(text)? {
-        most if most > ALL_COUNTERS => Err(format!("a node keeps {ALL_COUNTERS} counters at most")),
-        most => Ok(most),
+        count if count > ALL_COUNTERS => {
+            Err(format!("a node keeps {ALL_COUNTERS} counters at most"))
+        }
+        count => Ok(count),
     }
 }

@@ -35,7 +35,7 @@ pub enum RoomsCommand {
         #[command(flatten)]
         options: BackUpOptions,
     },
-    /// Add the rooms of a back-up to the store, which loses nothing that it has; stop a server with a file first
+    /// Add the rooms of a backup to the store, which loses nothing that it has; stop a server with a file first
     #[non_exhaustive]
     Restore(RestoreOptions),
 }
@@ -43,7 +43,7 @@ pub enum RoomsCommand {
 /// The further options of [`RoomsCommand::BackUp`].
 #[derive(Args, Clone, Debug)]
 pub struct BackUpOptions {
-    /// Replace an earlier back-up of this name, once the new one is whole
+    /// Replace an earlier backup of this name, once the new one is whole
     #[arg(long)]
     replace: bool,
     #[command(flatten)]
@@ -56,7 +56,7 @@ pub struct RestoreOptions {
     /// The store, unless `--nats` is given; either store is created if there is none
     #[arg(long, value_name = "FILE", env = "SEESAW_KEEP_ROOMS", required_unless_present = "nats")]
     keep_rooms: Option<PathBuf>,
-    /// The back-up, the file of another store, or `-` for standard input
+    /// The backup, the file of another store, or `-` for standard input
     copy: PathBuf,
     #[command(flatten)]
     nats: NatsOptions,
@@ -65,12 +65,12 @@ pub struct RestoreOptions {
 }
 
 impl RoomsCommand {
-    /// Carries the command out. Returns a line for the operator, and prints the progress of a long run to standard error.
-    /// The line is empty if the back-up itself went to standard output.
+    /// Carries the command out. Returns a line for the operator, and prints the progress of a long run to standard
+    /// error. The line is empty if the backup itself went to standard output.
     ///
     /// # Errors
     ///
-    /// If the store or the back-up is damaged, or can't be read or written.
+    /// If the store or the backup is damaged, or can't be read or written.
     pub fn run(&self) -> Result<String, RoomsError> {
         let run = || match self {
             Self::BackUp { keep_rooms, copy, options: BackUpOptions { replace, nats } } => {

@@ -26,7 +26,7 @@ pub(super) struct RealmOptions {
     #[arg(long, short, default_value = KEY, value_parser = key, env = "SEESAW_KEY")]
     key: String,
 
-    /// The most clients at once
+    /// The maximum number of clients at once
     #[arg(long, short, alias = "concurrent_limit", value_name = "CLIENTS",
           default_value_t = limits::SIGNAL_CLIENTS, value_parser = limit, env = "SEESAW_CONCURRENT_LIMIT")]
     concurrent_limit: usize,
@@ -54,16 +54,16 @@ pub(super) struct RealmOptions {
 #[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "Limits")]
 pub(super) struct LimitOptions {
-    /// The most connections at once [default: what the limit of open files allows]
+    /// The maximum number of connections at once [default: what the limit of open files allows]
     #[arg(long, value_name = "CONNECTIONS", value_parser = limit, env = "SEESAW_MAX_CONNECTIONS")]
     pub(super) max_connections: Option<usize>,
 
-    /// The most connections at once from one address
+    /// The maximum number of connections at once from one address
     #[arg(long, value_name = "CONNECTIONS", default_value_t = limits::CONNECTIONS_PER_SOURCE,
           value_parser = limit, env = "SEESAW_ADDRESS_CONNECTIONS")]
     pub(super) address_connections: usize,
 
-    /// The most clients at once from one address
+    /// The maximum number of clients at once from one address
     #[arg(long, value_name = "CLIENTS", default_value_t = limits::SIGNAL_CLIENTS_PER_SOURCE,
           value_parser = limit, env = "SEESAW_ADDRESS_CLIENTS")]
     address_clients: usize,
@@ -150,11 +150,11 @@ fn address_with(key: &str) -> Result<SignallingUrl, SignallingUrlError> {
 
 /// Parses `--alive-timeout`. A timeout below one heartbeat interval plus some slack would drop healthy clients.
 fn alive_timeout(text: &str) -> Result<Duration, String> {
-    let shortest = SIGNAL_HEARTBEAT + Duration::from_secs(1);
+    let min = SIGNAL_HEARTBEAT + Duration::from_secs(1);
     match duration(text)? {
-        parsed if parsed < shortest => Err(format!(
+        parsed if parsed < min => Err(format!(
             "it is shorter than {} ms (a number without a unit is in milliseconds)",
-            shortest.as_millis()
+            min.as_millis()
         )),
         parsed => Ok(parsed),
     }

@@ -89,7 +89,7 @@ impl Words {
             self.push(option, value.as_ref());
             return 0;
         }
-        let most = option.get_num_args().map_or(1, |range| range.max_values());
+        let max_values = option.get_num_args().map_or(1, |range| range.max_values());
         let is_value = |word: &&OsString| {
             let word = word.as_encoded_bytes();
             !word.starts_with(b"--") && (option.is_hide_env_values_set() || !word.starts_with(b"-"))
@@ -97,7 +97,7 @@ impl Words {
         let values: Vec<_> = if is_switch(option) {
             later.iter().take(1).filter(|word| switch(word).is_some()).collect()
         } else {
-            later.iter().take(most).take_while(is_value).collect()
+            later.iter().take(max_values).take_while(is_value).collect()
         };
         if values.is_empty() {
             self.words.push(long(option).into());

@@ -1,7 +1,7 @@
 //! `seesaw-server counter export`, `import` and `verify`: what an operator does with the store of the
 //! world counter.
 //!
-//! A back-up is a text: a heading, a line for each row of the store, and a line with the hash of all
+//! A backup is a text: a heading, a line for each row of the store, and a line with the hash of all
 //! lines before it.
 
 use std::collections::BTreeMap;
@@ -21,7 +21,7 @@ use super::worker::random_incarnation;
 use crate::system::clock::Clock;
 use crate::system::text_file;
 
-/// The first line of a back-up, before its version.
+/// The first line of a backup, before its version.
 const HEADING: &str = "seesaw counter ";
 
 /// The version of the format.
@@ -30,9 +30,9 @@ const VERSION: u32 = 1;
 /// The commands for the store.
 #[derive(Clone, Debug, Subcommand)]
 pub enum CounterCommand {
-    /// Write a back-up to standard output; the server may run meanwhile
+    /// Write a backup to standard output; the server may run meanwhile
     Export(StoreOption),
-    /// Make a new store from a back-up on standard input
+    /// Make a new store from a backup on standard input
     Import(StoreOption),
     /// Print what the store has counted, after a check of the whole file
     Verify(StoreOption),
@@ -56,13 +56,13 @@ pub enum BackupError {
     /// The rows are not those of a node.
     #[error("the counts can't be read")]
     Rows(#[from] RestoreError),
-    /// The standard input is not a whole back-up.
+    /// The standard input is not a whole backup.
     #[error("the input is not a back-up, or a part of it is missing or changed")]
     NoBackup,
-    /// The standard input does not begin as a back-up does.
+    /// The standard input does not begin as a backup does.
     #[error("the input is not a back-up: its first line is not `{HEADING}{VERSION}`")]
     NoHeading,
-    /// A later version of the program has written the back-up, in this format.
+    /// A later version of the program has written the backup, in this format.
     #[error(
         "the back-up has format {0}, which is newer than this program's format {VERSION}; use a newer version"
     )]
@@ -80,7 +80,7 @@ impl CounterCommand {
     ///
     /// # Errors
     ///
-    /// If the store or the back-up can't be read or written.
+    /// If the store or the backup can't be read or written.
     pub fn run(&self, mut input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
         let (Self::Export(option) | Self::Import(option) | Self::Verify(option)) = self;
         if let Some(doubt) = store::doubt(&option.store) {
@@ -101,7 +101,7 @@ impl CounterCommand {
                     }
                     read => read?,
                 };
-                // Refuse to write a back-up that could not be imported.
+                // Refuse to write a backup that could not be imported.
                 stored_counters(&pairs)?;
                 output.write_all(encode(&pairs).as_bytes())?;
             }
@@ -119,8 +119,8 @@ impl CounterCommand {
     }
 }
 
-/// Creates a store from the rows of a back-up. The node gets a new incarnation, because the original node may still be
-/// running, and other nodes may know counts that it made after the back-up.
+/// Creates a store from the rows of a backup. The node gets a new incarnation, because the original node may still be
+/// running, and other nodes may know counts that it made after the backup.
 fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
     if path.exists() {
         return Err(BackupError::NotNew(path.to_owned()));
@@ -180,7 +180,7 @@ fn encode(pairs: &[Pair]) -> String {
     text + &hash + "\n"
 }
 
-/// Parses a back-up into rows. The hash is checked against the re-encoded rows, so changes to line endings, text
+/// Parses a backup into rows. The hash is checked against the re-encoded rows, so changes to line endings, text
 /// encoding and white space in transit do no harm.
 fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
     let text = text_file::decode(bytes).ok_or(BackupError::NoHeading)?;
@@ -201,7 +201,7 @@ fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
     if is_whole { Ok(pairs) } else { Err(BackupError::NoBackup) }
 }
 
-/// For fuzzers: encodes `pairs` as a back-up, overwrites the bytes given by `damage`, and decodes the result. Also
+/// For fuzzers: encodes `pairs` as a backup, overwrites the bytes given by `damage`, and decodes the result. Also
 /// restores a node from `pairs`.
 ///
 /// # Panics
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_back_up_is_whole_or_refused() {
+    fn a_backup_is_whole_or_refused() {
         let text = encode(&pairs());
         assert_eq!(decode(encode(&[]).as_bytes()).ok(), Some(Vec::new()));
         for end in 0..text.len() - 1 {
@@ -251,14 +251,14 @@ mod tests {
     }
 
     #[test]
-    fn a_back_up_is_read_in_every_form_in_which_it_is_saved() {
+    fn a_backup_is_read_in_every_form_in_which_it_is_saved() {
         for (form, bytes) in text_file::saved_forms(&encode(&pairs())) {
             assert_eq!(decode(&bytes).ok(), Some(pairs()), "{form}");
         }
     }
 
     #[test]
-    fn a_newer_back_up_is_refused_by_name() {
+    fn a_newer_backup_is_refused_by_name() {
         for version in [2, 10] {
             let text = RELEASED.replacen("counter 1", &format!("counter {version}"), 1);
             let error = decode(text.as_bytes()).expect_err("it is newer").to_string();

@@ -7,7 +7,7 @@ const QUIET: Duration = Duration::from_secs(1);
 
 /// The longest time between checkpoints while commits keep coming. A checkpoint blocks the counter briefly, and writes
 /// each changed row once, however often the row has changed.
-const LONGEST: Duration = Duration::from_secs(4);
+const MAX_INTERVAL: Duration = Duration::from_secs(4);
 
 /// What the store should do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Checkpoints {
         if now >= last + QUIET {
             self.0 = None;
             Some(Due::Rest)
-        } else if now >= first + LONGEST {
+        } else if now >= first + MAX_INTERVAL {
             self.0 = Some((now, last));
             Some(Due::Checkpoint)
         } else {

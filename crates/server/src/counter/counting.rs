@@ -95,9 +95,9 @@ impl Counting {
             return Ok(());
         }
         let taken = self.new_names.lock().unwrap_or_else(PoisonError::into_inner).take(source);
-        taken.map_err(|(wait, most)| {
+        taken.map_err(|(wait, max)| {
             self.realm.count_refused(Limit::RequestsOfAddress);
-            Problem::NewNames { wait, most }
+            Problem::NewNames { wait, max }
         })
     }
 

@@ -7,8 +7,8 @@ pub(super) const BODY_BYTES: usize = 4_096;
 pub(super) const NAMES: usize = 100;
 
 /// The default and the maximum number of counters on one page of a list. The largest page is about 100 kB.
-pub(super) const USUAL_PAGE: usize = 100;
-pub(super) const LONGEST_PAGE: usize = 1_000;
+pub(super) const DEFAULT_PAGE: usize = 100;
+pub(super) const MAX_PAGE: usize = 1_000;
 
 /// The longest table that the owner imports, in bytes: 250,000 rows of 128 bytes.
 pub(super) const TABLE_BYTES: usize = 32_000_000;

@@ -19,8 +19,8 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use crate::http::websocket::{CloseFrame, Decoder, Incoming, Outgoing, finish};
 use crate::net::permits::Permit;
 
-/// The most unprocessed bytes that are buffered from a subscriber. A subscriber sends only control frames, which have
-/// at most 139 bytes.
+/// The maximum number of unprocessed bytes that are buffered from a subscriber. A subscriber sends only control frames,
+/// which have at most 139 bytes.
 const UNREAD_BYTES: usize = 512;
 
 /// How long a browser waits until it subscribes again after the stream has ended, in milliseconds.

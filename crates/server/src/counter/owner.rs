@@ -94,8 +94,9 @@ async fn import(
     let server = counting.clone();
     let is_dry_run = options.is_dry_run;
     let read = turn.run(move || {
-        let room = |counters| server.counter.node().check_total(counters).map_err(Problem::Refused);
-        let report = table::read(bytes, &options, &|name| server.name(name), &room)?;
+        let check_capacity =
+            |counters| server.counter.node().check_total(counters).map_err(Problem::Refused);
+        let report = table::read(bytes, &options, &|name| server.name(name), &check_capacity)?;
         let mut length = Length::default();
         report.write_json(is_dry_run, &mut length).expect("counting bytes does not fail");
         let corrections = report.corrections(|name| server.counter.node().counted(name).cloned());

@@ -7,7 +7,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-use super::limits::{LONGEST_PAGE, NAMES};
+use super::limits::{MAX_PAGE, NAMES};
 use crate::http::json::JSON;
 
 /// The retry delay for a client when the server is busy or a limit on subscriptions is reached.
@@ -31,14 +31,14 @@ pub(crate) enum Problem {
     Names,
     #[error("this request takes one name: in the path, or as `name` in the query")]
     WhichName,
-    #[error("`limit` is not a whole number from 1 to {LONGEST_PAGE}")]
+    #[error("`limit` is not a whole number from 1 to {MAX_PAGE}")]
     Limit,
     #[error("`prefix` is how the names begin, without `*`")]
     Prefix,
     #[error(
-        "this address has made {most} counters in this hour, which is its limit (`--address-counters`)"
+        "this address has made {max} counters in this hour, which is its limit (`--address-counters`)"
     )]
-    NewNames { wait: Duration, most: usize },
+    NewNames { wait: Duration, max: usize },
     #[error("`amount` is not a whole number from 1 on")]
     Amount,
     #[error("`Idempotency-Key` is not 1 to 64 visible ASCII characters")]

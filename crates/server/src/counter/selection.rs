@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::limits::{LONGEST_PAGE, NAMES, USUAL_PAGE};
+use super::limits::{DEFAULT_PAGE, MAX_PAGE, NAMES};
 use super::problem::Problem;
 
 /// The parameters of a list, as an error names them.
@@ -47,9 +47,8 @@ impl Selection {
             (None, Some(each)) if page.is_empty() => return Ok(Self::Each(each)),
             _ => return Err(Problem::Names),
         }
-        let limit = page.remove("limit").map_or(Some(USUAL_PAGE), |limit| limit.parse().ok());
-        let limit =
-            limit.filter(|limit| (1..=LONGEST_PAGE).contains(limit)).ok_or(Problem::Limit)?;
+        let limit = page.remove("limit").map_or(Some(DEFAULT_PAGE), |limit| limit.parse().ok());
+        let limit = limit.filter(|limit| (1..=MAX_PAGE).contains(limit)).ok_or(Problem::Limit)?;
         let prefix = page.remove("prefix").unwrap_or_default().into_owned();
         let after = page.remove("after").unwrap_or_default().into_owned();
         if prefix.contains('*') {

@@ -10,7 +10,7 @@ use redb::backends::FileBackend;
 use tracing::warn;
 use uuid::Uuid;
 
-/// The most symbolic links that are followed, as on Linux.
+/// The maximum number of symbolic links that are followed, as on Linux.
 const LINKS: usize = 40;
 
 /// A store with its files.
@@ -61,13 +61,13 @@ pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
 
 /// The free bytes on the disk of a store, or zero if they are not known.
 #[cfg(unix)]
-pub(super) fn room(path: &Path) -> u64 {
+pub(super) fn free_space(path: &Path) -> u64 {
     rustix::fs::statvfs(path).map_or(0, |disk| disk.f_bfree.saturating_mul(disk.f_frsize))
 }
 
 /// Free disk space is measured only on Unix.
 #[cfg(not(unix))]
-pub(super) fn room(_: &Path) -> u64 {
+pub(super) fn free_space(_: &Path) -> u64 {
     0
 }
 
@@ -181,8 +181,8 @@ mod tests {
         assert!(matches!(read(&path).map_err(|error| error.source), Err(StoreError::Missing)));
         let (mut store, pairs) = open(&path, LOG_BYTES).expect("a new store");
         assert_eq!(pairs, []);
-        store.commit(vec![(vec![1], Some(vec![1])), (vec![2], Some(vec![1]))]).expect("room");
-        store.commit(vec![(vec![1], None), (vec![3], Some(vec![2]))]).expect("room");
+        store.commit(vec![(vec![1], Some(vec![1])), (vec![2], Some(vec![1]))]).expect("space");
+        store.commit(vec![(vec![1], None), (vec![3], Some(vec![2]))]).expect("space");
         let expected = [(vec![2], vec![1]), (vec![3], vec![2])];
         assert_eq!(read(&path).expect("it can be read while it is open"), expected);
         assert!(
@@ -203,7 +203,7 @@ mod tests {
         let path = |name| folder.path().join(name);
         std::os::unix::fs::symlink("store", path("link")).expect("it is writable");
         let (mut store, _) = open(&path("link"), LOG_BYTES).expect("a new store");
-        store.commit(vec![(vec![1], Some(vec![2]))]).expect("room");
+        store.commit(vec![(vec![1], Some(vec![2]))]).expect("space");
         let expected = [(vec![1], vec![2])];
         for name in ["link", "store"] {
             assert_eq!(read(&path(name)).expect("it is whole"), expected, "{name}");

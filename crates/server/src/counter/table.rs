@@ -28,8 +28,8 @@ use crate::system::text_file;
 /// Parses a counter's name, and fails if the server does not allow it.
 type Allowed<'a> = &'a dyn Fn(&str) -> Result<CounterName, Problem>;
 
-/// Fails if the server has no room for this many counters.
-type Room<'a> = &'a dyn Fn(usize) -> Result<(), Problem>;
+/// Fails if the server has no space for this many counters.
+type CheckCapacity<'a> = &'a dyn Fn(usize) -> Result<(), Problem>;
 
 /// Parses a CSV file into a report. The whole file is refused at the first row that is invalid or ambiguous, or that
 /// needs more counters than the server can hold.
@@ -37,7 +37,7 @@ pub(super) fn read(
     bytes: Vec<u8>,
     options: &Options,
     allowed: Allowed<'_>,
-    room: Room<'_>,
+    check_capacity: CheckCapacity<'_>,
 ) -> Result<Report, Problem> {
     let Options { choice, keep, .. } = options;
     let text = with_line_feeds(text_file::into_text(bytes).ok_or(Problem::Encoding)?);
@@ -60,7 +60,7 @@ pub(super) fn read(
             }
             Kind::Further(columns) => import.add(row, columns).map_err(at_line)?,
         }
-        room(import.report.needed_counters())?;
+        check_capacity(import.report.needed_counters())?;
     }
     import.report.finish().ok_or(Problem::NoRows)
 }
@@ -130,7 +130,7 @@ impl Import<'_> {
         if count::may_be_rounded(count) {
             self.report.note(line, "the count has an exponent, and may have been rounded".into());
         }
-        for part in page.iter().flat_map(Page::left_out) {
+        for part in page.iter().flat_map(Page::omitted) {
             self.report.note(line, Wording::IgnoredPart.about(part));
         }
         // Several rows for one page are added up only if they differ in more than the count, for example in a date.
@@ -249,10 +249,10 @@ mod tests {
 
     #[test]
     fn a_row_of_any_width_is_read_and_only_its_first_cells_are_kept() {
-        let most = crate::counter::limits::ROW_CELLS;
-        let table = format!("Page,Views{0}\n/a,10{0}", ",".repeat(most) + "x");
+        let max = crate::counter::limits::ROW_CELLS;
+        let table = format!("Page,Views{0}\n/a,10{0}", ",".repeat(max) + "x");
         assert_eq!(values(&report("", table.as_bytes()).unwrap()), "page-/a Set(10); ");
-        assert!(rows(&table, b',').all(|row| row.cells.len() == most));
+        assert!(rows(&table, b',').all(|row| row.cells.len() == max));
     }
 
     #[test]
@@ -295,10 +295,11 @@ mod tests {
     }
 
     #[test]
-    fn reading_ends_at_the_first_counter_without_room() {
+    fn reading_ends_at_the_first_counter_without_space() {
         let allowed = |text: &str| CounterName::from_text(text).map_err(|_| Problem::NoRows);
-        let room = |counters| if counters > 2 { Err(Problem::Stopping) } else { Ok(()) };
-        let read = |table: &str| super::read(table.into(), &Options::default(), &allowed, &room);
+        let check_capacity = |counters| if counters > 2 { Err(Problem::Stopping) } else { Ok(()) };
+        let read =
+            |table: &str| super::read(table.into(), &Options::default(), &allowed, &check_capacity);
         assert!(matches!(read("/a,1\n/b,1\n/c,1\n/d,wrong"), Err(Problem::Stopping)));
         let report = read("/a,1\n/a/,2\n/b,1\n/b/,-1\n/c,0\n/d,retire\n/e,retire\n/f,1").unwrap();
         let changed = report.corrections(|name| (name.as_str() == "page-/d").then(|| name.clone()));

@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_is_json_with_counts_as_texts() {
+    fn a_value_is_json_with_counts_as_strings() {
         let name = "world".parse().expect("a name");
         let json = value_json(&name, Value { p: 1, n: u64::MAX });
         let value: serde_json::Value = serde_json::from_str(&json).expect("it is JSON");

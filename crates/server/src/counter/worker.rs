@@ -189,7 +189,10 @@ impl Worker {
     /// Commits `writes`, or fails at once during the pause after a failure. Returns the outcome for the node.
     fn commit(&mut self, writes: Vec<Row>) -> Input {
         let now = std::time::Instant::now;
-        if self.failure.is_some_and(|(_, pause)| !pause.is_over(now(), store::room(&self.path))) {
+        if self
+            .failure
+            .is_some_and(|(_, pause)| !pause.is_over(now(), store::free_space(&self.path)))
+        {
             return Input::CommitFailed;
         }
         let Err(error) = self.store.commit(writes) else {
@@ -198,7 +201,7 @@ impl Worker {
             return Input::Committed;
         };
         let counters = self.counter.node().counter_count();
-        let pause = Pause::begin(now(), counters, store::room(&self.path));
+        let pause = Pause::begin(now(), counters, store::free_space(&self.path));
         let reason = mem::discriminant(&error);
         if self.failure.replace((reason, pause)).is_none_or(|(former, _)| former != reason) {
             error!(error = &error as &dyn std::error::Error, "nothing is counted");

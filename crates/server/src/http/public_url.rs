@@ -18,7 +18,7 @@ const ALLOWED_PUNCTUATION: &str = "-._~:/[]%";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicUrl(String);
 
-/// Why a text is not a [`PublicUrl`].
+/// Why a string is not a [`PublicUrl`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum PublicUrlError {

@@ -22,7 +22,7 @@ const CONTROL_BYTES: usize = 125;
 /// Short enough for the whole server to stop within a second.
 const CLOSE_TIMEOUT: Duration = Duration::from_millis(400);
 
-/// The most bytes that are read and ignored while the server waits for the client to close its side.
+/// The maximum number of bytes that are read and ignored while the server waits for the client to close its side.
 const DRAIN_BYTES: u64 = 1024 * 1024;
 
 /// The longest header that a server writes, in bytes.
@@ -252,7 +252,7 @@ impl Outgoing {
 /// If the decoder would buffer more than the longest message, or the frames depend on how the bytes are split.
 pub fn check_frames(bytes: &[u8], piece: usize) {
     /// The last 4 bytes are for the mask in a client's header.
-    const LONGEST: usize = limits::SIGNAL_BYTES + CONTROL_BYTES + MAX_HEADER_BYTES + 4;
+    const MAX_BUFFERED_BYTES: usize = limits::SIGNAL_BYTES + CONTROL_BYTES + MAX_HEADER_BYTES + 4;
     let decode = |piece: usize| {
         let mut decoder = Decoder::default();
         let mut unread = Vec::new();
@@ -267,7 +267,7 @@ pub fn check_frames(bytes: &[u8], piece: usize) {
             let kept = decoder.parts.as_ref().map_or(0, Vec::len);
             let announced = FrameHeader::parse(&mut Cursor::new(&unread)).ok().flatten();
             let awaited = announced.map_or(unread.len() as u64, |(_, length)| length);
-            assert!(awaited.saturating_add(kept as u64) <= LONGEST as u64);
+            assert!(awaited.saturating_add(kept as u64) <= MAX_BUFFERED_BYTES as u64);
         }
         (frames, None)
     };

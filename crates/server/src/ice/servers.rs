@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_turn_server_without_a_secret_is_left_out() {
+    fn a_turn_server_without_a_secret_is_omitted() {
         let config = IceConfig { turn_secret: None, ..config() };
         let expected = json!({ "iceServers": [{ "urls": ["stun:a.example"] }] });
         assert_eq!(json_of(&config, false), expected);

@@ -12,7 +12,7 @@ use crate::system::text_file;
 #[derive(Clone, PartialEq, Eq)]
 pub struct TurnSecret(String);
 
-/// Why a text is not a [`TurnSecret`].
+/// Why a string is not a [`TurnSecret`].
 #[derive(Debug, Error)]
 #[non_exhaustive]
 pub enum TurnSecretError {

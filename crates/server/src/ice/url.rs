@@ -16,7 +16,7 @@ pub struct StunUrl(String);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TurnUrl(String);
 
-/// Why a text is not the URL of an ICE server.
+/// Why a string is not the URL of an ICE server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum IceUrlError {

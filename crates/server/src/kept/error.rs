@@ -3,7 +3,7 @@
 use std::error::Error;
 use std::fmt::Display;
 
-/// The store of kept rooms, or its back-up, can't be used.
+/// The store of kept rooms, or its backup, can't be used.
 #[derive(Debug, thiserror::Error)]
 #[error("{what}")]
 pub struct RoomsError {

@@ -80,7 +80,7 @@ impl Fault {
         RoomsError::unusable(path.display(), self)
     }
 
-    /// As [`at`](Self::at), with the advice that suits a back-up.
+    /// As [`at`](Self::at), with the advice that suits a backup.
     fn at_backup(self, name: &Path) -> RoomsError {
         let fault = match self {
             Self::Damaged(cause) => Self::DamagedBackup(cause),
@@ -158,7 +158,7 @@ impl FileStore {
         }
     }
 
-    /// Adds the rooms of a back-up. Returns how many are left out as too large.
+    /// Adds the rooms of a backup. Returns how many are omitted as too large.
     pub(super) fn add(&mut self, rooms: &[Room]) -> Result<u64, RoomsError> {
         let add = || self.check().and_then(|()| tables::add_rooms(self.database()?, rooms));
         catch_damage(add).map_err(|fault| fault.at(&self.path))
@@ -200,7 +200,7 @@ fn catch_damage<T>(work: impl FnOnce() -> Result<T, Fault>) -> Result<T, Fault> 
 
 fn builder() -> Builder {
     let mut builder = Builder::new();
-    // This mode lets another process read the file for a back-up.
+    // This mode lets another process read the file for a backup.
     builder.set_concurrency_mode(ConcurrencyMode::SingleWriter).set_cache_size(CACHE_BYTES);
     builder
 }

@@ -17,26 +17,26 @@ const ADDRESSES: usize = 100_000;
 
 #[derive(Debug)]
 pub(super) struct DailyGrowth {
-    most_bytes: u64,
+    max_bytes: u64,
     grown: HashMap<Source, u64>,
     end: Instant,
 }
 
 impl DailyGrowth {
-    pub(super) fn new(most_bytes: u64) -> Self {
-        Self { most_bytes, grown: HashMap::new(), end: Instant::now() + PERIOD }
+    pub(super) fn new(max_bytes: u64) -> Self {
+        Self { max_bytes, grown: HashMap::new(), end: Instant::now() + PERIOD }
     }
 
     /// Charges `bytes` to `source`. Returns `false`, and charges nothing, if that would exceed the limit.
     pub(super) fn take(&mut self, source: Source, bytes: u64) -> bool {
         if Instant::now() >= self.end || self.grown.len() >= ADDRESSES {
-            *self = Self::new(self.most_bytes);
+            *self = Self::new(self.max_bytes);
         }
         let sum = self.grown.get(&source).map_or(bytes, |grown| grown.saturating_add(bytes));
-        if bytes > 0 && sum <= self.most_bytes {
+        if bytes > 0 && sum <= self.max_bytes {
             self.grown.insert(source, sum);
         }
-        sum <= self.most_bytes
+        sum <= self.max_bytes
     }
 
     pub(super) fn give_back(&mut self, source: Source, bytes: u64) {

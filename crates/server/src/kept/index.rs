@@ -16,7 +16,7 @@ const OVERHEAD_BYTES: u64 = 160;
 /// The SHA-256 of a room's access token.
 pub(super) type RoomKey = [u8; 32];
 
-/// A room with its pieces' content, on its way into or out of a back-up.
+/// A room with its pieces' content, on its way into or out of a backup.
 pub(super) struct Room {
     pub(super) key: RoomKey,
     pub(super) pieces: Vec<Piece>,

@@ -1,5 +1,5 @@
-//! The store that the nodes of a realm share: one stream of [NATS JetStream](https://docs.nats.io/nats-concepts/jetstream),
-//! which NATS replicates.
+//! The store that the nodes of a realm share: one stream of
+//! [NATS JetStream](https://docs.nats.io/nats-concepts/jetstream), which NATS replicates.
 //!
 //! A node first uploads a new piece under subjects of its own. It then replaces the room's index, on the condition that
 //! no other node has replaced the index meanwhile. That one message adds and deletes pieces. The content of deleted

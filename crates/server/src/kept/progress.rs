@@ -1,4 +1,4 @@
-//! Tells the operator how far a long back-up or restore has come.
+//! Tells the operator how far a long backup or restore has come.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Decides what a request does to a room, and what its answer holds. Both stores follow these rules.
+//! Decides what a request does to a room, and what its response holds. Both stores follow these rules.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -20,9 +20,9 @@ const RENEWAL: Duration = Duration::from_hours(24);
 /// The operator's limits.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Limits {
-    /// The most bytes in the pieces of one room.
+    /// The maximum number of bytes in the pieces of one room.
     pub(crate) room_bytes: u64,
-    /// The most bytes of all rooms, as [`Index::charge`] counts them.
+    /// The maximum number of bytes of all rooms, as [`Index::charge`] counts them.
     pub(crate) store_bytes: u64,
     /// How many rooms one address may create in an hour.
     pub(crate) address_rooms: usize,
@@ -67,7 +67,7 @@ impl RoomRequest {
         let mut deleted: BTreeSet<_> = delete.iter().collect();
         let mut pieces = before.pieces.clone();
         if let Some(Piece { id, bytes }) = add {
-            // The answer confirms the added piece, so the same request can't delete it.
+            // The response confirms the added piece, so the same request can't delete it.
             deleted.remove(id);
             if pieces.iter().all(|entry| entry.id != *id) {
                 pieces.push(Entry { id: *id, bytes: bytes.len(), upload: self.upload });
@@ -89,10 +89,10 @@ impl RoomRequest {
         )
     }
 
-    /// Reserves memory for the request and for an answer with these pieces.
-    fn reserve(&mut self, answer: &[Entry]) -> Result<(), Refusal> {
+    /// Reserves memory for the request and for a response with these pieces.
+    fn reserve(&mut self, response: &[Entry]) -> Result<(), Refusal> {
         let added = self.body.add.as_ref().map_or(0, |piece| piece.bytes.len());
-        self.memory.resize(added + answer.iter().map(|entry| entry.bytes).sum::<usize>())
+        self.memory.resize(added + response.iter().map(|entry| entry.bytes).sum::<usize>())
     }
 }
 
@@ -110,14 +110,14 @@ pub(super) enum Space {
 pub(super) struct Plan {
     /// `None` if nothing is written.
     pub(super) update: Option<RoomUpdate>,
-    /// The pieces of the answer. The room has them both before and after the change.
+    /// The pieces of the response. The room has them both before and after the change.
     pub(super) unknown: Vec<Entry>,
     gone: Vec<PieceId>,
     refusal: Option<Refusal>,
 }
 
 impl Plan {
-    /// The answer, once the change is durable. `pieces` are those of [`Plan::unknown`].
+    /// The response, once the change is durable. `pieces` are those of [`Plan::unknown`].
     pub(super) fn into_response(self, pieces: Vec<Piece>) -> Response {
         Response { pieces, gone: self.gone, refusal: self.refusal }
     }

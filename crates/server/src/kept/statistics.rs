@@ -13,7 +13,7 @@ use tracing::{info, warn};
 
 use crate::http::health::Readiness;
 
-/// The least time between two warnings with the same reason. Strangers can cause refusals at any rate.
+/// The minimum time between two warnings with the same reason. Strangers can cause refusals at any rate.
 const WARNING_INTERVAL: Duration = Duration::from_mins(10);
 
 /// Each refusal with its label and its warning.

@@ -1,4 +1,4 @@
-//! Copies rooms from either store into a back-up, and from a back-up into either store. The store is the stream if
+//! Copies rooms from either store into a backup, and from a backup into either store. The store is the stream if
 //! there are settings for it, and otherwise the file.
 
 use std::path::Path;
@@ -81,7 +81,7 @@ fn copy(
     let mut batch = Vec::new();
     let mut batch_bytes = 0;
     let mut count = 0;
-    let mut left_out = 0;
+    let mut omitted = 0;
     for room in rooms {
         let room = room?;
         let bytes = room.pieces.iter().map(|piece| piece.bytes.len()).sum::<usize>();
@@ -89,13 +89,13 @@ fn copy(
         count += 1;
         batch.push(room);
         if batch_bytes >= BATCH_BYTES || batch.len() >= BATCH_ROOMS {
-            left_out += add(&batch)?;
+            omitted += add(&batch)?;
             batch = Vec::new();
             batch_bytes = 0;
         }
         progress.add(bytes);
     }
-    match left_out + add(&batch)? {
+    match omitted + add(&batch)? {
         0 => Ok(count),
         some => Err(RoomsError::new(format!("{some} of {count} rooms are left out"), TooLarge)),
     }

@@ -9,14 +9,15 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-/// The most bytes that wait to be written: several thousand lines. A line that finds the queue full is dropped.
+/// The maximum number of bytes that wait to be written: several thousand lines. A line that finds the queue full is
+/// dropped.
 const QUEUED_BYTES: usize = 1024 * 1024;
 
 /// How long a line may take before the reader counts as slow. It is about one frame of a game.
-const PATIENCE: Duration = Duration::from_millis(20);
+const WRITE_TIMEOUT: Duration = Duration::from_millis(20);
 
 /// How long the process waits for the last lines before it exits.
-const LAST_PATIENCE: Duration = Duration::from_millis(100);
+const FLUSH_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The lines on their way to the reader.
 pub(super) struct Queue(Arc<Shared>);
@@ -64,12 +65,12 @@ impl Queue {
         state.lines.push_back(line);
         self.0.has_line.notify_one();
         if !state.is_reader_slow {
-            self.0.wait_until_drained(state, PATIENCE);
+            self.0.wait_until_drained(state, WRITE_TIMEOUT);
         }
     }
 
     pub(super) fn flush(&self) {
-        self.0.wait_until_drained(self.0.state(), LAST_PATIENCE);
+        self.0.wait_until_drained(self.0.state(), FLUSH_TIMEOUT);
     }
 
     /// How many lines found the queue full, or could not be written.
@@ -83,8 +84,8 @@ impl Shared {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn wait_until_drained(&self, state: MutexGuard<'_, State>, patience: Duration) {
-        let waited = self.is_drained.wait_timeout_while(state, patience, |state| state.bytes > 0);
+    fn wait_until_drained(&self, state: MutexGuard<'_, State>, timeout: Duration) {
+        let waited = self.is_drained.wait_timeout_while(state, timeout, |state| state.bytes > 0);
         let (mut state, outcome) = waited.unwrap_or_else(PoisonError::into_inner);
         state.is_reader_slow |= outcome.timed_out();
     }

@@ -15,27 +15,27 @@ const ADDRESSES: usize = 100_000;
 
 #[derive(Debug)]
 pub(crate) struct HourlyQuota {
-    most: usize,
+    max: usize,
     made: HashMap<Source, usize>,
     end: Instant,
 }
 
 impl HourlyQuota {
-    /// Each address may make `most` things in a period.
-    pub(crate) fn new(most: usize) -> Self {
-        Self { most, made: HashMap::new(), end: Instant::now() + PERIOD }
+    /// Each address may make `max` things in a period.
+    pub(crate) fn new(max: usize) -> Self {
+        Self { max, made: HashMap::new(), end: Instant::now() + PERIOD }
     }
 
     /// Records that `source` makes one more. If it may not, the error holds the time to wait and the limit.
     pub(crate) fn take(&mut self, source: Source) -> Result<(), (Duration, usize)> {
         let now = Instant::now();
         if now >= self.end {
-            *self = Self::new(self.most);
+            *self = Self::new(self.max);
         }
-        let has_room =
-            self.made.get(&source).map_or(self.made.len() < ADDRESSES, |it| *it < self.most);
-        if !has_room {
-            return Err((self.end - now, self.most));
+        let has_space =
+            self.made.get(&source).map_or(self.made.len() < ADDRESSES, |it| *it < self.max);
+        if !has_space {
+            return Err((self.end - now, self.max));
         }
         *self.made.entry(source).or_default() += 1;
         Ok(())

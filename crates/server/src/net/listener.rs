@@ -26,7 +26,7 @@ const RESERVED: &str = if cfg!(windows) {
     "is forbidden by a security policy of this system, such as SELinux or a sandbox"
 };
 
-/// Why the server can't listen. The texts are for the operator.
+/// Why the server can't listen. The error messages are for the operator.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum BindError {

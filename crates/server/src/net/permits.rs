@@ -12,8 +12,8 @@ use crate::net::tally::Refusal;
 /// Gives out permits, up to a limit for all sources together and one for each of them.
 #[derive(Debug)]
 pub(crate) struct Permits {
-    most: usize,
-    most_of_source: usize,
+    max_total: usize,
+    max_per_source: usize,
     held: Mutex<Held>,
 }
 
@@ -33,19 +33,19 @@ pub(crate) struct Permit {
 }
 
 impl Permits {
-    pub(crate) fn new(most: usize, most_of_source: usize) -> Arc<Self> {
-        Arc::new(Self { most, most_of_source, held: Mutex::default() })
+    pub(crate) fn new(max_total: usize, max_per_source: usize) -> Arc<Self> {
+        Arc::new(Self { max_total, max_per_source, held: Mutex::default() })
     }
 
     /// Acquires a permit. Pass `None` for a proxy: it serves many clients, so only the total limit applies.
     pub(crate) fn acquire(self: &Arc<Self>, source: Option<Source>) -> Result<Permit, Refusal> {
         let mut held = self.lock();
-        if held.total >= self.most {
+        if held.total >= self.max_total {
             return Err(Refusal::Connections);
         }
         if let Some(source) = source {
             let of_source = held.by_source.get(&source).copied().unwrap_or_default();
-            if of_source >= self.most_of_source {
+            if of_source >= self.max_per_source {
                 return Err(Refusal::ConnectionsOfAddress);
             }
             held.by_source.insert(source, of_source + 1);

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 /// because a node that was killed never returns under the same id.
 const MISSED_FOR: Duration = Duration::from_hours(1);
 
-/// The most nodes that are remembered. At the limit, the node that has been silent longest is forgotten.
+/// The maximum number of nodes that are remembered. At the limit, the node that has been silent longest is forgotten.
 const NODES: usize = 256;
 
 /// The other nodes, both live and lost.
@@ -37,7 +37,7 @@ impl Attendance {
     }
 
     /// Forgets a node that has announced its shutdown, so that it is not reported as lost.
-    pub(super) fn excuse(&mut self, node: NodeId) {
+    pub(super) fn forget(&mut self, node: NodeId) {
         self.nodes.remove(&node);
     }
 
@@ -96,7 +96,7 @@ mod tests {
         let now = Instant::now();
         assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![], false));
         attendance.hear(now, NODE);
-        attendance.excuse(NODE);
+        attendance.forget(NODE);
         let later = now + NODE_TIMEOUT;
         assert_eq!((attendance.take_lost(later), attendance.is_cut_off(later)), (vec![], false));
     }

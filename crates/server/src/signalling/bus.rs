@@ -162,7 +162,7 @@ impl Bus {
         if is_heartbeat && self.attendance.hear(Instant::now(), node) {
             info!(%node, "a lost node is heard again");
         } else if matches!(message, NodeMessage::Bye) {
-            self.attendance.excuse(node);
+            self.attendance.forget(node);
         }
     }
 

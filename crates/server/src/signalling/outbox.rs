@@ -32,7 +32,7 @@ const SOURCE_DIVISOR_OF_TOTAL: usize = 8;
 /// messages while other clients at its address do not read. Each socket's kernel send buffer has the same size.
 const OWN_BYTES: usize = 64 * 1024;
 
-/// A message that can expire is dropped if this many charged bytes are already queued, which leaves room for messages
+/// A message that can expire is dropped if this many charged bytes are already queued, which leaves space for messages
 /// that must arrive. A hundred guests send their host this much in a quarter of a second.
 const BACKLOG_BYTES: usize = 512 * 1024;
 
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_message_that_has_expired_is_left_out_and_the_others_keep_their_order() {
+    async fn a_message_that_has_expired_is_omitted_and_the_others_keep_their_order() {
         let outbox = Outbox::default();
         let second = std::time::Duration::from_secs(1);
         let after = |seconds| Some(Deadline::now() + second * seconds);
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_that_may_expire_leave_room_for_the_others() {
+    fn messages_that_may_expire_leave_space_for_the_others() {
         let outbox = Outbox::default();
         let capacity = broker::limits::SIGNAL_OUTBOX_BYTES;
         let live =
@@ -340,7 +340,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flood_from_one_source_leaves_room_for_others() {
+    fn a_flood_from_one_source_leaves_space_for_others() {
         let outbox = Outbox::default();
         let flood = fill(&outbox, 1);
         assert!((95..=100).contains(&flood), "a third of the capacity holds 100, not {flood}");

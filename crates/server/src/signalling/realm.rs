@@ -235,7 +235,7 @@ impl Realm {
         self.tally.count_refused(refusal);
     }
 
-    /// The registered ids of all nodes, in ascending order. Join codes are left out: they give access to a game.
+    /// The registered ids of all nodes, in ascending order. Join codes are omitted: they give access to a game.
     pub(crate) fn peer_ids(&self) -> Vec<String> {
         let state = self.lock();
         let ids = state.broker.peer_ids().chain(state.broker.remote_ids());

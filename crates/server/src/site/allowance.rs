@@ -40,7 +40,7 @@ enum Allowed {
     Device(&'static str),
 }
 
-/// The error of parsing a [`PageAllowance`]. The texts are for the operator.
+/// The error of parsing a [`PageAllowance`]. The error messages are for the operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum PageAllowanceError {

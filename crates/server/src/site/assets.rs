@@ -56,7 +56,7 @@ impl From<Bytes> for Asset {
 
 impl Assets {
     /// Whether these are the files of a binary that was built without the game.
-    pub(crate) const fn are_left_out(&self) -> bool {
+    pub(crate) const fn are_omitted(&self) -> bool {
         cfg!(without_game) && matches!(self, Self::Embedded)
     }
 

@@ -29,7 +29,7 @@ const ALL_BYTES: [usize; 2] = [32 << 20, 16 << 20];
 const BROTLI_QUALITY: i32 = if cfg!(debug_assertions) { 5 } else { 11 };
 
 /// How long a request waits for a copy. It then gets the file as it is.
-const PATIENCE: Duration = Duration::from_secs(5);
+const COMPRESSION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A compressed copy, or `None` if the copy would be no smaller than the file or would not fit into the cache.
 type Smaller = Option<Asset>;
@@ -64,7 +64,7 @@ impl Copies {
         }
         let (encoding, soonest) = promises.into_iter().max_by_key(|it| it.0 == Encoding::Gzip)?;
         // A read error is ignored here, because sending the uncompressed file will report it.
-        Some((encoding, timeout(PATIENCE, soonest.wait()).await.ok()?.ok()??))
+        Some((encoding, timeout(COMPRESSION_TIMEOUT, soonest.wait()).await.ok()?.ok()??))
     }
 
     fn promise(&self, file: &DiskFile, encoding: Encoding) -> Option<Promise<Smaller>> {
@@ -75,29 +75,29 @@ impl Copies {
         };
         let path = file.path();
         let length = usize::try_from(file.length()).ok()?;
-        Some(memo.value(file, 0, move |room| {
-            let room = room.min(length);
-            if room == 0 {
+        Some(memo.value(file, 0, move |space| {
+            let space = space.min(length);
+            if space == 0 {
                 return Ok((None, 0));
             }
-            let copy: Vec<u8> = compress(File::open(path)?, room)?;
+            let copy: Vec<u8> = compress(File::open(path)?, space)?;
             let length = copy.len();
-            let kept = || (Some(Bytes::from(copy.into_boxed_slice()).into()), length);
-            Ok(if length < room { kept() } else { (None, 0) })
+            let cached = || (Some(Bytes::from(copy.into_boxed_slice()).into()), length);
+            Ok(if length < space { cached() } else { (None, 0) })
         }))
     }
 }
 
-/// Compresses a file, and gives up once the copy has `room` bytes.
-fn gzip(file: File, room: usize) -> io::Result<Vec<u8>> {
+/// Compresses a file, and gives up once the copy has `space` bytes.
+fn gzip(file: File, space: usize) -> io::Result<Vec<u8>> {
     let mut copy = Vec::new();
     let encoder = GzEncoder::new(file.take(GZIP_BYTES), Compression::default());
-    encoder.take(room as u64).read_to_end(&mut copy)?;
+    encoder.take(space as u64).read_to_end(&mut copy)?;
     Ok(copy)
 }
 
 /// Compresses a file. The space limit is ignored, because only small files get a brotli copy.
-fn brotli(file: File, _room: usize) -> io::Result<Vec<u8>> {
+fn brotli(file: File, _space: usize) -> io::Result<Vec<u8>> {
     let parameters = BrotliEncoderParams { quality: BROTLI_QUALITY, ..Default::default() };
     let mut copy = Vec::new();
     brotli::BrotliCompress(&mut file.take(BROTLI_BYTES), &mut copy, &parameters)?;

@@ -33,7 +33,7 @@ impl Encoding {
 /// [`Encoding::Identity`]: a client that accepts none of them gets the plain file, as the RFC
 /// recommends.
 pub(crate) fn by_preference(accept: &str) -> Vec<Encoding> {
-    // Encodings that the browser weights lower than the plain file are left out.
+    // Encodings that the browser weights lower than the plain file are omitted.
     let plain = weight(accept, Encoding::Identity);
     // Of two encodings with equal weight, the one with the smaller files comes first.
     let mut encoded: Vec<_> = [Encoding::Brotli, Encoding::Gzip]

@@ -111,7 +111,7 @@ impl Site {
         }
         let assets = dist
             .map_or(Assets::Embedded, |folder| Assets::Folder(folder.to_owned(), private.into()));
-        if assets.are_left_out() {
+        if assets.are_omitted() {
             warn!("{WITHOUT_GAME}");
         }
         Arc::new(Self {
@@ -134,7 +134,7 @@ impl Site {
         if let Some(response) = self.file(&name, role, &request).await? {
             return Ok(response);
         }
-        if name == INDEX && self.assets.are_left_out() {
+        if name == INDEX && self.assets.are_omitted() {
             return Ok((StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response());
         }
         if name == INDEX {

@@ -13,7 +13,7 @@ const NOBODY: &str = "'none'";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameAncestor(String);
 
-/// The error of parsing a [`FrameAncestor`]. The texts are for the operator.
+/// The error of parsing a [`FrameAncestor`]. The error messages are for the operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum FrameAncestorError {

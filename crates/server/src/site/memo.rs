@@ -17,7 +17,7 @@ use crate::site::folder::{DiskFile, Version};
 /// The fixed charge for a slot, excluding its value, in bytes. This bounds the number of slots.
 const SLOT_BYTES: usize = 1_024;
 
-/// The least time between two searches for the values of files that are gone.
+/// The minimum time between two searches for the values of files that are gone.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A file's path, and a number that distinguishes several values computed from that file.
@@ -26,7 +26,7 @@ type Key = (PathBuf, u8);
 /// A cache of values computed from files. They are computed one at a time, on a thread that serves no requests.
 #[derive(Debug)]
 pub(crate) struct Memo<V> {
-    most_bytes: usize,
+    max_bytes: usize,
     turn: Semaphore,
     state: Mutex<State<V>>,
 }
@@ -63,9 +63,9 @@ impl<V: Clone> Promise<V> {
 }
 
 impl<V: Clone + Send + Sync + 'static> Memo<V> {
-    pub(crate) fn new(most_bytes: usize) -> Arc<Self> {
+    pub(crate) fn new(max_bytes: usize) -> Arc<Self> {
         let state = Mutex::new(State { slots: HashMap::new(), bytes: 0, swept: None });
-        Arc::new(Self { most_bytes, turn: Semaphore::new(1), state })
+        Arc::new(Self { max_bytes, turn: Semaphore::new(1), state })
     }
 
     /// Returns the cached value for `file` and `kind`, or starts computing it with `make`.
@@ -86,7 +86,7 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         }
         let (sender, receiver) = watch::channel(None);
         state.remove(&key);
-        let has_slot = state.bytes + SLOT_BYTES <= self.most_bytes;
+        let has_slot = state.bytes + SLOT_BYTES <= self.max_bytes;
         if has_slot {
             let slot = Slot { version, promise: Promise(receiver.clone()), bytes: SLOT_BYTES };
             state.insert(key.clone(), slot);
@@ -101,8 +101,8 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
             let inner = Arc::clone(&memo);
             let made = spawn_blocking(move || {
                 inner.sweep();
-                let room = inner.most_bytes - inner.state().bytes;
-                make(if has_slot { room } else { 0 })
+                let space = inner.max_bytes - inner.state().bytes;
+                make(if has_slot { space } else { 0 })
             });
             let made = made.await.unwrap_or_else(|panic| Err(io::Error::other(panic)));
             memo.settle(key, version, made.as_ref().ok().map(|(_, bytes)| *bytes));
@@ -111,13 +111,13 @@ impl<V: Clone + Send + Sync + 'static> Memo<V> {
         Promise(receiver)
     }
 
-    /// Charges the size of a value to its slot, or gives the slot up if there is no value or no room.
+    /// Charges the size of a value to its slot, or gives the slot up if there is no value or no space.
     fn settle(&self, key: Key, version: Version, bytes: Option<usize>) {
         let mut state = self.state();
         if state.slots.get(&key).is_some_and(|slot| slot.version == version)
             && let Some(slot) = state.remove(&key)
             && let Some(bytes) = bytes.map(|bytes| bytes + SLOT_BYTES)
-            && state.bytes + bytes <= self.most_bytes
+            && state.bytes + bytes <= self.max_bytes
         {
             state.insert(key, Slot { bytes, ..slot });
         }
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_value_is_made_once_for_each_version_while_there_is_room() {
+    async fn a_value_is_made_once_for_each_version_while_there_is_space() {
         let folder = tempfile::tempdir().unwrap();
         let write = |name, text| fs::write(folder.path().join(name), text).unwrap();
         let memo = Memo::new(10 * SLOT_BYTES);

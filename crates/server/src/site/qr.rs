@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_and_overlong_texts_are_rejected() {
+    fn empty_and_overlong_strings_are_rejected() {
         assert_eq!(svg(""), Err(TextError::Empty));
         assert!(svg(&"x".repeat(MAX_TEXT_BYTES)).is_ok());
         let bytes = MAX_TEXT_BYTES + 1;

@@ -19,7 +19,7 @@ const SCHEMES: [(&str, &str); 4] =
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignallingUrl(String);
 
-/// Why a text is not a [`SignallingUrl`].
+/// Why a string is not a [`SignallingUrl`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum SignallingUrlError {

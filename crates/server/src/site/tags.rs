@@ -15,7 +15,7 @@ use crate::site::memo::Memo;
 const SHORT_BYTES: u64 = 8 << 20;
 
 /// How long a request waits for the hash of a larger file. After that, the response has the file's date but no ETag.
-const PATIENCE: Duration = Duration::from_secs(2);
+const HASH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The memory for the hashes of short files, and for those of long files: enough for 65,536 files each.
 const ALL_BYTES: usize = 64 << 20;
@@ -44,7 +44,7 @@ impl Tags {
                 if file.length() <= SHORT_BYTES {
                     Some(self.short.value(file, 0, make).wait().await?)
                 } else {
-                    timeout(PATIENCE, self.long.value(file, 0, make).wait())
+                    timeout(HASH_TIMEOUT, self.long.value(file, 0, make).wait())
                         .await
                         .ok()
                         .transpose()?

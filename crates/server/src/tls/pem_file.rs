@@ -21,7 +21,7 @@ pub struct CertificateFiles {
     pub key: PathBuf,
 }
 
-/// Why there is no certificate to serve with. The texts are for the operator.
+/// Why there is no certificate to serve with. The error messages are for the operator.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum CertificateError {
@@ -65,7 +65,7 @@ pub enum CertificateError {
     },
 }
 
-/// What is wrong with a file in PEM. The texts are for the operator.
+/// What is wrong with a file in PEM. The error messages are for the operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum PemFault {

@@ -123,7 +123,7 @@ async fn a_silent_connection_and_that_of_a_stopping_server_are_closed() {
         connection.send(&request("/counters/world/increment", "")).await;
         assert!(connection.response().await.is_some());
     }
-    assert!(connection.response().await.is_none(), "it is closed after the time-out");
+    assert!(connection.response().await.is_none(), "it is closed after the timeout");
     server.stop().await;
 
     let server = TestServer::start(config(folder.path()));

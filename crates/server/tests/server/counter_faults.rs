@@ -1,5 +1,5 @@
 //! Tests of the world counter with real processes: nodes that are killed, a bus that stops, disks that
-//! are lost or full, and back-ups.
+//! are lost or full, and backups.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -220,9 +220,9 @@ fn crashed(path: &Path) {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
     let count = |count| (b"\x01world\0".to_vec(), Some(vec![count, 0]));
-    store.commit(vec![(vec![0], Some(vec![1; 17])), count(1)]).expect("there is room");
-    store.checkpoint().expect("there is room");
-    (2..=21).for_each(|number| store.commit(vec![count(number)]).expect("there is room"));
+    store.commit(vec![(vec![0], Some(vec![1; 17])), count(1)]).expect("there is space");
+    store.checkpoint().expect("there is space");
+    (2..=21).for_each(|number| store.commit(vec![count(number)]).expect("there is space"));
     for (part, path) in [(Part::Database, path), (Part::Log, &path.with_extension("log"))] {
         let file = disk.open(part).expect("it works").expect("it exists");
         let mut bytes = vec![0; file.len().expect("it works").try_into().expect("it is small")];
@@ -282,7 +282,7 @@ async fn the_database_alone_soon_has_what_was_counted() {
 
 #[cfg(target_os = "linux")]
 #[tokio::test]
-async fn without_room_on_the_disk_nothing_is_acknowledged_until_there_is_room() {
+async fn without_space_on_the_disk_nothing_is_acknowledged_until_there_is_space() {
     use crate::program::{limit_files, limitable_program};
 
     let folder = tempfile::tempdir().expect("a temporary folder");

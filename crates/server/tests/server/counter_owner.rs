@@ -170,7 +170,7 @@ async fn a_dry_run_accounts_for_each_row_as_the_import_does_and_changes_nothing(
     );
 }
 
-/// The server has room for few counters, so that a debug build reaches its limit within seconds.
+/// The server has space for few counters, so that a debug build reaches its limit within seconds.
 #[tokio::test]
 async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
     if Command::new("prlimit").arg("--version").output().await.is_err() {

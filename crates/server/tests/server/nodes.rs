@@ -252,47 +252,47 @@ async fn without_nats_peers_of_one_node_meet_and_with_it_all_do_again() {
     introduce(&mut bob, &mut carl, "carl").await;
 }
 
-/// Passes connections on to NATS, until it is parted: then bytes go nowhere, and nothing is closed.
+/// Passes connections on to NATS, until it is partitioned: then bytes go nowhere, and nothing is closed.
 async fn link(nats: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
     let address = listener.local_addr().expect("it is bound");
-    let (parted, watched) = watch::channel(false);
+    let (partitioned, watched) = watch::channel(false);
     let watched = Arc::new(watched);
     tokio::spawn(async move {
         while let Ok((mut near, _)) = listener.accept().await {
-            let mut is_parted = (*watched).clone();
+            let mut is_partitioned = (*watched).clone();
             tokio::spawn(async move {
-                is_parted.wait_for(|parted| !parted).await.ok()?;
+                is_partitioned.wait_for(|partitioned| !partitioned).await.ok()?;
                 let mut far = TcpStream::connect(nats).await.ok()?;
                 tokio::select! {
                     _ = copy_bidirectional(&mut near, &mut far) => return None,
-                    _ = is_parted.wait_for(|parted| *parted) => {}
+                    _ = is_partitioned.wait_for(|partitioned| *partitioned) => {}
                 }
                 // Silent, but open, until the partition ends.
-                is_parted.wait_for(|parted| !parted).await.ok().map(drop)
+                is_partitioned.wait_for(|partitioned| !partitioned).await.ok().map(drop)
             });
         }
     });
-    (address, parted)
+    (address, partitioned)
 }
 
 #[tokio::test]
 async fn after_a_partition_the_first_of_two_holders_keeps_the_id() {
     let Some(nats) = start_nats(NATS, &[]) else { return };
-    let (linked, parted) = link(nats.address).await;
+    let (linked, partitioned) = link(nats.address).await;
     let first = node(nats.address).await;
     let second = node(linked).await;
     let mut alice = first.client("alice").await;
     let mut bob = second.client("bob").await;
     introduce(&mut alice, &mut bob, "bob").await;
 
-    parted.send_replace(true);
+    partitioned.send_replace(true);
     until_ready(second.address, 503).await;
     let mut carl = first.client("carl").await;
     let mut later = second.socket("key=peerjs&id=carl&token=another").await;
     assert_eq!(later.json().await["type"], "OPEN", "both halves give the id");
 
-    parted.send_replace(false);
+    partitioned.send_replace(false);
     until_ready(second.address, 200).await;
     let healed = Instant::now();
     let message = timeout(HEALED, later.json()).await.expect("the later holder is told");

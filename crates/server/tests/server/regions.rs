@@ -1,4 +1,4 @@
-//! Two regions with the configuration in `deploy/nats`, and a cut in the line between them.
+//! Two regions with the configuration in `deploy/nats`, and a cut in the connection between them.
 
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -66,8 +66,8 @@ pub(crate) fn configurations(folder: &Path, hub: SocketAddr, to_hub: SocketAddr)
     })
 }
 
-/// A line to `far`. While it is cut, bytes wait, as they do when packets are lost and TCP repeats them.
-async fn line(far: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
+/// A connection to `far`. While it is cut, bytes wait, as they do when packets are lost and TCP repeats them.
+async fn cuttable_connection(far: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
     let address = listener.local_addr().expect("it is bound");
     let (cut, is_cut) = watch::channel(false);
@@ -99,7 +99,7 @@ mod slow {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let path = |name: &str| folder.path().join(name);
         let hub = free_address();
-        let (to_hub, cut) = line(hub).await;
+        let (to_hub, cut) = cuttable_connection(hub).await;
         let [at_hub, at_leaf] = configurations(folder.path(), hub, to_hub);
         let Some(mut east) = Region::start(&path("hub"), &at_hub).await else {
             return;

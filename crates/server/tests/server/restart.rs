@@ -12,7 +12,7 @@ use crate::program::{signal, start_at};
 use crate::support::{Client, within};
 
 /// The longest pause that the server may ask of a client.
-const LONGEST_HINT_MS: u64 = 5_000;
+const MAX_HINT_MS: u64 = 5_000;
 
 /// The test fails if a client is not back by then. It is far longer than a busy machine needs.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -52,7 +52,7 @@ async fn come_back(mut client: Client, address: SocketAddr, number: usize) -> In
     drop(client);
     let ms = frame.reason.strip_prefix("retry in ").and_then(|rest| rest.strip_suffix(" ms"));
     let ms = ms.and_then(|ms| ms.parse().ok()).expect("the hint is a time");
-    assert!(ms <= LONGEST_HINT_MS, "the client is asked to wait {ms} ms");
+    assert!(ms <= MAX_HINT_MS, "the client is asked to wait {ms} ms");
     sleep(Duration::from_millis(ms)).await;
     let url = format!("ws://{address}/peerjs?{}", query(number));
     loop {

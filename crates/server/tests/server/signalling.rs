@@ -26,7 +26,7 @@ fn with_realm(realm: broker::Config) -> TestServer {
 }
 
 #[tokio::test]
-async fn invalid_parameters_are_refused_with_the_texts_of_the_protocol() {
+async fn invalid_parameters_are_refused_with_the_messages_of_the_protocol() {
     let server = start();
     let incomplete = "No id, token, or key supplied to websocket server";
     let cases = [

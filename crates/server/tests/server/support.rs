@@ -29,7 +29,7 @@ use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, client_async, connect_a
 /// How long a test waits for anything before it fails; far longer than anything takes.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Whether a test must be left out because it connects from several addresses. macOS has only 127.0.0.1.
+/// Whether a test must be skipped because it connects from several addresses. macOS has only 127.0.0.1.
 pub(crate) fn lacks_loopback_addresses() -> bool {
     let lacks = (2..=9)
         .any(|host| std::net::TcpListener::bind((Ipv4Addr::new(127, 0, 0, host), 0)).is_err());

@@ -18,12 +18,12 @@ const CLOCK_SKEW_MS: u64 = 700;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Fault {
     /// The nodes with even and with odd numbers don't hear each other.
-    Part,
-    /// As `Part`, but their messages wait and arrive afterwards, as on a TCP connection.
+    Partition,
+    /// As `Partition`, but their messages wait and arrive afterwards, as on a TCP connection.
     Stall,
     /// A node loses the bus.
     Disconnect(usize),
-    /// A node is killed and starts anew; its clients are gone.
+    /// A node is killed and starts again; its clients are gone.
     Restart(usize),
     /// This percentage of the messages is lost.
     Lose(u8),
@@ -50,7 +50,7 @@ pub(crate) struct Realm {
     wanted: BTreeMap<SocketId, (usize, PeerId, u8)>,
     numbers: u64,
     random: u64,
-    parted: bool,
+    partitioned: bool,
     /// The messages that wait during a stall.
     stalled: Option<Vec<(Lane, NodeMessage<u8>)>>,
     loss_percent: u8,
@@ -67,7 +67,7 @@ impl Realm {
             wanted: BTreeMap::new(),
             numbers: 0,
             random: seed | 1,
-            parted: false,
+            partitioned: false,
             stalled: None,
             loss_percent: 0,
             always_unique: false,
@@ -130,7 +130,7 @@ impl Realm {
 
     pub(crate) fn fault(&mut self, fault: Fault) {
         match fault {
-            Fault::Part => self.parted = true,
+            Fault::Partition => self.partitioned = true,
             Fault::Stall => self.stalled = self.stalled.take().or(Some(Vec::new())),
             Fault::Lose(percent) => self.loss_percent = percent,
             Fault::Disconnect(node) => {
@@ -143,7 +143,7 @@ impl Realm {
                 self.input(node, ClusterInput::Connected);
             }
             Fault::Heal => {
-                self.parted = false;
+                self.partitioned = false;
                 self.loss_percent = 0;
                 for (lane, message) in self.stalled.take().unwrap_or_default() {
                     self.send(lane, message);
@@ -266,9 +266,9 @@ impl Realm {
         let (Some(sender), Some(receiver)) = (index(from), index(to)) else {
             return;
         };
-        let is_parted = self.parted && sender % 2 != receiver % 2;
+        let is_partitioned = self.partitioned && sender % 2 != receiver % 2;
         let is_lost = self.draw(100) < u64::from(self.loss_percent);
-        if !self.nodes[sender].connected || is_parted || is_lost {
+        if !self.nodes[sender].connected || is_partitioned || is_lost {
             return;
         }
         if let Some(stalled) = self.stalled.as_mut().filter(|_| sender % 2 != receiver % 2) {

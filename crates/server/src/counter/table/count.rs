@@ -27,7 +27,7 @@ pub(super) fn is_count(cell: &str) -> bool {
     correction(cell).is_some()
 }
 
-/// Whether the cell leaves out the last digits of its number, as `1.2E+06` does.
+/// Whether the cell omits the last digits of its number, as `1.2E+06` does.
 pub(super) fn may_be_rounded(cell: &str) -> bool {
     scientific(cell.trim_start_matches(['-', '−'])).is_some_and(|(_, zeros)| zeros > 0)
 }

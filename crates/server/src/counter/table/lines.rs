@@ -7,7 +7,7 @@ use string_interner::{DefaultStringInterner, DefaultSymbol, Symbol};
 /// Line numbers, each filed under a string. The strings are numbered from 0, in order of first appearance.
 #[derive(Default)]
 pub(super) struct LinesByText {
-    texts: DefaultStringInterner,
+    strings: DefaultStringInterner,
     lines: Vec<(DefaultSymbol, u32)>,
 }
 
@@ -22,13 +22,13 @@ pub(super) struct Group<'a> {
 impl LinesByText {
     /// Adds a line, and returns the number of its text.
     pub(super) fn add(&mut self, text: &str, line: u32) -> usize {
-        let symbol = self.texts.get_or_intern(text);
+        let symbol = self.strings.get_or_intern(text);
         self.lines.push((symbol, line));
         symbol.to_usize()
     }
 
     pub(super) fn number_of(&self, text: &str) -> Option<usize> {
-        self.texts.get(text).map(Symbol::to_usize)
+        self.strings.get(text).map(Symbol::to_usize)
     }
 
     /// The first line of the string with this number. This is a linear search, meant only for error messages.
@@ -42,14 +42,14 @@ impl LinesByText {
     }
 
     pub(super) fn sort_by_text(&mut self) {
-        self.lines.sort_unstable_by_key(|(symbol, line)| (self.texts.resolve(*symbol), *line));
+        self.lines.sort_unstable_by_key(|(symbol, line)| (self.strings.resolve(*symbol), *line));
     }
 
     /// The groups. The lines must have been sorted.
     pub(super) fn groups(&self) -> impl Iterator<Item = Group<'_>> {
         self.lines.chunk_by(|one, next| one.0 == next.0).map(|lines| {
             let symbol = lines[0].0;
-            let text = self.texts.resolve(symbol).expect("this interner made the symbol");
+            let text = self.strings.resolve(symbol).expect("this interner made the symbol");
             Group { number: symbol.to_usize(), text, lines }
         })
     }

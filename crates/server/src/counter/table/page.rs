@@ -18,9 +18,9 @@ pub(super) struct Keep(Vec<String>);
 pub(super) struct Page {
     /// The name of the counter for the page's visits, before it is [`shortened`].
     pub(super) name: String,
-    /// The items of [`Page::left_out`], each terminated by a null character. They share one string, because a URL can
+    /// The items of [`Page::omitted`], each terminated by a null character. They share one string, because a URL can
     /// have millions of them.
-    left_out: String,
+    omitted: String,
 }
 
 impl Keep {
@@ -40,20 +40,20 @@ impl Page {
         let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
         let address = url.as_ref().map_or(text, |url| &url[Position::BeforePath..]);
         let mut parts = address.strip_prefix('/')?.split('#');
-        let mut left_out = String::new();
-        let mut name = format!("page-{}", route(parts.next()?, keep, &mut left_out));
+        let mut omitted = String::new();
+        let mut name = format!("page-{}", route(parts.next()?, keep, &mut omitted));
         let fragment = parts.next().unwrap_or_default();
-        match route(fragment.strip_prefix('!').unwrap_or(fragment), keep, &mut left_out).as_str() {
+        match route(fragment.strip_prefix('!').unwrap_or(fragment), keep, &mut omitted).as_str() {
             "/" => {}
             inner if keep.has("#") => name.extend(["#", inner]),
-            _ => left_out.push_str("#\0"),
+            _ => omitted.push_str("#\0"),
         }
-        Some(Self { name, left_out })
+        Some(Self { name, omitted })
     }
 
     /// The parts of the URL that were omitted from the name, spelled as in [`Keep`].
-    pub(super) fn left_out(&self) -> impl Iterator<Item = &str> {
-        self.left_out.split_terminator('\0')
+    pub(super) fn omitted(&self) -> impl Iterator<Item = &str> {
+        self.omitted.split_terminator('\0')
     }
 }
 
@@ -69,8 +69,8 @@ pub(super) fn shortened(name: &str) -> Cow<'_, str> {
 }
 
 /// Normalizes a path and its query. Parameters that are not in `keep` are dropped, and their names are appended to
-/// `left_out`.
-fn route(text: &str, keep: &Keep, left_out: &mut String) -> String {
+/// `omitted`.
+fn route(text: &str, keep: &Keep, omitted: &mut String) -> String {
     let (path, query) = text.split_once('?').unwrap_or((text, ""));
     let path = decoded(path);
     let mut parts: Vec<_> = path.split('/').filter(|part| !part.is_empty()).collect();
@@ -80,7 +80,7 @@ fn route(text: &str, keep: &Keep, left_out: &mut String) -> String {
         match pair.split('=').next().unwrap_or_default() {
             "" => {}
             key if keep.has(key) => kept.push(pair.into_owned()),
-            key => left_out.extend([key, "\0"]),
+            key => omitted.extend([key, "\0"]),
         }
     }
     kept.sort();
@@ -135,7 +135,7 @@ mod tests {
             include_str!("../embed.js"),
             json!(cases)
         );
-        // The stories in browsers need Node.js anyway.
+        // The end-to-end tests need Node.js anyway.
         let Ok(output) = Command::new("node").args(["-e", &script]).output() else { return };
         let names = String::from_utf8_lossy(&output.stdout);
         assert_eq!(names.lines().collect::<Vec<_>>(), cases.map(|(_, _, name)| name));

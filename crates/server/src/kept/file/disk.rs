@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 const SPARE_BYTES: u64 = 4 << 20;
 
 /// A disk is full if the rooms can't grow by this many bytes.
-const LEAST_BYTES: u64 = 64 << 10;
+const MIN_BYTES: u64 = 64 << 10;
 
 /// Counting the file's pages reads all of them. If a count exceeds this duration, the next count is delayed by ten
 /// times the excess, so that a large store spends most of its time on requests.
@@ -46,13 +46,13 @@ impl Disk {
     }
 
     pub(super) fn is_full(&self) -> bool {
-        self.space() < self.lacking.unwrap_or(0) + LEAST_BYTES
+        self.space() < self.lacking.unwrap_or(0) + MIN_BYTES
     }
 
     /// Whether the file's pages should be counted before the rooms grow by `bytes`. Returning `true` clears
     /// `is_changed`, so the caller must then do the count.
     pub(super) fn begins_count(&mut self, bytes: u64) -> bool {
-        let is_short = self.space() < bytes.max(self.lacking.unwrap_or(0)) + LEAST_BYTES;
+        let is_short = self.space() < bytes.max(self.lacking.unwrap_or(0)) + MIN_BYTES;
         is_short && Instant::now() >= self.next_count && std::mem::take(&mut self.is_changed)
     }
 

@@ -83,7 +83,7 @@ pub(super) fn transact<T>(
     Ok((outcome, totals))
 }
 
-/// Adds rooms in one transaction. Returns how many are left out as too large.
+/// Adds rooms in one transaction. Returns how many are omitted as too large.
 pub(super) fn add_rooms(database: &Database, rooms: &[Room]) -> Result<u64, Fault> {
     let add =
         |tables: &mut Tables<'_>| rooms.iter().map(|it| Ok(u64::from(!tables.add(it)?))).sum();
@@ -129,7 +129,7 @@ pub(super) fn used_bytes(database: &Database) -> Result<u64, Fault> {
 fn begin(database: &Database) -> Result<WriteTransaction, Fault> {
     let mut transaction = database.begin_write()?;
     // Without this, opening the file after a failed write would read all of it, and a commit would reuse pages that a
-    // back-up is still checking.
+    // backup is still checking.
     transaction.set_quick_repair(true);
     Ok(transaction)
 }

@@ -21,14 +21,14 @@ use crate::kept::rules::{Rules, Space};
 use crate::kept::time::{TICK, system_s};
 use crate::kept::{Job, Statistics, WAITING_REQUESTS};
 
-/// The most requests in one transaction.
+/// The maximum number of requests in one transaction.
 const BATCH: usize = 256;
 
 /// The time between two searches for expired rooms.
 const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 
 /// How long the thread waits for requests before it does its regular work.
-const LONGEST_WAIT: Duration = Duration::from_secs(1);
+const MAX_WAIT: Duration = Duration::from_secs(1);
 
 /// How long writes are suspended after a fault.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -100,7 +100,7 @@ impl Worker {
                 self.ticked = Instant::now();
                 self.transact(|tables, _| tables.tick());
             }
-            let idle = self.sweep.due.saturating_duration_since(Instant::now()).min(LONGEST_WAIT);
+            let idle = self.sweep.due.saturating_duration_since(Instant::now()).min(MAX_WAIT);
             match jobs.recv_timeout(idle) {
                 Ok(first) => {
                     self.serve(iter::once(first).chain(jobs.try_iter()).take(BATCH).collect());

@@ -74,7 +74,7 @@ impl Archive {
         })
     }
 
-    /// Adds the rooms of a back-up. Returns how many are left out as too large.
+    /// Adds the rooms of a backup. Returns how many are omitted as too large.
     pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
         let adding = async {
             let now = Time { system_s: system_s(), served_s: self.stream.served().await?.seconds };

@@ -73,7 +73,7 @@ impl<'a> Exchange<'a> {
         let node = self.node;
         let before = self.reader.index().await?;
         if before.is_damaged && space != Space::ReadOnly {
-            return self.reader.mend(&before).await.map(|()| None);
+            return self.reader.repair(&before).await.map(|()| None);
         }
         if before.sequence == 0 && !self.request.body.known.is_empty() && node.absences.is_due() {
             warn!(

@@ -86,7 +86,7 @@ impl<'a> Reader<'a> {
 
     /// Replaces the index of a damaged room with `left`, which lists only the surviving pieces. Pages then learn which
     /// pieces are gone. Does nothing if the room has changed meanwhile.
-    pub(super) async fn mend(&self, left: &Version) -> Result<(), Fault> {
+    pub(super) async fn repair(&self, left: &Version) -> Result<(), Fault> {
         if self.stream.replace_index(&self.room, left.sequence, &left.index).await?.is_some() {
             warn!(
                 room = hex::encode(&self.room[..4]),

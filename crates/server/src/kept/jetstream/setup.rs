@@ -19,7 +19,7 @@ use crate::kept::index::FORMAT;
 const REPLICAS: usize = 3;
 
 /// A new stream's `max_bytes` is not reduced further once it is this small.
-const LEAST_BYTES: i64 = 64 << 10;
+const MIN_BYTES: i64 = 64 << 10;
 
 /// How long to wait for a response from a stream in another region, before creating a stream in this region.
 const FAR_ANSWER: Duration = Duration::from_secs(1);
@@ -84,7 +84,7 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
                 config.max_bytes = (shape.bytes.clamp(1, 1 << 50).div_ceil(7) * 8).cast_signed();
             }
             ErrorCode::STORAGE_RESOURCES_EXCEEDED | ErrorCode::STREAM_MAX_STREAM_BYTES_EXCEEDED
-                if config.max_bytes > LEAST_BYTES =>
+                if config.max_bytes > MIN_BYTES =>
             {
                 config.max_bytes -= config.max_bytes / 8;
             }

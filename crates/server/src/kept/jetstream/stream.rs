@@ -210,8 +210,8 @@ impl Stream {
         Ok((bytes.len() == entry.bytes).then_some(bytes))
     }
 
-    /// Stores a piece's content, but stays clear of the stream's own limit. Whatever the stream's policy is, some versions
-    /// of NATS discard the oldest messages for a message that only just fits.
+    /// Stores a piece's content, but stays clear of the stream's own limit. Whatever the stream's policy is, some
+    /// versions of NATS discard the oldest messages for a message that only just fits.
     pub(super) async fn upload(
         &self,
         room: &RoomKey,

@@ -88,7 +88,7 @@ impl<'a> Sweeper<'a> {
             let mut reader = Reader::new(stream, room);
             let left = reader.read_all().await?;
             if left.is_damaged {
-                reader.mend(&left).await?;
+                reader.repair(&left).await?;
             }
         } else if version.sequence > 0 && self.node.rules.is_expired(&version.index, now) {
             self.delete(&room, version).await?;

@@ -67,7 +67,7 @@ async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
 }
 
 #[tokio::test]
-async fn a_back_up_is_private_and_replaces_only_a_back_up() {
+async fn a_backup_is_private_and_replaces_only_a_backup() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
     for night in 1..=2 {
@@ -91,7 +91,7 @@ async fn a_back_up_is_private_and_replaces_only_a_back_up() {
 }
 
 #[tokio::test]
-async fn a_damaged_file_gives_an_error_and_the_last_back_up_stays() {
+async fn a_damaged_file_gives_an_error_and_the_last_backup_stays() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
     let content = piece(1, 200);
@@ -123,7 +123,7 @@ async fn a_damaged_file_gives_an_error_and_the_last_back_up_stays() {
 
 #[cfg(unix)]
 #[tokio::test]
-async fn a_back_up_passes_through_standard_output_and_input() {
+async fn a_backup_passes_through_standard_output_and_input() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
     assert_eq!(node.put(1, piece(1, 300_000), &[]).await, None);
@@ -146,7 +146,7 @@ async fn a_back_up_passes_through_standard_output_and_input() {
 }
 
 #[tokio::test]
-async fn the_stores_and_the_back_up_of_version_0_1_5_open_and_restore() {
+async fn the_stores_and_the_backup_of_version_0_1_5_open_and_restore() {
     let fixture =
         |name: &str| fs::read(format!("tests/released/shopping-list/{name}")).expect(name);
     let check = async |node: Node| {
@@ -212,10 +212,12 @@ mod slow {
                 folder.succeeds(&format!("back-up {store} {night}")).await;
                 let copy = folder.path(&night.to_string());
                 let copy = Node::start(&[&format!("--keep-rooms={}", copy.display())]).await;
-                for (room, least) in (0..).zip(confirmed) {
+                for (room, min_length) in (0..).zip(confirmed) {
                     let pieces = copy.read(room).await;
                     let length = pieces[0].bytes.len();
-                    assert!(length >= least.get() && pieces == [piece(pieces[0].id[0], length)]);
+                    assert!(
+                        length >= min_length.get() && pieces == [piece(pieces[0].id[0], length)]
+                    );
                 }
             }
         };
@@ -226,7 +228,7 @@ mod slow {
     }
 
     #[tokio::test]
-    async fn a_back_up_of_edited_rooms_has_all_that_was_confirmed_before() {
+    async fn a_backup_of_edited_rooms_has_all_that_was_confirmed_before() {
         let folder = Folder::new();
         back_up_while_edited(&folder, &folder.start(&[]).await, FILE).await;
         let Some(bus) = Bus::start("", "") else { return };

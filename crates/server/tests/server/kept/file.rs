@@ -1,4 +1,4 @@
-//! The store in a file: crashes, full disks, back-ups and wrong files.
+//! The store in a file: crashes, full disks, backups and wrong files.
 
 use std::fs;
 use std::path::PathBuf;
@@ -108,7 +108,7 @@ async fn what_a_class_was_confirmed_survives_kill_9() {
 }
 
 #[tokio::test]
-async fn a_back_up_of_a_running_or_killed_server_is_a_store() {
+async fn a_backup_of_a_running_or_killed_server_is_a_store() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
     assert_eq!(node.put(1, piece(0, 50_000), &[]).await, None);

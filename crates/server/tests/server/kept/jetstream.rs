@@ -1,4 +1,4 @@
-//! The store in JetStream, with a real NATS server. The tests are left out where there is no `nats-server`.
+//! The store in JetStream, with a real NATS server. The tests are skipped where there is no `nats-server`.
 
 use async_nats::jetstream::{self, Context, stream::Config};
 use harness::Nats;

@@ -1,4 +1,5 @@
-//! Keeps a ledger of the changes that a real cluster has confirmed, while the stream's leader is killed again and again.
+//! Keeps a ledger of the changes that a real cluster has confirmed, while the stream's leader is killed again and
+//! again.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! The commands of `docs/OPERATING.md` for back-ups, taken from that page. A temporary folder stands for the machine.
+//! The commands of `docs/OPERATING.md` for backups, taken from that page. A temporary folder stands for the machine.
 
 use std::fs;
 
@@ -50,7 +50,7 @@ async fn the_commands_for_compose_find_the_stores_of_the_container() {
 }
 
 #[tokio::test]
-async fn the_nightly_back_up_of_a_file_fails_after_the_move_to_nats() {
+async fn the_nightly_backup_of_a_file_fails_after_the_move_to_nats() {
     let Some(bus) = Bus::start("", "") else { return };
     let machine = machine_with(&["var/lib/seesaw", "var/backups"]);
     let first = |words| {

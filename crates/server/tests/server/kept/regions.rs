@@ -15,13 +15,13 @@ use crate::support::free_address;
 /// The hub and a leaf, whose configuration may be changed.
 fn start(change: impl Fn(String, &TempDir) -> String) -> Option<(Nats, Nats, TempDir)> {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let line = free_address();
+    let leaf_address = free_address();
     let start = |name, text| {
         let file = folder.path().join(name);
         std::fs::write(&file, text).expect("it is writable");
         start_nats(NATS, &[format!("--config={}", file.display())])
     };
-    let [hub, leaf] = configurations(folder.path(), line, line);
+    let [hub, leaf] = configurations(folder.path(), leaf_address, leaf_address);
     Some((start("hub.conf", hub)?, start("leaf.conf", change(leaf, &folder))?, folder))
 }
 
