@@ -9,6 +9,7 @@ mod mistakes;
 mod model;
 mod order;
 mod plain_rust;
+mod resets;
 mod sizes;
 pub(crate) mod trees;
 mod undo;
@@ -119,7 +120,7 @@ fn shopping<const N: usize>(texts: [&str; N]) -> (Page<Shopping>, [RowId; N]) {
 }
 
 fn bytes(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("a vector has room")
+    postcard::to_allocvec(value).expect("a vector has space")
 }
 
 fn sent<T: Serialize + DeserializeOwned>(value: &T) -> T {
