@@ -9,7 +9,8 @@
 //! }
 //!
 //! const LIMIT: usize = 1 << 20;
-//! let (mut ana, mut ben) = (Document::<Shopping>::default(), Document::<Shopping>::default());
+//! let mut ana = Document::<Shopping>::default();
+//! let mut ben = Document::<Shopping>::default();
 //!
 //! // An edit returns its delta. Ana is writer 1.
 //! let (tea, delta) = ana.edit(1, LIMIT, |list| Ok::<_, Error>(list.items.push("tea".into())))?;

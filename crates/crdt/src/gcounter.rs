@@ -24,7 +24,8 @@ use core::borrow::Borrow;
 /// ```
 /// use delta_crdt::{GCounter, Lattice};
 ///
-/// let (mut a, mut b) = (GCounter::new(), GCounter::new());
+/// let mut a = GCounter::new();
+/// let mut b = GCounter::new();
 /// assert_eq!(a.increment('a', 3), Ok(3));
 /// assert_eq!(b.increment('b', 2), Ok(2));
 /// assert!(a.merge(&b));

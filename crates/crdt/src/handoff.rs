@@ -168,10 +168,10 @@ impl<I: Ord + Clone, M: Monoid> HandoffCounter<I, M> {
         }
     }
 
-    /// The same with room for `slots` slots and `tokens` tokens in place of 1,024 of each.
+    /// The same with space for `slots` slots and `tokens` tokens in place of 1,024 of each.
     ///
-    /// A counter without room for a slot makes none, and the client must come again. A counter
-    /// without room for a token answers no slot, and carries no token for others. Nothing is lost
+    /// A counter without space for a slot makes none, and the client must come again. A counter
+    /// without space for a token answers no slot, and carries no token for others. Nothing is lost
     /// by either.
     #[must_use]
     pub fn with_limits(mut self, slots: usize, tokens: usize) -> Self {
@@ -384,8 +384,8 @@ impl<I: Ord + Clone, M: Monoid> HandoffCounter<I, M> {
     /// Reserves a slot for a counter of a higher tier that has something to hand over.
     fn create_slot(&mut self, other: &Self) -> bool {
         let is_wanted = self.tier < other.tier && other.own != M::default();
-        let has_room = self.slots.len() < self.limits.slots;
-        if !is_wanted || !has_room || self.slots.get(&other.id).is_some() {
+        let has_space = self.slots.len() < self.limits.slots;
+        if !is_wanted || !has_space || self.slots.get(&other.id).is_some() {
             return false;
         }
         let Some(next) = self.destination_clock.checked_add(1) else { return false };
@@ -448,8 +448,8 @@ impl<I: Ord + Clone, M: Monoid> HandoffCounter<I, M> {
             let is_for_others = ends.0 == other.id && ends.1 != self.id;
             let held = self.tokens.get(ends);
             let is_newer = held.is_none_or(|(clocks, _)| clocks.source < token.0.source);
-            let has_room = held.is_some() || self.tokens.len() < self.limits.tokens;
-            if is_for_others && is_newer && has_room {
+            let has_space = held.is_some() || self.tokens.len() < self.limits.tokens;
+            if is_for_others && is_newer && has_space {
                 self.tokens.insert(ends.clone(), token.clone());
                 changed = true;
             }

@@ -83,7 +83,8 @@
 //! lost, and two replicas that exchange their totals swap them for ever.
 //!
 //! ```
-//! let (mut ana, mut ben) = (0, 0);
+//! let mut ana = 0;
+//! let mut ben = 0;
 //! ana += 3;
 //! ben += 2;
 //! (ana, ben) = (ben, ana); // each receives the total of the other
@@ -146,7 +147,8 @@
 //! assert!(shared.try_lock().is_err(), "this writer must wait");
 //! drop(held_elsewhere);
 //!
-//! let (mut here, mut there) = (GCounter::new(), GCounter::new());
+//! let mut here = GCounter::new();
+//! let mut there = GCounter::new();
 //! here.increment("here", 1)?;
 //! there.increment("there", 1)?;
 //! here.merge(&there);
@@ -172,7 +174,8 @@
 //! assert_eq!([sell(&tickets), sell(&tickets)], [true, false]);
 //!
 //! let stock = PnCounter::from_iter([("printer", 1_u64, 0)]);
-//! let (mut here, mut there) = (stock.clone(), stock);
+//! let mut here = stock.clone();
+//! let mut there = stock;
 //! for (shop, name) in [(&mut here, "here"), (&mut there, "there")] {
 //!     assert_eq!(shop.value(), 1, "each shop sees one ticket left");
 //!     shop.decrement(name, 1)?;
@@ -233,13 +236,14 @@
 //!
 //! A delta has counts, not differences. So a lost delta is made good by any later delta or state
 //! that contains the *same count*: that of the same replica, and in a PN-Counter that of the
-//! [same direction](PnCounter::decrement_delta). No other delta mends the loss. A sender must therefore
+//! [same direction](PnCounter::decrement_delta). No other delta repairs the loss. A sender must therefore
 //! repeat a delta until it is acknowledged, or from time to time send what `delta_since` says the
 //! receiver lacks.
 //!
 //! ```
 //! # use delta_crdt::{Error, GCounter, Lattice};
-//! let (mut here, mut there) = (GCounter::new(), GCounter::new());
+//! let mut here = GCounter::new();
+//! let mut there = GCounter::new();
 //! let lost = here.increment_delta("a", 1)?;
 //! there.merge(&here.increment_delta("b", 1)?);
 //! assert_eq!(there.count(&"a"), 0, "the second delta does not contain the entry of the first");

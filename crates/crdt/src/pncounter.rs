@@ -180,7 +180,7 @@ pub(crate) fn counts_nothing<R, C: Count>((_, positive, negative): &(R, C, C)) -
 
 impl<R: Ord + Clone, C: Count> PnCounter<R, C> {
     /// Does what [`increment`](Self::increment) does, and returns the delta: a counter with only the
-    /// increments of `replica`, or an empty one if `by` is zero. It mends a lost increment of that
+    /// increments of `replica`, or an empty one if `by` is zero. It repairs a lost increment of that
     /// replica, but no lost [decrement](Self::decrement_delta).
     ///
     /// # Errors
@@ -193,14 +193,15 @@ impl<R: Ord + Clone, C: Count> PnCounter<R, C> {
 
     /// Does what [`decrement`](Self::decrement) does, and returns the delta: a counter with only the
     /// decrements of `replica`, or an empty one if `by` is zero. If the delta is lost, the replica's next
-    /// decrement mends that, and so do [`delta_since`](Self::delta_since) and the whole state.
+    /// decrement repairs that, and so do [`delta_since`](Self::delta_since) and the whole state.
     ///
     /// ```
     /// # use delta_crdt::{Error, Lattice, PnCounter};
-    /// let (mut here, mut there) = (PnCounter::new(), PnCounter::new());
+    /// let mut here = PnCounter::new();
+    /// let mut there = PnCounter::new();
     /// let _lost = here.decrement_delta("ana", 3)?;
     /// there.merge(&here.increment_delta("ana", 1)?);
-    /// assert_eq!((here.value(), there.value()), (-2, 1), "an increment does not mend the loss");
+    /// assert_eq!((here.value(), there.value()), (-2, 1), "an increment does not repair the loss");
     /// there.merge(&here.decrement_delta("ana", 1)?);
     /// assert_eq!(here, there);
     /// # Ok::<(), Error>(())

@@ -29,14 +29,16 @@ proptest! {
         by_a in vec(any::<u32>(), 0..8),
         by_b in vec(any::<u32>(), 0..8),
     ) {
-        let (mut a, mut b) = (GCounter::new(), GCounter::new());
+        let mut a = GCounter::new();
+        let mut b = GCounter::new();
         for by in &by_a {
             a.increment('a', u64::from(*by))?;
         }
         for by in &by_b {
             b.increment('b', u64::from(*by))?;
         }
-        let (from_a, from_b) = (a.clone(), b.clone());
+        let from_a = a.clone();
+        let from_b = b.clone();
         a.merge(&from_b);
         b.merge(&from_a);
         prop_assert_eq!(&a, &b);

@@ -8,8 +8,9 @@ use proptest::prelude::{any, prop_assert_eq, proptest};
 proptest! {
     #[test]
     fn gcounter_increment_delta_equals_delta_since(steps in vec((0..3_u8, 0..4_u64), 0..20)) {
-        let (mut counter, mut plain, mut receiver) =
-            (GCounter::new(), GCounter::new(), GCounter::new());
+        let mut counter = GCounter::new();
+        let mut plain = GCounter::new();
+        let mut receiver = GCounter::new();
         for (replica, by) in steps {
             let before = counter.clone();
             let delta = counter.increment_delta(replica, by)?;
@@ -23,8 +24,9 @@ proptest! {
 
     #[test]
     fn pncounter_deltas_equal_delta_since(steps in vec((0..3_u8, any::<bool>(), 0..4_u64), 0..20)) {
-        let (mut counter, mut plain, mut receiver) =
-            (PnCounter::new(), PnCounter::new(), PnCounter::new());
+        let mut counter = PnCounter::new();
+        let mut plain = PnCounter::new();
+        let mut receiver = PnCounter::new();
         for (replica, up, by) in steps {
             let before = counter.clone();
             let delta = if up {
@@ -43,8 +45,10 @@ proptest! {
 
     #[test]
     fn set_deltas_equal_delta_since(steps in vec((0..4_u8, any::<bool>()), 0..20)) {
-        let (mut grown, mut grown_plain) = (GSet::new(), GSet::new());
-        let (mut set, mut plain) = (TwoPhaseSet::new(), TwoPhaseSet::new());
+        let mut grown = GSet::new();
+        let mut grown_plain = GSet::new();
+        let mut set = TwoPhaseSet::new();
+        let mut plain = TwoPhaseSet::new();
         for (value, insert) in steps {
             let before = grown.clone();
             let delta = grown.insert_delta(value);

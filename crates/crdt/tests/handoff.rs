@@ -187,9 +187,9 @@ impl World {
             let open = self.places.iter().map(|place| &place.acknowledged);
             let handed = open.chain(self.closed.iter().map(|(_, handed)| handed));
             let handed = handed.filter_map(|handed| handed.get(id)).copied().fold((0, 0), plus);
-            let least = plus(handed, place.working.added);
+            let min = plus(handed, place.working.added);
             if counter.tier() == 0 {
-                prop_assert!(is_at_most(least, *counter.value()), "{least:?}: {counter:?}");
+                prop_assert!(is_at_most(min, *counter.value()), "{min:?}: {counter:?}");
             }
         }
         Ok(())
@@ -447,7 +447,7 @@ fn a_node_carries_a_token_to_a_relay() {
 }
 
 #[test]
-fn a_node_without_room_for_a_token_does_not_carry_it() {
+fn a_node_without_space_for_a_token_does_not_carry_it() {
     let near = Single::new("near", 0);
     let mut near = near.with_limits(8, 0);
     let mut far = Single::new("far", 0);
@@ -497,7 +497,7 @@ fn a_client_without_a_slot_comes_again() {
 }
 
 #[test]
-fn a_client_without_room_for_a_token_answers_no_slot() {
+fn a_client_without_space_for_a_token_answers_no_slot() {
     let (mut node, client) = node_and_client();
     let mut client = client.with_limits(1, 1);
     let mut other = Single::new("other", 0);
@@ -536,7 +536,7 @@ fn the_view_for_a_client_does_not_grow_with_the_clients() {
         send(&client, &mut node);
     }
     let size = |counter: &Single| {
-        postcard::to_allocvec(&counter.view(&"client 7", 1)).expect("a vector has room").len()
+        postcard::to_allocvec(&counter.view(&"client 7", 1)).expect("a vector has space").len()
     };
     assert!(size(&node) < 40, "{} bytes", size(&node));
     assert_eq!(node.slots().count(), 1_000);

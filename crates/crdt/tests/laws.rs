@@ -73,10 +73,10 @@ fn delta_equals_full<L: State + Default>(
 /// Bytes decode to the state that they were made from, and equal states have equal bytes, in
 /// whichever order they were merged. So a digest of the bytes is a digest of the state.
 fn round_trip<L: State + Serialize + DeserializeOwned>(a: &L, b: &L) -> Verdict {
-    let bytes = postcard::to_allocvec(a).expect("a vector has room");
+    let bytes = postcard::to_allocvec(a).expect("a vector has space");
     prop_assert_eq!(postcard::from_bytes::<L>(&bytes), Ok(a.clone()));
-    let ab = postcard::to_allocvec(&join(a, b)).expect("a vector has room");
-    let ba = postcard::to_allocvec(&join(b, a)).expect("a vector has room");
+    let ab = postcard::to_allocvec(&join(a, b)).expect("a vector has space");
+    let ba = postcard::to_allocvec(&join(b, a)).expect("a vector has space");
     prop_assert_eq!(ab, ba);
     Ok(())
 }

@@ -40,8 +40,8 @@ fn read(counter: &PnCounter<u16>) -> BTreeMap<u16, Counts> {
 proptest! {
     #[test]
     fn a_counter_equals_a_map(ours in entries(), theirs in entries(), press in 0..2_000_u16) {
-        let (mut here, there) =
-            (PnCounter::from_iter(ours.clone()), PnCounter::from_iter(theirs.clone()));
+        let mut here = PnCounter::from_iter(ours.clone());
+        let there = PnCounter::from_iter(theirs.clone());
         let mut expected = model(&ours);
         prop_assert_eq!(read(&here), expected.clone());
 
@@ -74,8 +74,10 @@ proptest! {
         ours in vec(0..500_u16, 0..200),
         theirs in prop_oneof![vec(0..500_u16, 0..3), vec(0..500_u16, 0..200)],
     ) {
-        let (mut set, other) = (GSet::from_iter(ours.clone()), GSet::from_iter(theirs.clone()));
-        let (mut expected, others) = (BTreeSet::from_iter(ours), BTreeSet::from_iter(theirs.clone()));
+        let mut set = GSet::from_iter(ours.clone());
+        let other = GSet::from_iter(theirs.clone());
+        let mut expected = BTreeSet::from_iter(ours);
+        let others = BTreeSet::from_iter(theirs.clone());
         prop_assert!(set.iter().eq(&expected));
         prop_assert!(set.delta_since(&other).iter().eq(expected.difference(&others)));
         let mut extended = set.clone();

@@ -99,7 +99,7 @@ fn an_increment_beyond_the_maximum_is_an_error_and_changes_nothing() {
     let mut narrow = PnCounter::<char, u32>::default();
     assert_eq!(narrow.increment('a', u32::MAX), Ok(u32::MAX));
     assert_eq!(narrow.increment('a', 1), Err(Error::Overflow));
-    assert_eq!(narrow.decrement('a', 1), Ok(1), "the other direction has room");
+    assert_eq!(narrow.decrement('a', 1), Ok(1), "the other direction has space");
     assert_eq!(Error::Overflow.to_string(), "the count exceeds the maximum of its type");
 }
 

@@ -41,8 +41,11 @@ pub(super) fn write(writer: &Writer<'_>, nodes: &ByDot, new_parent: Option<Dot>)
     let mut copies = Copies(nodes.iter().map(|node| (node.dot, writer.allocate())).collect());
     let mut fields = ByParent::default();
     for node in nodes.iter() {
-        let parent = new_parent.filter(|_| nodes.get(node.parent).is_none());
-        fields.insert(&Node { parent: parent.unwrap_or(node.parent), ..node.clone() });
+        let parent = match new_parent {
+            Some(new_parent) if nodes.get(node.parent).is_none() => new_parent,
+            _ => node.parent,
+        };
+        fields.insert(&Node { parent, ..node.clone() });
     }
     let sorted: Vec<_> = fields.iter().collect();
     for field in sorted.chunk_by(|one, next| (one.parent, one.label) == (next.parent, next.label)) {
@@ -51,7 +54,8 @@ pub(super) fn write(writer: &Writer<'_>, nodes: &ByDot, new_parent: Option<Dot>)
         }
     }
     for node in sorted {
-        let [dot, parent] = [node.dot, node.parent].map(|dot| copies.of(dot).unwrap_or(dot));
+        let dot = copies.of(node.dot).unwrap_or(node.dot);
+        let parent = copies.of(node.parent).unwrap_or(node.parent);
         writer.add(dot, parent, node.label, &node.value);
     }
     copies

@@ -12,7 +12,7 @@ use super::{copy::Copies, tree::Diff};
 /// never the latest.
 const MAX_BYTES: usize = 4 << 20;
 
-/// The most records. An undo looks through all of them.
+/// The maximum number of records. It bounds the time of an undo, which looks through all of them.
 const MAX_RECORDS: usize = 1_000;
 
 #[derive(Clone, Copy)]
@@ -34,10 +34,13 @@ impl History {
     }
 
     pub(super) fn pop(&mut self, direction: Direction) -> Option<Record> {
-        self.stacks[direction as usize].pop_back().inspect(|record| self.bytes -= record.bytes())
+        let record = self.stacks[direction as usize].pop_back()?;
+        self.bytes -= record.bytes();
+        Some(record)
     }
 
     pub(super) fn record_edit(&mut self, record: Record) {
+        // After a new edit, nothing can be redone.
         while self.pop(Direction::Redo).is_some() {}
         self.push(Direction::Undo as usize, record);
     }
@@ -45,7 +48,9 @@ impl History {
     /// An edit with this diff has reverted the last record, and has brought nodes back as these copies.
     pub(super) fn record_reversal(&mut self, direction: Direction, diff: Diff, copies: &Copies) {
         let Some(reverted) = self.pop(direction) else { return };
-        self.stacks.iter_mut().flatten().for_each(|record| record.follow(copies));
+        for record in self.stacks.iter_mut().flatten() {
+            record.follow(copies);
+        }
         self.push(1 - direction as usize, reverted.into_inverse(diff));
     }
 

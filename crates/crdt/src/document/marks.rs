@@ -125,7 +125,9 @@ impl Marks {
         let is_whole = some.is_none();
         let mut nodes = some.unwrap_or_else(|| visit.nodes(reader.tree.children()));
         if visit.is_too_deep() {
-            nodes.drain(..).for_each(|node| reader.report_unreadable(node));
+            for node in nodes.drain(..) {
+                reader.report_unreadable(node);
+            }
         }
         (is_whole || visit.is_too_deep(), nodes)
     }

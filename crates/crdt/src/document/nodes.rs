@@ -63,7 +63,10 @@ impl ByDot {
 
     pub(crate) fn remove(&mut self, dot: Dot) -> Option<Node> {
         let at = self.seek(dot);
-        (self.0.get(at)?.dot == dot).then(|| self.0.remove(at))
+        if self.0.get(at)?.dot != dot {
+            return None;
+        }
+        Some(self.0.remove(at))
     }
 
     fn seek(&self, dot: Dot) -> Cursor {

@@ -161,7 +161,8 @@ fn digits_between(low: &[i64], high: &[i64]) -> Vec<i64> {
     let mut is_below_high = false;
     loop {
         let low = low.next().unwrap_or(END);
-        let high = high.next().filter(|_| !is_below_high);
+        // Once a digit is below that of the upper bound, the later digits have no upper bound.
+        let high = if is_below_high { None } else { high.next() };
         if let Some(digit) = digit_between(low, high) {
             digits.push(digit);
             return digits;

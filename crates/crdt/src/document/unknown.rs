@@ -5,7 +5,7 @@
 //!
 //! That works only if the value becomes a new row or key of the same type. So a document that knows
 //! its type to be outdated refuses an edit that puts a part of such a value anywhere else, or that
-//! removes unknown nodes and adds others, which may be the row built anew from its plain values.
+//! removes unknown nodes and adds others, which may be the row rebuilt from its plain values.
 
 use alloc::{sync::Arc, vec::Vec};
 use core::{any::type_name, cell::RefCell};
@@ -30,7 +30,9 @@ pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<
     let nodes = find(parents, &known.into_inner(), reader);
     if nodes.len() > 0 {
         if let Some(all) = reader.unknown {
-            nodes.iter().for_each(|node| _ = all.borrow_mut().insert(node.clone()));
+            for node in nodes.iter() {
+                all.borrow_mut().insert(node.clone());
+            }
         }
         let nodes = UnknownNodes { parent: parents[0], type_name: type_name::<T>(), nodes };
         let unknown = Unknown(Some(Arc::new(nodes)));
@@ -53,9 +55,9 @@ pub(crate) fn write<T: Shared>(value: &mut T, parents: &[Dot], writer: &Writer<'
     });
     if let Some(held) = first.into_inner() {
         copy::write(writer, &held.nodes, Some(parents[0]));
-        held.nodes
-            .iter()
-            .for_each(|node| _ = writer.unknown_copied.borrow_mut().insert(node.clone()));
+        for node in held.nodes.iter() {
+            writer.unknown_copied.borrow_mut().insert(node.clone());
+        }
     }
 }
 

@@ -167,8 +167,8 @@ impl<'a> Visit<'a> {
     /// The node with this dot, if it is one of the value's nodes.
     pub(crate) fn node(self, tree: &Tree, dot: Dot) -> Option<&Node> {
         let node = tree.nodes().get(dot)?;
-        (node.label == self.label && self.parents.binary_search(&node.parent).is_ok())
-            .then_some(node)
+        let is_own = node.label == self.label && self.parents.binary_search(&node.parent).is_ok();
+        is_own.then_some(node)
     }
 }
 

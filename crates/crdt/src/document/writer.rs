@@ -85,8 +85,16 @@ pub(crate) struct Writer<'a> {
 impl<'a> Writer<'a> {
     pub(crate) fn new(tree: &'a Tree, edit: &'a Arc<Edit>) -> Self {
         let error = Cell::new(edit.has_missed_row.load(Relaxed).then_some(Error::Gone));
-        let (is_outdated, unknown_removed, unknown_copied, delta, roles) = Default::default();
-        Self { tree, edit, is_outdated, unknown_removed, unknown_copied, delta, roles, error }
+        Self {
+            tree,
+            edit,
+            is_outdated: false,
+            unknown_removed: RefCell::default(),
+            unknown_copied: RefCell::default(),
+            delta: RefCell::default(),
+            roles: RefCell::default(),
+            error,
+        }
     }
 
     /// Makes the edit fail. The first error counts.
@@ -151,7 +159,10 @@ impl<'a> Writer<'a> {
                 self.remove(node.dot);
                 needs_value = true;
             }
-            if let Some(value) = value.filter(|_| needs_value) {
+            if !needs_value {
+                continue;
+            }
+            if let Some(value) = value {
                 self.add(self.allocate(), parent, label, value);
                 is_written = true;
             }

@@ -21,7 +21,8 @@ use crate::{
 /// ```
 /// use delta_crdt::{Counter, Error, document::Document};
 ///
-/// let (mut ana, mut ben) = (Document::<Counter>::default(), Document::<Counter>::default());
+/// let mut ana = Document::<Counter>::default();
+/// let mut ben = Document::<Counter>::default();
 /// ana.edit(1, 1_000, |likes| Ok::<_, Error>(likes.add(10)))?;
 /// // An assignment adds too. For a number that people set, use a register.
 /// ben.edit(2, 1_000, |likes| Ok::<_, Error>(*likes = 10.into()))?;

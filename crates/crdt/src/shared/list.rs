@@ -46,7 +46,8 @@ pub struct RowId(Dot);
 /// use delta_crdt::{List, Register};
 ///
 /// let mut list = List::<Register<String>>::new();
-/// let (tea, jam) = (list.push("tea".into()), list.push("jam".into()));
+/// let tea = list.push("tea".into());
+/// let jam = list.push("jam".into());
 /// list[tea].set("mate".into());
 /// list.sort_by_key(|text| text.get().clone());
 /// assert!(list.ids().eq([jam, tea]));
@@ -65,7 +66,7 @@ pub struct List<T> {
     /// Whether the blank row was edited while the list had no edit to tell.
     has_missed_row: bool,
     /// Whether the edit has sorted the list, and so writes the position of every row.
-    is_sorted_anew: bool,
+    was_sorted: bool,
 }
 
 #[derive(Clone)]
@@ -86,7 +87,7 @@ impl<T> List<T> {
             provisional: 0,
             blank: OnceCell::new(),
             has_missed_row: false,
-            is_sorted_anew: false,
+            was_sorted: false,
         }
     }
 

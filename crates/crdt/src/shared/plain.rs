@@ -89,7 +89,7 @@ where
     }
 }
 
-/// Serde's serializer for a `Formatter` takes only texts, numbers and the like.
+/// Serde's serializer for a `Formatter` takes only strings, numbers and the like.
 fn is_scalar<K: Serialize>(key: &K) -> bool {
     struct Scalar<'a, K>(&'a K);
 

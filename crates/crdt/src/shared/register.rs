@@ -68,7 +68,8 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
     fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
         let nodes = visit.nodes(reader.tree.children());
         let Some(winner) = nodes.iter().max_by_key(|node| node.dot) else {
-            return *self = Self::default();
+            *self = Self::default();
+            return;
         };
         for node in &nodes {
             if matches!(&self.source, Source::Node(bytes) if Arc::ptr_eq(bytes, &node.value))

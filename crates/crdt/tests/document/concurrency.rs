@@ -142,7 +142,7 @@ fn a_removed_row_never_returns_from_a_page_that_was_offline() {
     offline.edit(|list| list.items.push(item("rice")));
     ana.merge(offline.tree());
     assert_eq!(texts(ana.state()), ["rice"]);
-    assert!(ana.tree().size() < 100, "the edit of the removed row takes no room");
+    assert!(ana.tree().size() < 100, "the edit of the removed row takes no space");
 }
 
 #[test]

@@ -153,7 +153,7 @@ fn an_edit_of_a_row_that_is_gone_fails_and_does_not_panic() {
 }
 
 #[test]
-fn a_full_state_accepts_removals_and_edits_that_need_no_room() {
+fn a_full_state_accepts_removals_and_edits_that_need_no_space() {
     let (page, [tea, milk]) = shopping(["tea", "milk"]);
     let mut page: Page<Shopping> = page.fork(2);
     assert_eq!(page.try_edit(1, |list| list.items.push(item(""))), Err(Error::TooLarge));

@@ -70,7 +70,9 @@ impl Record {
             }
         }
         let mut removed = ByParent::default();
-        self.removed.iter().for_each(|node| _ = removed.insert(node));
+        for node in &self.removed {
+            removed.insert(node);
+        }
         let has_parent =
             |it: &&Node| it.parent == Dot::ROOT || tree.nodes().get(it.parent).is_some();
         let tops: Vec<_> = removed.iter().filter(has_parent).collect();
@@ -104,14 +106,18 @@ impl Record {
     fn in_use(&self, tree: &Tree) -> Dots {
         let mut own = Dots::default();
         let mut in_use = Dots::default();
-        self.added.iter().for_each(|node| own.insert(Span::of(node.dot)));
+        for node in &self.added {
+            own.insert(Span::of(node.dot));
+        }
         let own_parent =
-            |it: &Node| tree.nodes().get(it.parent).filter(|_| own.contains(it.parent));
+            |node: &Node| tree.nodes().get(node.parent).filter(|parent| own.contains(parent.dot));
         let children = own.spans().flat_map(|span| tree.children().below(span));
         for child in children.filter(|it| !own.contains(it.dot) && it.label != Kind::Move as u32) {
             let above = || successors(own_parent(child), |node| own_parent(node));
             if above().all(|node| self.roles.of(node.label) != Role::Row) {
-                above().for_each(|node| in_use.insert(Span::of(node.dot)));
+                for node in above() {
+                    in_use.insert(Span::of(node.dot));
+                }
             }
         }
         in_use

@@ -78,7 +78,10 @@ fn decode_tree(bytes: &[u8]) -> Option<Tree> {
         tree.push(Node { dot, parent, label, value: input.slice(length)?.into() });
     }
     let has_orphan = tree.nodes.iter().any(|node| tree.is_removed(node.parent));
-    (!has_orphan).then_some(tree)
+    if has_orphan {
+        return None;
+    }
+    Some(tree)
 }
 
 fn encode_summary(summary: &Summary) -> Vec<u8> {
@@ -99,7 +102,10 @@ fn decode_summary(bytes: &[u8]) -> Option<Summary> {
         let start = input.next_dot(&mut last)?;
         runs.push(Run { start, hash: u64::from_le_bytes(input.slice(8)?.try_into().ok()?) });
     }
-    input.bytes.is_empty().then_some(Summary { seen, runs })
+    if !input.bytes.is_empty() {
+        return None;
+    }
+    Some(Summary { seen, runs })
 }
 
 struct Output {

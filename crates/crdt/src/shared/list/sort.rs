@@ -10,15 +10,16 @@ impl<T: Shared> List<T> {
         if former.is_sorted() {
             return;
         }
-        self.is_sorted_anew = true;
+        self.was_sorted = true;
         // Most rows keep their positions, so that concurrent insertions keep their neighbours.
         let stays = longest_ascent(former);
         let mut moving = Vec::new();
         for (index, id) in ids.into_iter().enumerate() {
             if stays[index] {
+                // This marks the row as touched, so that its position is written too.
                 self.get_mut(id);
-            } else {
-                moving.extend(self.remove(id).map(|value| (index, id, value)));
+            } else if let Some(value) = self.remove(id) {
+                moving.push((index, id, value));
             }
         }
         for (index, id, value) in moving {

@@ -64,7 +64,7 @@ impl<T: Shared> List<T> {
             }
         }
         for (id, position) in rows {
-            write_position(visit, writer, &position, self.is_sorted_anew);
+            write_position(visit, writer, &position, self.was_sorted);
             if let Some(row) = self.row_mut(id) {
                 row.value.visit(visit.enter(&[position.id()], false));
                 unknown::write(&mut row.value, &[position.id()], writer);
@@ -78,9 +78,10 @@ impl<T: Shared> List<T> {
         if is_whole {
             *self = Self::new();
         }
+        // These describe the edit that has just ended, and must not affect the next edit.
         self.blank.take();
         self.has_missed_row = false;
-        self.is_sorted_anew = false;
+        self.was_sorted = false;
         for node in nodes {
             let id = node.dot;
             let node = if is_whole { Some(node) } else { visit.node(reader.tree, id) };
