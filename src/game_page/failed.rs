@@ -18,15 +18,17 @@ pub(super) struct FailedProps {
 #[component]
 pub(super) fn Failed(FailedProps { failure, is_display, on_remedy }: &FailedProps) -> Html {
     let words = use_words();
-    let is_unreachable = failure.problem == words.server_unreachable();
-    let is_missing = use_state_eq(|| false);
-    let setter = is_missing.setter();
+    let is_unreachable = failure.is_server_unreachable;
+    let site_has_no_server = use_state_eq(|| false);
+    let setter = site_has_no_server.setter();
     use_effect_with(is_unreachable, move |_| {
         if is_unreachable {
             browser::spawn(async move { setter.set(game_server::is_missing().await) });
         }
     });
-    let mut failure = if is_unreachable && *is_missing { text::no_server(words) } else { *failure };
+
+    let mut failure =
+        if is_unreachable && *site_has_no_server { text::no_server(words) } else { *failure };
     if *is_display {
         // Nobody plays at a display, so it offers only a retry.
         failure.remedies = &[Remedy::TryAgain];

@@ -20,7 +20,7 @@ pub(crate) struct FailurePageProps {
 #[component]
 pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageProps) -> Html {
     let words = use_words();
-    let Failure { problem, remedies } = failure;
+    let Failure { problem, remedies, .. } = failure;
     let remedy = |&remedy: &Remedy| match remedy {
         Remedy::Practise | Remedy::Duel => {
             let href = if remedy == Remedy::Duel { DUEL_LINK } else { PRACTICE_LINK };

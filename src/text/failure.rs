@@ -43,39 +43,44 @@ impl Remedy {
 pub(crate) struct Failure {
     pub(crate) problem: catalogue::Passage,
     pub(crate) remedies: &'static [Remedy],
+    /// Whether the device is online but can't reach the server. The site may then have no server at all.
+    pub(crate) is_server_unreachable: bool,
+}
+
+impl Failure {
+    const fn new(problem: catalogue::Passage, remedies: &'static [Remedy]) -> Self {
+        Self { problem, remedies, is_server_unreachable: false }
+    }
 }
 
 /// The failure of a browser without WebRTC, at a server without a relay.
 #[must_use]
 pub(crate) fn no_web_rtc(words: &Words) -> Failure {
-    Failure { problem: words.no_web_rtc(), remedies: &[Remedy::Practise] }
+    Failure::new(words.no_web_rtc(), &[Remedy::Practise])
 }
 
 /// The failure of an address that can't name a game.
 #[must_use]
 pub(crate) fn wrong_link(words: &Words) -> Failure {
-    Failure { problem: words.wrong_link(), remedies: &[Remedy::StartNew] }
+    Failure::new(words.wrong_link(), &[Remedy::StartNew])
 }
 
 /// The failure of a game with friends on a site without a signalling server.
 #[must_use]
 pub(crate) fn no_server(words: &Words) -> Failure {
-    Failure { problem: words.no_server(), remedies: &[Remedy::Practise, Remedy::Duel] }
+    Failure::new(words.no_server(), &[Remedy::Practise, Remedy::Duel])
 }
 
 /// The failure to load the second part of the app's code.
 #[must_use]
 pub(crate) fn not_loaded(words: &Words) -> Failure {
-    Failure { problem: words.not_loaded(), remedies: &[Remedy::Reload] }
+    Failure::new(words.not_loaded(), &[Remedy::Reload])
 }
 
 /// The failure of an address whose challenge can't be read.
 #[must_use]
 pub(crate) fn unreadable_challenge(words: &Words) -> Failure {
-    Failure {
-        problem: words.unreadable_challenge(),
-        remedies: &[Remedy::Practise, Remedy::StartNew],
-    }
+    Failure::new(words.unreadable_challenge(), &[Remedy::Practise, Remedy::StartNew])
 }
 
 /// The failure to show for the answer to a knock; `None` if the knock is pending or admitted.
@@ -88,7 +93,7 @@ pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -
         Answer::Refused => words.not_let_in(),
         Answer::TooManyGuesses => words.too_many_codes(),
     };
-    Some(Failure { problem, remedies: &[Remedy::OtherCode, Remedy::TryAgain] })
+    Some(Failure::new(problem, &[Remedy::OtherCode, Remedy::TryAgain]))
 }
 
 /// The failure of a snapshot. While the host is absent, the page goes on looking for it.
@@ -101,7 +106,7 @@ pub(crate) fn failure_of(
 ) -> Failure {
     match connection {
         _ if obstacle == Some(Obstacle::OtherApplication) => {
-            Failure { problem: words.other_application(), remedies: &[Remedy::StartNew] }
+            Failure::new(words.other_application(), &[Remedy::StartNew])
         }
         Connection::Ended(Ending::NoRoute) if is_online => {
             let problem = match obstacle {
@@ -112,10 +117,7 @@ pub(crate) fn failure_of(
             Failure { problem, ..failure(words, Ending::NoRoute, true) }
         }
         Connection::Ended(ending) => failure(words, ending, is_online),
-        _ => Failure {
-            problem: words.host_absent(),
-            remedies: &[Remedy::TryAgain, Remedy::StartNew],
-        },
+        _ => Failure::new(words.host_absent(), &[Remedy::TryAgain, Remedy::StartNew]),
     }
 }
 
@@ -139,7 +141,8 @@ pub(crate) fn failure(words: &Words, ending: Ending, is_online: bool) -> Failure
         Ending::Refused => (words.refused(), &[Reload, StartNew]),
         Ending::Left => (words.you_left(), &[TryAgain, StartNew]),
     };
-    Failure { problem, remedies }
+    let is_server_unreachable = is_online && matches!(ending, Ending::ServerUnreachable);
+    Failure { problem, remedies, is_server_unreachable }
 }
 
 #[cfg(test)]
@@ -154,6 +157,20 @@ mod tests {
         assert_eq!(heading(None), "The connection breaks off");
         assert_eq!(heading(Some(Obstacle::NoRelay)), "No direct connection");
         assert_eq!(heading(Some(Obstacle::RelayWanted)), "No relay answers");
+    }
+
+    #[test]
+    fn only_a_device_that_is_online_blames_the_server() {
+        let words = &Words::english();
+        let ended =
+            |ending, is_online| failure_of(words, Connection::Ended(ending), is_online, None);
+        assert!(ended(Ending::ServerUnreachable, true).is_server_unreachable);
+        assert!(!ended(Ending::ServerUnreachable, false).is_server_unreachable);
+        assert!(!ended(Ending::NoRoute, true).is_server_unreachable);
+
+        let knocked = |answer| failure_of_knock(words, answer, true).unwrap();
+        assert!(knocked(Answer::Unreachable).is_server_unreachable);
+        assert!(!knocked(Answer::Refused).is_server_unreachable);
     }
 
     #[test]
