@@ -23,6 +23,7 @@
 
 mod failure;
 mod keys;
+mod labels;
 mod language;
 mod name;
 mod number;

@@ -26,7 +26,7 @@ pub(crate) use lobby::reach::Reach;
 pub(crate) use lobby::route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
-pub(crate) use results::awards::{Award, awards};
+pub(crate) use results::awards::{Award, Deed, awards};
 pub(crate) use results::chart;
 pub(crate) use results::early_end::follow_up;
 pub use results::facts::Best;

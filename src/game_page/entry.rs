@@ -314,7 +314,7 @@ fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
 fn duel(callbacks: &Callbacks) -> State {
     let words = text::current_language().words();
     let [partner, host] = Seat::ALL.map(|seat| {
-        let symbol = words.symbols()[usize::from(u8::from(seat.colour()))];
+        let symbol = words.symbol_name(seat.colour());
         Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
     });
     let game = GameId::from_random(random::bits());

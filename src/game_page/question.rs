@@ -24,7 +24,11 @@ pub(super) fn confirm(
             (words.replace_the_link().into(), words.cancel(), words.replace_it())
         }
         Control::Remove(id) if let Some(player) = snapshot.player(id) => {
-            let template = words.remove_the_player()[usize::from(player.total_presses > 0)];
+            let template = if player.total_presses > 0 {
+                words.remove_player_with_presses()
+            } else {
+                words.remove_player_without_presses()
+            };
             let asked = text::fill(template, &[&text::name(words, snapshot, player)]);
             (asked, words.cancel(), words.remove_now())
         }

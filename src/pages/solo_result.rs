@@ -93,8 +93,8 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
 fn figures(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, progress: &Progress) -> Html {
     let pace = view_model::pace_tenths(me, snapshot.round_length());
     let wasted = match view_model::heavier_side(me) {
-        None => words.wasted()[0].into(),
-        Some(side) => text::fill(words.wasted()[1], &[text::arrow(side)]),
+        None => words.wasted_none().into(),
+        Some(side) => text::fill(words.wasted_on_side(), &[text::arrow(side)]),
     };
     html! {
         <dl class="figures">

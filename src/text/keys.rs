@@ -3,7 +3,7 @@
 use super::{Words, arrow, fill};
 use crate::view_model::{Lesson, Seat};
 
-/// The keys that play. Texts with a version for each are lists in this order.
+/// The keys that play. A hint that names the keys is a list with one version for each variant, in this order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Keys {
     #[default]
@@ -32,7 +32,8 @@ impl Keys {
     /// The three rules of the game. On a site without a server, the first names the games that need none.
     #[must_use]
     pub(crate) fn rules(self, words: &Words, lacks_server: bool) -> [&'static str; 3] {
-        let start = words.how_to_start()[usize::from(lacks_server)];
+        let start =
+            if lacks_server { words.start_without_server() } else { words.start_with_server() };
         [start, self.choose(words.how_to_score()), words.how_to_win()]
     }
 

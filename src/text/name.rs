@@ -22,7 +22,7 @@ pub(crate) fn name(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) 
     if namesakes.is_empty() {
         return name;
     }
-    let symbol = words.symbols()[usize::from(u8::from(player.colour))];
+    let symbol = words.symbol_name(player.colour);
     let twins = || namesakes.iter().filter(|other| other.colour == player.colour);
     if twins().next().is_none() {
         return fill("{0} ({1})", &[&name, symbol]);

@@ -20,7 +20,8 @@ pub(crate) fn counts(sides: [u64; 2]) -> String {
 /// A number with the word "points".
 #[must_use]
 pub(super) fn points(words: &Words, number: u64) -> String {
-    fill_in(words.number_of_points()[usize::from(number != 1)], &[], &[number])
+    let template = if number == 1 { words.points_singular() } else { words.points_plural() };
+    fill_in(template, &[], &[number])
 }
 
 /// The scores per head of two teams, and their difference. They are rounded to hundredths, so that halves, quarters and

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::{Phase, Snapshot, StartGate};
-use protocol::settings::Settings;
+use protocol::settings::{Settings, Twist};
 
 use super::{Words, fill, fill_in, listing};
 use crate::view_model::{self, Lack};
@@ -46,7 +46,7 @@ pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
 pub(crate) fn lack(words: &Words, lack: Lack) -> String {
     match lack {
         Lack::Others => words.all_left().into(),
-        Lack::Team(team) => fill(words.team_left(), &[words.teams()[team as usize]]),
+        Lack::Team(team) => fill(words.team_left(), &[words.team_name(team)]),
     }
 }
 
@@ -81,14 +81,17 @@ pub(crate) fn settings(words: &Words, settings: Settings) -> String {
 /// The rule of a match's twist, if it has one.
 #[must_use]
 pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static str> {
-    settings.twist().map(|twist| words.twist_rules()[twist as usize])
+    settings.twist().map(|twist| match twist {
+        Twist::Blind => words.blind_rule(),
+        Twist::SwappedSides => words.swapped_sides_rule(),
+        Twist::HeadStart => words.head_start_rule(),
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::view_model::tests::snapshot;
-    use protocol::settings::Twist;
 
     #[test]
     fn a_pause_says_what_it_waits_for() {

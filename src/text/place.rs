@@ -38,14 +38,21 @@ pub(crate) fn own_place(words: &Words, snapshot: &Snapshot) -> Option<(String, O
         }
         _ => false,
     };
-    let is_over = usize::from(matches!(snapshot.phase, Phase::Podium { .. }));
+    let is_match_over = matches!(snapshot.phase, Phase::Podium { .. });
     if snapshot.teams.is_some() {
-        return has_won.then(|| (words.your_team_wins()[is_over].into(), None));
+        if !has_won {
+            return None;
+        }
+        let victory =
+            if is_match_over { words.your_team_wins_match() } else { words.your_team_wins_round() };
+        return Some((victory.into(), None));
     }
+
     let me = snapshot.player(snapshot.me)?;
     let place = view_model::place_of(snapshot, me)?;
     let said = match has_won {
-        true => words.you_win()[is_over].into(),
+        true if is_match_over => words.you_win_match().into(),
+        true => words.you_win_round().into(),
         false => fill_in(words.place_of(), &[&ordinal(words, place.rank)], &[place.of]),
     };
     Some((said, distance(words, snapshot, me, &place)))
@@ -67,8 +74,12 @@ pub(crate) fn came_close(
 ) -> Option<String> {
     let rounds: Vec<_> = scorecard.close_rounds(snapshot).iter().map(u8::to_string).collect();
     let has_won = view_model::has_won(snapshot, view_model::winners(snapshot), snapshot.me);
-    let template = words.came_close()[usize::from(rounds.len() > 1)];
-    (!has_won && !rounds.is_empty()).then(|| fill(template, &[&joined(&rounds, words.and())]))
+    if has_won || rounds.is_empty() {
+        return None;
+    }
+    let template =
+        if rounds.len() == 1 { words.came_close_once() } else { words.came_close_repeatedly() };
+    Some(fill(template, &[&joined(&rounds, words.and())]))
 }
 
 /// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
@@ -79,40 +90,47 @@ fn distance(
     place: &Place<'_>,
 ) -> Option<String> {
     let rival = place.rival?;
-    let say = |template, numbers: &[u64]| {
-        fill_in(template, &[&name(words, snapshot, rival.player)], numbers)
+    let numbers: &[u64] = match rival.gap {
+        Gap::Ahead(by) | Gap::Behind(by) => &[by],
+        Gap::WinsTie(_) | Gap::LosesTie(_) => &[me.total_balanced, rival.player.total_balanced],
+        Gap::Level => &[],
     };
-    let tie = |texts: &[&'static str], by: TieBreak| {
-        say(texts[by as usize], &[me.total_balanced, rival.player.total_balanced])
-    };
-    Some(match rival.gap {
-        Gap::Ahead(by) => say(words.ahead_of(), &[by]),
-        Gap::Behind(by) => say(words.behind(), &[by]),
-        Gap::WinsTie(by) => tie(words.wins_tie(), by),
-        Gap::LosesTie(by) => tie(words.loses_tie(), by),
-        Gap::Level => say(words.level_with(), &[]),
-    })
+    Some(fill_in(gap_template(words, rival.gap), &[&name(words, snapshot, rival.player)], numbers))
+}
+
+fn gap_template(words: &Words, gap: Gap) -> &'static str {
+    match gap {
+        Gap::Ahead(_) => words.ahead_of(),
+        Gap::Behind(_) => words.behind(),
+        Gap::WinsTie(TieBreak::Balance) => words.wins_tie_by_balance(),
+        Gap::WinsTie(TieBreak::Score) => words.wins_tie_by_score(),
+        Gap::WinsTie(TieBreak::Presses) => words.wins_tie_by_presses(),
+        Gap::LosesTie(TieBreak::Balance) => words.loses_tie_by_balance(),
+        Gap::LosesTie(TieBreak::Score) => words.loses_tie_by_score(),
+        Gap::LosesTie(TieBreak::Presses) => words.loses_tie_by_presses(),
+        Gap::Level => words.level_with(),
+    }
 }
 
 /// A place as an ordinal number.
 pub(crate) fn ordinal(words: &Words, place: u32) -> String {
     // 11th, 12th and 13th; but 21st, 22nd and 23rd.
     let template = match (place % 10, place % 100) {
-        (_, 11..=13) => 3,
-        (1, _) => 0,
-        (2, _) => 1,
-        (3, _) => 2,
-        _ => 3,
+        (_, 11..=13) => words.ordinal_other(),
+        (1, _) => words.ordinal_first(),
+        (2, _) => words.ordinal_second(),
+        (3, _) => words.ordinal_third(),
+        _ => words.ordinal_other(),
     };
-    fill_in(words.ordinals()[template], &[], &[place.into()])
+    fill_in(template, &[], &[place.into()])
 }
 
 /// The names of those who won: of the players, or of the teams if there are any.
 #[must_use]
 pub(crate) fn winners(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> Vec<String> {
     let Some(teams) = &snapshot.teams else { return names(words, snapshot, winners) };
-    let teams = teams.iter().zip(words.teams()).filter(|(team, _)| team.won);
-    teams.map(|(_, &name)| name.into()).collect()
+    let winning = Team::ALL.iter().filter(|&&team| teams[team as usize].won);
+    winning.map(|&team| words.team_name(team).into()).collect()
 }
 
 /// The names of these players.
@@ -138,7 +156,7 @@ pub(crate) fn caption(words: &Words, part: Drawable, snapshot: &Snapshot) -> Opt
 /// The name of each team with its score in the running round; `None` without teams.
 fn team_scores(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let [left, right, _] = team_numbers(words, snapshot.teams?.map(|team| team.per_head));
-    Some(format!("{} {left} · {} {right}", words.teams()[0], words.teams()[1]))
+    Some(format!("{} {left} · {} {right}", words.left_team_name(), words.right_team_name()))
 }
 
 /// A step of the podium, on which a player stands, or a team.
@@ -171,7 +189,7 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Vec<Step> {
         let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
         Step {
             place: 1 + u32::from(is_second),
-            name: words.teams()[team as usize].into(),
+            name: words.team_name(team).into(),
             number: fill(words.score_of(), &[&scores[team as usize]]),
             tie_break: None,
             colours: members.take(BEST).map(|player| player.colour).collect(),
@@ -201,7 +219,7 @@ fn step_of(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> Step 
 /// The name of a player's team; `None` in a match without teams.
 #[must_use]
 pub(crate) fn team(words: &Words, team: Option<Team>) -> Option<&'static str> {
-    team.map(|team| words.teams()[team as usize])
+    team.map(|team| words.team_name(team))
 }
 
 #[cfg(test)]
@@ -257,6 +275,19 @@ mod tests {
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
         assert_eq!(own(&snapshot), "3rd of 3 · level with Ana, who pressed more often");
+    }
+
+    #[test]
+    fn each_tie_break_is_explained_to_its_winner_and_to_its_loser() {
+        let words = &Words::english();
+        for (by, to_winner, to_loser) in [
+            (TieBreak::Balance, "but more even", "who was more even"),
+            (TieBreak::Score, "but you scored", "but {0} scored"),
+            (TieBreak::Presses, "but more presses", "who pressed more often"),
+        ] {
+            assert!(gap_template(words, Gap::WinsTie(by)).contains(to_winner), "{by:?}");
+            assert!(gap_template(words, Gap::LosesTie(by)).contains(to_loser), "{by:?}");
+        }
     }
 
     #[test]

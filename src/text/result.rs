@@ -7,7 +7,7 @@ use protocol::name::Name;
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, listing, name, round_won};
 use crate::view_model::chart::Leader;
-use crate::view_model::{self, Achievement, Award, Best, GameView, Progress};
+use crate::view_model::{self, Achievement, Award, Best, Deed, GameView, Progress};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -25,14 +25,18 @@ pub(crate) fn why(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> S
 /// The line that says how the two sums make the pot. `None` between teams, who play for no pot.
 #[must_use]
 pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.teams.is_some() {
+        return None;
+    }
     let [left, right] = view_model::sums(snapshot);
     let weight = snapshot.round_kind().weight();
-    let single = snapshot.pot / weight;
+    let unweighted_pot = snapshot.pot / weight;
     let template = match weight {
         1 => words.sums_make_pot(),
-        _ => words.sums_make_final_pot()[usize::from(single > left.min(right))],
+        _ if unweighted_pot > left.min(right) => words.final_doubles_earlier_pot(),
+        _ => words.final_doubles_sum(),
     };
-    snapshot.teams.is_none().then(|| fill_in(template, &[], &[left, right, snapshot.pot, single]))
+    Some(fill_in(template, &[], &[left, right, snapshot.pot, unweighted_pot]))
 }
 
 /// A sentence for each player whose presses are left out. `None` if there is none, as nearly always.
@@ -64,7 +68,9 @@ pub(crate) fn caveats(words: &Words, view: &GameView) -> Option<String> {
 /// The sentence that names the host who has ended the match early.
 #[must_use]
 pub(crate) fn ended_by(words: &Words, snapshot: &Snapshot, host: &(PlayerId, Name)) -> String {
-    let template = words.ended_match()[usize::from(host.0 == snapshot.me)];
+    let &(host_id, _) = host;
+    let template =
+        if host_id == snapshot.me { words.you_ended_match() } else { words.host_ended_match() };
     fill(template, &[&known_name(words, snapshot, host)])
 }
 
@@ -77,7 +83,7 @@ fn known_name(words: &Words, snapshot: &Snapshot, (id, plain): &(PlayerId, Name)
 #[must_use]
 pub(crate) fn won_alone(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     match &names(words, snapshot, winners)[..] {
-        _ if winners.contains(&snapshot.me) => words.you_win()[0].into(),
+        _ if winners.contains(&snapshot.me) => words.you_win_round().into(),
         [winner] => fill(words.one_wins(), &[winner]),
         names => round_won(words, names, snapshot.round),
     }
@@ -106,7 +112,13 @@ pub(crate) fn best_before(words: &Words, progress: &Progress) -> Option<String> 
 /// The sentence of an award for the player of this name.
 #[must_use]
 pub(crate) fn award(words: &Words, award: Award, name: &str) -> String {
-    fill_in(words.award_sentences()[award.deed as usize], &[name], &[award.number])
+    let template = match award.deed {
+        Deed::PhotoFinish => words.award_photo_finish(),
+        Deed::Comeback => words.award_comeback(),
+        Deed::SteadiestHand => words.award_steadiest_hand(),
+        Deed::MostCrooked => words.award_most_crooked(),
+    };
+    fill_in(template, &[name], &[award.number])
 }
 
 fn reason(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
@@ -177,6 +189,19 @@ mod tests {
             why(words, &snapshot, &ana),
             "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 9 as points."
         );
+    }
+
+    #[test]
+    fn each_award_has_its_sentence() {
+        for (deed, sentence) in [
+            (Deed::PhotoFinish, "Ana won by only 7."),
+            (Deed::Comeback, "Ana came back from 7 behind."),
+            (Deed::SteadiestHand, "Ana was the steadiest: 7\u{202f}% of the presses counted."),
+            (Deed::MostCrooked, "Ana leaned the most: 7 presses did not count."),
+        ] {
+            let earned = Award { player: PlayerId::from_random(0), deed, number: 7 };
+            assert_eq!(award(&Words::english(), earned, "Ana"), sentence);
+        }
     }
 
     #[test]

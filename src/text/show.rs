@@ -18,7 +18,8 @@ pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static st
             Some((words.two_teams(), words.team_rule()))
         }
         RoundKind::Plain => {
-            Some((words.twists()[settings.twist()? as usize + 1], twist_rule(words, settings)?))
+            let rule = twist_rule(words, settings)?;
+            Some((words.twist_name(settings.twist()), rule))
         }
     }
 }
@@ -38,15 +39,14 @@ pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
 /// The sentence about a player's round.
 #[must_use]
 pub(crate) fn feat(words: &Words, feat: Feat) -> String {
-    let texts = words.feats();
     match feat {
         Feat::NewBest => words.new_best().into(),
-        Feat::Fouls(presses) => fill_in(texts[0], &[], &[presses.into()]),
-        Feat::Wasted(side, presses) => fill_in(texts[1], &[arrow(side)], &[presses]),
-        Feat::Improved(by) => fill_in(texts[2], &[], &[by]),
-        Feat::Fastest => texts[3].into(),
-        Feat::Even => texts[4].into(),
-        Feat::Pace(tenths) => fill(texts[5], &[&decimal(words, tenths)]),
+        Feat::Fouls(presses) => fill_in(words.feat_fouls(), &[], &[presses.into()]),
+        Feat::Wasted(side, presses) => fill_in(words.feat_wasted(), &[arrow(side)], &[presses]),
+        Feat::Improved(by) => fill_in(words.feat_improved(), &[], &[by]),
+        Feat::Fastest => words.feat_fastest().into(),
+        Feat::Even => words.feat_even().into(),
+        Feat::Pace(tenths) => fill(words.feat_pace(), &[&decimal(words, tenths)]),
     }
 }
 
@@ -73,8 +73,10 @@ pub(crate) fn title(words: &Words, snapshot: Option<&Snapshot>, knocker: Option<
 mod tests {
     use core::time::Duration;
 
+    use game::Direction;
     use protocol::settings::Twist;
 
+    use super::super::language::tests::words_of;
     use super::*;
     use crate::view_model::tests::snapshot;
 
@@ -91,6 +93,39 @@ mod tests {
         assert_eq!(title(words, Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
         snapshot.starts_late = true;
         assert!(!title(words, Some(&snapshot), None).contains("Go!"));
+    }
+
+    #[test]
+    fn each_feat_has_its_sentence_also_in_a_translation() {
+        for (achieved, english, german) in [
+            (Feat::Fouls(3), "Presses on red: 3", "Bei Rot gedrückt: 3"),
+            (
+                Feat::Wasted(Direction::Left, 7),
+                "7 of your ← presses had no partner",
+                "7 deiner ← hatten kein Gegenstück",
+            ),
+            (Feat::Improved(9), "9 more than in round 1", "9 mehr als in Runde 1"),
+            (Feat::Fastest, "Nobody pressed faster", "Niemand war schneller"),
+            (Feat::Even, "Perfectly balanced", "Perfekt im Gleichgewicht"),
+            (Feat::Pace(85), "8.5 presses a second", "8,5 Anschläge pro Sekunde"),
+        ] {
+            assert_eq!(feat(&Words::english(), achieved), english);
+            assert_eq!(feat(words_of("de"), achieved), german);
+        }
+    }
+
+    #[test]
+    fn each_twist_is_announced_with_its_rule() {
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        for (twist, beginning) in [
+            (Twist::Blind, "In the last five seconds"),
+            (Twist::SwappedSides, "Halfway through"),
+            (Twist::HeadStart, "Whoever leads"),
+        ] {
+            snapshot.settings = snapshot.settings.with_twist(Some(twist));
+            let (_, rule) = special(&Words::english(), &snapshot).unwrap();
+            assert!(rule.starts_with(beginning), "{twist:?}: {rule}");
+        }
     }
 
     #[test]

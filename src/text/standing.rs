@@ -3,6 +3,7 @@
 
 use game::party::RoundKind;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
+use protocol::delta::Team;
 
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, late_start, listing, name};
@@ -49,20 +50,20 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
                 snapshot.players.iter().filter(is_level).map(|it| name(words, snapshot, it));
             fill(words.are_level(), &[&listing(words, &level.collect::<Vec<_>>())])
         }
-        Some(_) => fill(words.you_lead_by()[0], &[&points(words, lead)]),
+        Some(_) => fill(words.own_lead(), &[&points(words, lead)]),
         None => fill(words.leads_by(), &[&leaders_name, &points(words, lead)]),
     })
 }
 
 fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
-    let sums = teams.map(|team| team.match_per_head);
-    let leader = usize::from(sums[1] > sums[0]);
-    let [.., lead] = team_numbers(words, sums);
+    let [left, right] = teams.map(|team| team.match_per_head);
+    let leader = if right > left { Team::Right } else { Team::Left };
+    let [.., lead] = team_numbers(words, [left, right]);
     match reader(snapshot).and_then(|me| Some((me, me.team?))) {
-        _ if sums[0] == sums[1] => fill(words.are_level(), &[&listing(words, words.teams())]),
-        Some((_, own)) if own as usize == leader => fill(words.you_lead_by()[1], &[&lead]),
+        _ if left == right => fill(words.are_level(), &[&listing(words, words.teams())]),
+        Some((_, own)) if own == leader => fill(words.own_teams_lead(), &[&lead]),
         Some((me, _)) => goal(words, snapshot, me, fill(words.your_team_trails(), &[&lead])),
-        None => fill(words.leads_by(), &[words.teams()[leader], &lead]),
+        None => fill(words.leads_by(), &[words.team_name(leader), &lead]),
     }
 }
 
@@ -71,7 +72,8 @@ fn goal(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, to_lead: String
     let is_last_next = snapshot.round + 1 == snapshot.settings.rounds();
     match view_model::goal(snapshot, me) {
         Goal::Lead => to_lead,
-        Goal::Round => words.win_round()[usize::from(is_last_next)].into(),
+        Goal::Round if is_last_next => words.win_last_round().into(),
+        Goal::Round => words.win_next_round().into(),
         Goal::Score if me.balanced == 0 => words.takes_both_sides().into(),
         Goal::Score => fill_in(words.beat_score(), &[], &[me.balanced]),
     }
@@ -85,7 +87,8 @@ pub(crate) fn coming_up(words: &Words, snapshot: &Snapshot) -> Option<String> {
     Some(match snapshot.next_round_kind()? {
         RoundKind::Final => fill(words.final_is_next(), &[words.final_rule()]),
         _ if snapshot.late_start().is_some() => late_start(words, snapshot)?,
-        _ => fill_in(words.rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
+        _ if left == 1 => words.one_round_to_go().into(),
+        _ => fill_in(words.several_rounds_to_go(), &[], &[left.into()]),
     })
 }
 
@@ -97,7 +100,6 @@ fn reader(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
 #[cfg(test)]
 mod tests {
     use game::Phase;
-    use protocol::delta::Team;
     use protocol::id::PlayerId;
 
     use super::*;
@@ -130,7 +132,8 @@ mod tests {
         ];
         assert_eq!([0, 1, 2].map(|reader| story(&result(reader))), expected);
         let mut level = result(0);
-        (level.players[0].points, level.settings) = (170, level.settings.with_party(true));
+        level.players[0].points = 170;
+        level.settings = level.settings.with_party(true);
         assert!(story(&level).ends_with("are level. Next is the final. Double pot. Stop on red!"));
     }
 

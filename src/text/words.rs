@@ -1,9 +1,47 @@
-//! The texts by name, in English.
+//! The English strings, by name. An entry has one of these forms:
 //!
-//! A text of the form `[…]` is a list. One of the form `{heading, sentence}` is a [`catalogue::Passage`].
-//! Each other language is a file of the same names in the same order, such as `static/es.txt`.
+//! | form | meaning |
+//! | --- | --- |
+//! | `key: "…"` | one string |
+//! | `key: {"…", "…"}` | a heading and a sentence, as a [`catalogue::Passage`] |
+//! | `key: ["…", "…"]` | a list |
+//! | `key { one: "…", other: "…", }` | a group: a list whose strings are read as `words.one()` and `words.other()` |
+//!
+//! Each other language is a file with the same keys in the same order, such as `static/es.txt`. There, each string of a
+//! passage, a list or a group has a line of its own that repeats the key.
 
-catalogue::catalogue! {
+/// Extends [`catalogue::catalogue!`] with groups. A group is declared as a list, and each of its strings gets a method.
+macro_rules! catalogue_with_groups {
+    (
+        $(#[$about:meta])* $Words:ident
+        $($part:ident {
+            $($(#[$doc:meta])* $key:ident $(: $text:tt)? $({ $($name:ident: $string:literal,)+ })?,)*
+        })+
+    ) => {
+        catalogue::catalogue! {
+            $(#[$about])* $Words
+            $($part { $($(#[$doc])* $key: $($text)? $([$($string),+])?,)* })+
+        }
+
+        impl $Words {
+            $($($(group_methods!($key, 0, $($name)+);)?)*)+
+        }
+    };
+}
+
+/// Defines a method for each name, which returns the string of the list `$key` at `$index`, `$index + 1` and so on.
+macro_rules! group_methods {
+    ($key:ident, $index:expr,) => {};
+    ($key:ident, $index:expr, $name:ident $($rest:ident)*) => {
+        pub(crate) fn $name(&self) -> &'static str {
+            self.$key()[$index]
+        }
+
+        group_methods!($key, $index + 1, $($rest)*);
+    };
+}
+
+catalogue_with_groups! {
     /// All texts of one language. `{0}`, `{1}` and so on are placeholders for values that
     /// [`fill`](super::fill) puts there; the comment of a text says which.
     Words
@@ -44,11 +82,13 @@ catalogue::catalogue! {
         no_code: "Enter the six characters that the host sees, or paste the whole link.",
         other_code: "Enter another code",
         how_to_play: "How to play",
-        /// The first rule: on a site with a signalling server, and on one without.
-        how_to_start: [
-            "Start a game, and tell your friends its code or send them its link. No account, nothing to install.",
-            "Race the bots, or choose “Two players” for a duel on this device. No account, nothing to install.",
-        ],
+        /// The first of the three rules.
+        how_to_start {
+            start_with_server:
+                "Start a game, and tell your friends its code or send them its link. No account, nothing to install.",
+            start_without_server:
+                "Race the bots, or choose “Two players” for a duel on this device. No account, nothing to install.",
+        },
         how_to_score: [
             "You have a few seconds to hit ←\u{a0}and\u{a0}→. Your score is the smaller of your two counts.",
             "You have a few seconds to hit Space, which presses the two sides in turn. Your score is the smaller of \
@@ -172,11 +212,11 @@ catalogue::catalogue! {
         not_now: "Not now",
         who_may_join: "Who may join",
         /// The host’s choices below that heading.
-        admissions: [
-            "Everybody with the link or the code",
-            "Everybody with the link. Ask me about the code",
-            "Nobody new",
-        ],
+        admissions {
+            admit_everybody: "Everybody with the link or the code",
+            ask_about_code: "Everybody with the link. Ask me about the code",
+            admit_nobody: "Nobody new",
+        },
         link_to_this_game: "Link to this game",
         copy_link: "Copy link",
         link_copied: "Link copied",
@@ -230,8 +270,11 @@ catalogue::catalogue! {
         end_the_match: "End the match for everybody?",
         play_on: "Play on",
         end_it: "End it",
-        /// Asked of the host about a player who has not pressed in this match, and about one who has; 0 is a name.
-        remove_the_player: ["Remove {0} for good?", "Remove {0} for good? Their presses leave all pots."],
+        /// Asked of the host; 0 is a name.
+        remove_the_player {
+            remove_player_without_presses: "Remove {0} for good?",
+            remove_player_with_presses: "Remove {0} for good? Their presses leave all pots.",
+        },
         replace_the_link: "Replace the link for good?",
         replace_it: "Replace it",
         removal_hint: "To keep this player out, replace the link too.",
@@ -267,24 +310,34 @@ catalogue::catalogue! {
         average_scores: "Average score {0} to {1}",
         /// Above the sums of two teams; 0 is a round.
         match_after: "Match after round {0}",
-        /// One point, and any other number of them.
-        number_of_points: ["{0} point", "{0} points"],
+        number_of_points {
+            points_singular: "{0} point",
+            points_plural: "{0} points",
+        },
         /// 0 is a player or a team, 1 its lead in the match.
         leads_by: "{0} leads by {1}",
-        /// For a player, and for a player of a team; 0 is the lead.
-        you_lead_by: ["You lead by {0}", "Your team leads by {0}"],
+        /// 0 is the lead.
+        you_lead_by {
+            own_lead: "You lead by {0}",
+            own_teams_lead: "Your team leads by {0}",
+        },
         /// 0 is the leader, 1 a number of points.
         you_need: "You need {1} points to pass {0}",
         /// 0 is the lead of the other team.
         your_team_trails: "Your team must make up {0}",
         /// The goal of a player who can’t take the lead any more.
-        win_round: ["Win the next round", "Win the last round"],
+        win_round {
+            win_next_round: "Win the next round",
+            win_last_round: "Win the last round",
+        },
         /// The goal of a player who is too slow to win a round; 0 is the player’s score.
         beat_score: "Beat your score of {0}",
         /// 0 are the names of those who share the lead.
         are_level: "{0} are level",
-        /// One round, and any other number of them.
-        rounds_to_go: ["One round to go", "{0} rounds to go"],
+        rounds_to_go {
+            one_round_to_go: "One round to go",
+            several_rounds_to_go: "{0} rounds to go",
+        },
         /// 0 is `final_rule`.
         final_is_next: "Next is the final. {0}",
         player: "Player",
@@ -303,11 +356,12 @@ catalogue::catalogue! {
         everybody: "Together",
         /// 0 and 1 are the sums of ← and →, and 2 is the pot.
         sums_make_pot: "Together ←\u{202f}{0} and →\u{202f}{1}. The smaller sum is the pot: {2}.",
-        /// The same in a final, and in a final that doubles the pot of an earlier round; 3 is that pot.
-        sums_make_final_pot: [
-            "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
-            "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles an earlier, larger pot of {3} to {2}.",
-        ],
+        /// The same in a final; 3 is the pot of an earlier round.
+        sums_make_final_pot {
+            final_doubles_sum: "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
+            final_doubles_earlier_pot:
+                "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles an earlier, larger pot of {3} to {2}.",
+        },
         /// Why a player won; 0 is the balanced count, 1 the count of ←, 2 of →, 3 the pot.
         one_takes_pot: "A score of {0} (←\u{202f}{1},\u{a0}→\u{202f}{2}) takes the pot of {3} as points.",
         /// Why several players won; 0 is the balanced count, 1 the pot.
@@ -347,8 +401,11 @@ catalogue::catalogue! {
         best_before: "Old best: {0}",
         /// Below a number.
         pace: "presses a second",
-        /// Below a number of presses without a partner: if it is 0, and with the arrow of their side.
-        wasted: ["presses wasted", "wasted on {0}"],
+        /// Below a number of presses without a partner; 0 is the arrow of their side.
+        wasted {
+            wasted_none: "presses wasted",
+            wasted_on_side: "wasted on {0}",
+        },
         last_scores: "your last scores",
         /// Below a number of presses.
         fastest_second: "in your fastest second",
@@ -356,15 +413,15 @@ catalogue::catalogue! {
         pace_of_round: "Presses in each second",
         /// The name of a line in a chart.
         this_round: "This round",
-        /// One thing about a player’s round. The placeholders are numbers; in the second text 0 is an arrow.
-        feats: [
-            "Presses on red: {0}",
-            "{1} of your {0} presses had no partner",
-            "{0} more than in round 1",
-            "Nobody pressed faster",
-            "Perfectly balanced",
-            "{0} presses a second",
-        ],
+        /// One thing about a player’s round. The placeholders are numbers, but in `feat_wasted` 0 is an arrow.
+        feats {
+            feat_fouls: "Presses on red: {0}",
+            feat_wasted: "{1} of your {0} presses had no partner",
+            feat_improved: "{0} more than in round 1",
+            feat_fastest: "Nobody pressed faster",
+            feat_even: "Perfectly balanced",
+            feat_pace: "{0} presses a second",
+        },
         /// The decimal separator.
         decimal: ".",
         next_round: "Next round",
@@ -381,7 +438,10 @@ catalogue::catalogue! {
         /// Before the numbers of the rounds in a table.
         round: "Round",
         /// Said to a loser of the match; 0 is the number of one round, or a list of several.
-        came_close: ["You came close in round {0}", "You came close in rounds {0}"],
+        came_close {
+            came_close_once: "You came close in round {0}",
+            came_close_repeatedly: "You came close in rounds {0}",
+        },
         podium: "Podium",
         /// The button that shows the link of a challenge.
         challenge: "Challenge a friend",
@@ -576,8 +636,11 @@ catalogue::catalogue! {
         /// The button that stops the countdown to the next round.
         pause: "Pause",
         end_match: "End the match",
-        /// Said to a guest, and to the host; 0 is the host’s name.
-        ended_match: ["{0} ended the match", "You ended the match"],
+        /// 0 is the host’s name.
+        ended_match {
+            host_ended_match: "{0} ended the match",
+            you_ended_match: "You ended the match",
+        },
         /// Said in a match when nobody else is left to play against.
         all_left: "Nobody else is playing. The match waits for a second player.",
         /// The same for a team; 0 is its name.
@@ -590,14 +653,17 @@ catalogue::catalogue! {
         pause_after_round: "Next round after",
         by_hand: "a click",
         twist: "Twist",
-        /// The first one stands for none.
-        twists: ["None", "Blind finish", "Swapped sides", "Head start"],
-        /// The rule of each twist, in the order of the choices. The first choice, none, has no rule.
-        twist_rules: [
-            "In the last five seconds nobody sees the scores.",
-            "Halfway through each round, ←\u{a0}and\u{a0}→ swap.",
-            "Whoever leads starts 3 seconds after the others.",
-        ],
+        twists {
+            twist_none: "None",
+            twist_blind: "Blind finish",
+            twist_swapped_sides: "Swapped sides",
+            twist_head_start: "Head start",
+        },
+        twist_rules {
+            blind_rule: "In the last five seconds nobody sees the scores.",
+            swapped_sides_rule: "Halfway through each round, ←\u{a0}and\u{a0}→ swap.",
+            head_start_rule: "Whoever leads starts 3 seconds after the others.",
+        },
         /// The host's button that starts the next match with another twist; 0 is its name.
         try_twist: "Try “{0}”",
         /// The same without a twist.
@@ -643,10 +709,10 @@ catalogue::catalogue! {
         change_team: "Change team",
         team_rule: "The team with the better average score wins.",
         /// The names of the teams. They must not sound like the keys.
-        teams: [
-            "Team Fox",
-            "Team Owl",
-        ],
+        teams {
+            left_team_name: "Team Fox",
+            right_team_name: "Team Owl",
+        },
         door_is_closed: "The host lets nobody new in at the moment.",
         crowded: "So many have joined that nobody new is let in now.",
         replace_link: "Replace the link",
@@ -660,12 +726,23 @@ catalogue::catalogue! {
         /// The button of a TV whose browser allows no sound before a press.
         press_for_sound: "Press for sound",
         awaiting_host: "Waiting for the host. You join as soon as the host’s page is back.",
-        /// First, second, third, and every other place; 0 is the number.
-        ordinals: ["{0}st", "{0}nd", "{0}rd", "{0}th"],
+        /// A place; 0 is its number.
+        ordinals {
+            ordinal_first: "{0}st",
+            ordinal_second: "{0}nd",
+            ordinal_third: "{0}rd",
+            ordinal_other: "{0}th",
+        },
         /// In place of `place_of`, for the winner of a round or a match.
-        you_win: ["You win the round", "You win the match"],
+        you_win {
+            you_win_round: "You win the round",
+            you_win_match: "You win the match",
+        },
         /// The same for a player of the team that won.
-        your_team_wins: ["Your team wins the round", "Your team wins the match"],
+        your_team_wins {
+            your_team_wins_round: "Your team wins the round",
+            your_team_wins_match: "Your team wins the match",
+        },
         /// 0 is a place such as “3rd”, 1 the number of players.
         place_of: "{0} of {1}",
         /// 0 is a name, 1 a number.
@@ -675,27 +752,27 @@ catalogue::catalogue! {
         /// 0 is a name.
         level_with: "level with {0}",
         /// Why an equal player is ahead; 0 is its name, 1 and 2 are the own scores and its scores in the match.
-        loses_tie: [
-            "level with {0}, who was more even",
-            "level on points, but {0} scored {2} to your {1}",
-            "level with {0}, who pressed more often",
-        ],
+        loses_tie {
+            loses_tie_by_balance: "level with {0}, who was more even",
+            loses_tie_by_score: "level on points, but {0} scored {2} to your {1}",
+            loses_tie_by_presses: "level with {0}, who pressed more often",
+        },
         /// The same for an equal player who is behind.
-        wins_tie: [
-            "level with {0}, but more even",
-            "level on points, but you scored {1} and {0} {2}",
-            "level with {0}, but more presses",
-        ],
+        wins_tie {
+            wins_tie_by_balance: "level with {0}, but more even",
+            wins_tie_by_score: "level on points, but you scored {1} and {0} {2}",
+            wins_tie_by_presses: "level with {0}, but more presses",
+        },
         /// Stands before the names of the spectators.
         also_watching: "Watching",
         awards: "Awards",
         /// The sentence of each award; 0 is a name, 1 a number.
-        award_sentences: [
-            "{0} won by only {1}.",
-            "{0} came back from {1} behind.",
-            "{0} was the steadiest: {1}\u{202f}% of the presses counted.",
-            "{0} leaned the most: {1} presses did not count.",
-        ],
+        award_sentences {
+            award_photo_finish: "{0} won by only {1}.",
+            award_comeback: "{0} came back from {1} behind.",
+            award_steadiest_hand: "{0} was the steadiest: {1}\u{202f}% of the presses counted.",
+            award_most_crooked: "{0} leaned the most: {1} presses did not count.",
+        },
         /// Shown in place of the scores in a blind finish.
         scores_are_hidden: "Blind finish! Nobody sees the scores now.",
         /// Said and shown when the keys change their meaning.

@@ -8,7 +8,7 @@ mod words;
 pub(crate) use catalogue::fill;
 pub(crate) use words::Words;
 
-use crate::model::{Id, Place, SCENES, Verdict, World};
+use crate::model::{Id, Payload, Place, Rule, SCENES, Side, Verdict, World};
 
 /// The replicas, in every language.
 pub(crate) const NAMES: [&str; 5] = ["Ana", "Ben", "Mei", "Kofi", "Noor"];
@@ -49,6 +49,25 @@ impl Words {
         errors.join(" · ")
     }
 
+    pub(crate) fn rule_name(&self, rule: Rule) -> &'static str {
+        self.rule_names()[rule as usize]
+    }
+
+    pub(crate) fn rule_description(&self, rule: Rule) -> &'static str {
+        self.rule_descriptions()[rule as usize]
+    }
+
+    pub(crate) fn payload_name(&self, payload: Payload) -> &'static str {
+        self.payloads()[payload as usize]
+    }
+
+    /// What the key of a side does under a rule, such as "Increment" or "Remove".
+    pub(crate) fn key_name(&self, rule: Rule, side: Side) -> &'static str {
+        let names = if rule.is_of_sets() { self.collecting() } else { self.counting() };
+        names[side as usize]
+    }
+
+    /// The sentences of the scene with this index in [`SCENES`], one for each step.
     fn steps(&self, scene: usize) -> &[&'static str] {
         let scenes: [_; SCENES.len()] = [
             self.converging(),
@@ -114,9 +133,59 @@ mod tests {
     #[test]
     fn every_scene_and_every_rule_is_named() {
         let words = Words::english();
-        let rules = crate::model::Rule::ALL.len();
+        let rules = Rule::ALL.len();
         assert_eq!(words.scene_titles().len(), SCENES.len());
         assert_eq!([words.rule_names().len(), words.rule_descriptions().len()], [rules; 2]);
+    }
+
+    #[test]
+    fn each_rule_has_its_name_and_its_description() {
+        let words = Words::english();
+        for (rule, name, phrase) in [
+            (Rule::Maximum, "Maximum", "Order and repetition"),
+            (Rule::Overwrite, "Overwrite", "replaces"),
+            (Rule::LastWriter, "Last writer wins", "later stamp"),
+            (Rule::Add, "Add up", "is added"),
+            (Rule::Signed, "One signed number", "up and down"),
+            (Rule::Union, "One set", "union"),
+            (Rule::PairOfSets, "Pair of sets", "never returns"),
+            (Rule::Handoff, "Hand-off", "to a node"),
+            (Rule::ObservedRemove, "Observed-remove", "can return"),
+        ] {
+            assert_eq!(words.rule_name(rule), name);
+            assert!(words.rule_description(rule).contains(phrase), "{rule:?}");
+        }
+    }
+
+    #[test]
+    fn each_payload_and_each_key_has_its_name() {
+        let words = Words::english();
+        assert_eq!(words.payload_name(Payload::Whole), "Whole states");
+        assert_eq!(words.payload_name(Payload::Delta), "Deltas");
+        assert_eq!(words.key_name(Rule::Maximum, Side::Left), "Decrement");
+        assert_eq!(words.key_name(Rule::Maximum, Side::Right), "Increment");
+        assert_eq!(words.key_name(Rule::Union, Side::Left), "Remove");
+        assert_eq!(words.key_name(Rule::Union, Side::Right), "Add");
+    }
+
+    #[test]
+    fn each_scene_has_its_title_and_its_sentences() {
+        let words = Words::english();
+        for (name, title, sentences) in [
+            ("converge", "Converging", words.converging()),
+            ("overwrite", "At the same time", words.at_the_same_time()),
+            ("clock", "A wrong clock", words.wrong_clock()),
+            ("twice", "Arriving twice", words.arriving_twice()),
+            ("partition", "A partition", words.partition()),
+            ("decrement", "Why P and N", words.why_p_and_n()),
+            ("game", "The game", words.the_game()),
+            ("removal", "A removal", words.removal()),
+            ("handoff", "A hand-off", words.hand_off()),
+        ] {
+            let scene = SCENES.iter().position(|scene| scene.name == name).unwrap();
+            assert_eq!(words.scene_titles()[scene], title);
+            assert_eq!(words.steps(scene), sentences);
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::components::{ControlProps, use_room, use_words};
 
-/// The choices, in the order of their texts.
+/// Whom the host lets in.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Admission {
     Everybody,
@@ -35,12 +35,17 @@ pub(crate) fn WhoMayJoin(ControlProps { snapshot, on_control }: &ControlProps) -
             }
             on_control.emit(Control::CloseDoor(admission == Admission::Nobody));
         };
+        let label = match admission {
+            Admission::Everybody => words.admit_everybody(),
+            Admission::AskAboutCode => words.ask_about_code(),
+            Admission::Nobody => words.admit_nobody(),
+        };
         // Until the host holds the game's code, nobody can join by it.
         let disabled = admission == Admission::Everybody && room.reception.is_none();
         html! {
             <label>
                 <input type="radio" name="admission" checked={admission == chosen} {disabled} {onclick} />
-                <span>{ words.admissions()[admission as usize] }</span>
+                <span>{ label }</span>
             </label>
         }
     };

@@ -76,7 +76,7 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
             }
         }
     };
-    let symbol = words.symbols()[usize::from(u8::from(profile.colour))];
+    let symbol = words.symbol_name(profile.colour);
     // `novalidate`, because the form checks the name itself. The browser's stored error would outlast a new name.
     html! {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>

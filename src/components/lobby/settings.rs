@@ -22,10 +22,6 @@ const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 /// The minimum number of players for which teams are suggested.
 const TEAMS: usize = 4;
 
-fn twist_name(words: &Words, twist: Option<Twist>) -> &'static str {
-    words.twists()[twist.map_or(0, |twist| twist as usize + 1)]
-}
-
 /// The host's sheet for a rematch under other rules. It starts one at once with Party, a twist, teams or the usual
 /// rules, or returns to the lobby to change the settings.
 #[component]
@@ -36,7 +32,7 @@ pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -
     let mut offers = vec![(now.with_party(true), try_out(words.party()), Some(words.party_rule()))];
     for &twist in &TWISTS[1..] {
         let twisted = now.with_twist(twist);
-        offers.push((twisted, try_out(twist_name(words, twist)), text::twist_rule(words, twisted)));
+        offers.push((twisted, try_out(words.twist_name(twist)), text::twist_rule(words, twisted)));
     }
     if view_model::waited_for(snapshot).count() >= TEAMS {
         offers.push((now.with_teams(true), try_out(words.two_teams()), Some(words.team_rule())));
@@ -94,7 +90,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
         let onclick = on_change.reform(move |_| chosen);
         html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
     };
-    let twist = |twist| radio("twist", twist_name(words, twist).into(), settings.with_twist(twist));
+    let twist = |twist| radio("twist", words.twist_name(twist).into(), settings.with_twist(twist));
     let pause = |secs| radio("pause", pause_name(words, secs), settings.with_pause_secs(secs));
     html! {
         <div class="settings">

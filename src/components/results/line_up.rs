@@ -73,13 +73,13 @@ fn teams(words: &Words, snapshot: &Snapshot) -> Vec<Html> {
     let own = snapshot.player(snapshot.me).and_then(|me| me.team);
     let entry = |team: Team| {
         let at = team as usize;
-        let has_won = both[team as usize].won;
+        let has_won = both[at].won;
         html! {
             <li key={at} data-team={at.to_string()} data-won={has_won.then_some("")}
                 data-me={(own == Some(team)).then_some("")} data-near="">
                 <div class="figure">{ characters_of_team(snapshot, team, has_won) }</div>
                 <strong>{ &numbers[at] }</strong>
-                <p><span class="name">{ words.teams()[at] }</span></p>
+                <p><span class="name">{ words.team_name(team) }</span></p>
             </li>
         }
     };

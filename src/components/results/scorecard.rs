@@ -67,7 +67,7 @@ fn team(words: &Words, snapshot: &Snapshot, card: &Scorecard, team: Team) -> Htm
     };
     html! {
         <tr key={team as usize} data-team={(team as usize).to_string()} data-me={is_own.then_some("")} data-near="">
-            <th scope="row"><div><span class="name">{ words.teams()[team as usize] }</span></div></th>
+            <th scope="row"><div><span class="name">{ words.team_name(team) }</span></div></th>
             { cells(card.of_team(team, snapshot), &number) }
         </tr>
     }

@@ -102,7 +102,7 @@ fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
         let characters = characters_of_team(snapshot, team, per_head[at] > per_head[1 - at]);
         html! {
             <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
-                <span class="name">{ words.teams()[at] }</span>
+                <span class="name">{ words.team_name(team) }</span>
                 <div class="figure">{ characters }</div>
                 <strong>{ &numbers[at] }</strong>
             </li>

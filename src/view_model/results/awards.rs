@@ -12,7 +12,7 @@ const PHOTO_FINISH: u64 = 2;
 /// The minimum number of unmatched presses for the "most crooked" award.
 const CROOKED: u64 = 5;
 
-/// A deed that has an award, in the order of their names in the texts.
+/// A deed that has an award.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Deed {
     /// The winner's lead over the runner-up, if it is at most `PHOTO_FINISH`.

@@ -35,7 +35,7 @@ pub(crate) enum Gap {
     Level,
 }
 
-/// What orders two players who have the same number, in the order of the texts.
+/// What orders two players who have the same number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum TieBreak {
     /// The smaller difference between the two counts.

@@ -161,9 +161,9 @@ fn readings(words: &Words, replica: &Replica, rule: Rule) -> Html {
 
 fn keys(tools: &Tools, id: Id, world: &World) -> Html {
     let words = &tools.words;
-    let names = if world.setup().rule.is_of_sets() { words.collecting() } else { words.counting() };
     let named = |what: &str| format!("{}: {what}", NAMES[id]);
-    let key = |class: &'static str, strokes, name, side| {
+    let key = |class: &'static str, strokes, side| {
+        let name = words.key_name(world.setup().rule, side);
         let onclick = tools.on_click(Msg::Act(vec![Action::Press(id, side)]));
         html! { <button {class} aria-label={named(name)} title={name} {onclick}>{ icon(strokes) }</button> }
     };
@@ -172,8 +172,8 @@ fn keys(tools: &Tools, id: Id, world: &World) -> Html {
     let is_disabled = sends.is_empty().then_some("true");
     html! {
         <div class="lab-keys">
-            { key("lab-left", LEFT, names[0], Side::Left) }
-            { key("lab-right", RIGHT, names[1], Side::Right) }
+            { key("lab-left", LEFT, Side::Left) }
+            { key("lab-right", RIGHT, Side::Right) }
             <button aria-label={named(words.send())} aria-disabled={is_disabled}
                 onclick={tools.on_click(Msg::Act(sends))}>{ words.send() }</button>
         </div>

@@ -29,12 +29,12 @@ pub(super) fn Settings(SettingsProps { tools, history }: &SettingsProps) -> Html
             if verdict.is_wrong() { words.errors(verdict) } else { words.counts(verdict) };
         let outcome =
             html! { <small data-wrong={verdict.is_wrong().then_some("")}>{ outcome }</small> };
-        choice(other, words.rule_names()[rule as usize].into(), Some(outcome))
+        choice(other, words.rule_name(rule).into(), Some(outcome))
     };
     let payload = |payload: Payload| {
         let other = history.under(Setup { payload, ..setup });
         let bytes = html! { <small>{ format!("{} B", other.replay().bytes_sent()) }</small> };
-        choice(other, words.payloads()[payload as usize].into(), Some(bytes))
+        choice(other, words.payload_name(payload).into(), Some(bytes))
     };
     let count =
         |replicas| choice(history.under(Setup { replicas, ..setup }), replicas.into(), None);
@@ -43,7 +43,7 @@ pub(super) fn Settings(SettingsProps { tools, history }: &SettingsProps) -> Html
             <fieldset>
                 <legend>{ words.merging() }</legend>
                 <div>{ for setup.rule.rivals().iter().map(rule) }</div>
-                <p class="hint">{ words.rule_descriptions()[setup.rule as usize] }</p>
+                <p class="hint">{ words.rule_description(setup.rule) }</p>
             </fieldset>
             <fieldset><legend>{ words.sending() }</legend><div>{ for Payload::ALL.map(payload) }</div></fieldset>
             <fieldset><legend>{ words.replicas() }</legend><div>{ for REPLICAS.map(count) }</div></fieldset>

@@ -1,0 +1,60 @@
+//! The names of teams, twists and symbols.
+
+use protocol::delta::{Colour, Team};
+use protocol::settings::Twist;
+
+use super::Words;
+
+impl Words {
+    pub(crate) fn team_name(&self, team: Team) -> &'static str {
+        match team {
+            Team::Left => self.left_team_name(),
+            Team::Right => self.right_team_name(),
+        }
+    }
+
+    /// The name of a twist, or of the choice to play without one.
+    pub(crate) fn twist_name(&self, twist: Option<Twist>) -> &'static str {
+        match twist {
+            None => self.twist_none(),
+            Some(Twist::Blind) => self.twist_blind(),
+            Some(Twist::SwappedSides) => self.twist_swapped_sides(),
+            Some(Twist::HeadStart) => self.twist_head_start(),
+        }
+    }
+
+    /// The name of the symbol that belongs to a colour. Colours have only numbers, by which the symbols are listed.
+    pub(crate) fn symbol_name(&self, colour: Colour) -> &'static str {
+        self.symbols()[usize::from(u8::from(colour))]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::delta::COLOURS;
+
+    use super::*;
+
+    #[test]
+    fn each_team_has_its_name() {
+        let words = Words::english();
+        assert_eq!(words.team_name(Team::Left), "Team Fox");
+        assert_eq!(words.team_name(Team::Right), "Team Owl");
+    }
+
+    #[test]
+    fn each_twist_has_its_name() {
+        let words = Words::english();
+        assert_eq!(words.twist_name(None), "None");
+        assert_eq!(words.twist_name(Some(Twist::Blind)), "Blind finish");
+        assert_eq!(words.twist_name(Some(Twist::SwappedSides)), "Swapped sides");
+        assert_eq!(words.twist_name(Some(Twist::HeadStart)), "Head start");
+    }
+
+    #[test]
+    fn the_symbols_run_from_the_first_colour_to_the_last() {
+        let words = Words::english();
+        assert_eq!(words.symbol_name(Colour::from(0)), "Circle");
+        assert_eq!(words.symbol_name(Colour::from(COLOURS - 1)), "Pentagon");
+    }
+}
