@@ -18,6 +18,7 @@ use crate::shell::clock;
 const SCRIPT: &str = "let t;onmessage=e=>{clearTimeout(t);t=setTimeout(postMessage,e.data,0)}";
 
 /// Rings once, at the earliest instant that was set since it last rang. The callback must therefore check the time.
+#[doc(alias = "timer")]
 pub struct Alarm {
     ring: Rc<dyn Fn()>,
     set_to: Option<Instant>,
@@ -33,17 +34,21 @@ impl Alarm {
         Self { ring, set_to: None, worker, timeout: None }
     }
 
-    /// Makes the alarm ring by `then`, if there is such a time. An earlier time stays: nearly every message moves the
-    /// session's next wake-up, and telling the worker each time costs more than a needless ring.
+    /// Makes the alarm ring no later than `then`. `None` changes nothing.
+    ///
+    /// The alarm is never postponed: nearly every message moves the session's next wake-up, and telling the worker
+    /// each time costs more than a needless ring.
     pub fn set(&mut self, then: Option<Instant>, now: Instant) {
-        let Some(then) = then.filter(|&then| self.set_to.is_none_or(|set_to| then < set_to)) else {
+        let Some(then) = then else { return };
+        if self.set_to.is_some_and(|set_to| set_to <= then) {
             return;
-        };
+        }
+
         self.set_to = Some(then);
         self.timeout = None;
         let millis = clock::millis_until(then, now);
-        let kept_by_worker = self.worker.as_ref().is_some_and(|worker| worker.set(millis));
-        if !kept_by_worker {
+        let is_set_in_worker = self.worker.as_ref().is_some_and(|worker| worker.set(millis));
+        if !is_set_in_worker {
             let ring = Rc::clone(&self.ring);
             self.timeout = Some(Timeout::new(millis, move || ring()));
         }
@@ -79,8 +84,8 @@ impl TimerWorker {
         let on_error = EventListener::new(&worker, "error", {
             let ring = Rc::clone(ring);
             let failed = Rc::clone(&failed);
-            // The instant may be past already. The callback looks at the time, and sets the alarm
-            // again.
+            // The worker's timer is lost, so ring now. The callback checks the time and sets the alarm again, which
+            // then uses a window timer.
             move |_| {
                 failed.set(true);
                 ring();

@@ -7,7 +7,7 @@ use web_sys::Performance;
 
 /// The maximum age at which an event's time stamp is trusted. The main thread is hardly ever busy for longer, and a
 /// time stamp from another clock (the wall clock, in old browsers) is off by decades.
-const OLDEST_EVENT: Duration = Duration::from_secs(5);
+const MAX_EVENT_AGE: Duration = Duration::from_secs(5);
 
 /// The current time by `performance.now()`: it is never stepped, and has the same origin as the
 /// time stamps of events.
@@ -47,13 +47,15 @@ pub fn wall_millis() -> u64 {
 }
 
 /// When the page was loaded, by the [wall clock](wall_millis). [`now`] may stand still while the device sleeps, and
-/// some browsers then move their `timeOrigin`, so the first answer is kept.
+/// some browsers then move their `timeOrigin`, so the first result is cached.
 #[cfg(feature = "hooks")]
 pub(crate) fn loaded_millis() -> u64 {
     thread_local! {
         static LOADED: u64 = {
-            let origin = crate::shell::web::window().performance().map_or(f64::MAX, |it| it.time_origin());
-            from_millis(origin.min(js_sys::Date::now() - time_stamp())).as_micros() / 1_000
+            let performance = crate::shell::web::window().performance();
+            let reported = performance.map_or(f64::MAX, |clock| clock.time_origin());
+            let computed = js_sys::Date::now() - time_stamp();
+            from_millis(reported.min(computed)).as_micros() / 1_000
         };
     }
     LOADED.with(|millis| *millis)
@@ -64,7 +66,7 @@ pub(crate) fn loaded_millis() -> u64 {
 #[must_use]
 pub fn of_event(time_stamp_ms: f64, now: Instant) -> Instant {
     let at = from_millis(time_stamp_ms);
-    if at <= now && at >= now - OLDEST_EVENT { at } else { now }
+    if at <= now && at >= now - MAX_EVENT_AGE { at } else { now }
 }
 
 /// The whole milliseconds from `now` until `then`, rounded up, so that a timer does not end too

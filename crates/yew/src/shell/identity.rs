@@ -52,8 +52,6 @@ impl Identity {
     #[must_use]
     pub fn config(self, invitation: Invitation, room: RoomId, key: PublicKey) -> Config {
         let Self { incarnation, token, opening, profile } = self;
-        let saved = load_session(room);
-        let saved_age = session_age(room);
         Config {
             invitation,
             key,
@@ -61,14 +59,14 @@ impl Identity {
             token,
             profile,
             opening,
-            saved,
-            saved_age,
+            saved: load_session(room),
+            saved_age: session_age(room),
             seed: random::bits(),
             secret: random::secret(),
         }
     }
 
-    /// Stores it for this tab.
+    /// Stores the identity for this tab.
     pub fn save(&self, room: RoomId) {
         Memory::Tab.save(&identity_key(room), &self.to_text());
     }
@@ -79,7 +77,7 @@ impl Identity {
         Self::from_text(&Memory::Tab.load(&identity_key(room))?)
     }
 
-    /// One line. The name comes last, because it can contain spaces.
+    /// Serialises the identity as one line. The name comes last, because it can contain spaces.
     fn to_text(&self) -> String {
         let Self { incarnation, token, opening, profile } = self;
         let opening = match opening {
@@ -87,17 +85,18 @@ impl Identity {
             Opening::Join => "join",
         };
         let colour = u8::from(profile.colour);
-        let part = match (profile.participation, profile.team) {
+        let role = match (profile.participation, profile.team) {
             (Participation::Spectator, _) => "watch",
             (Participation::Display, _) => "show",
             (Participation::Player, None) => "play",
             (Participation::Player, Some(Team::Left)) => "left",
             (Participation::Player, Some(Team::Right)) => "right",
         };
-        format!("{incarnation} {token} {opening} {colour} {part} {}", profile.name)
+        format!("{incarnation} {token} {opening} {colour} {role} {}", profile.name)
     }
 
-    /// `None` if the line has another form: an older version of the app may have stored it.
+    /// Parses the result of [`to_text`](Self::to_text). Returns `None` for any other form, which an older version of
+    /// the app may have stored.
     fn from_text(text: &str) -> Option<Self> {
         let mut fields = text.splitn(6, ' ');
         let incarnation = fields.next()?.parse().ok()?;
@@ -150,7 +149,7 @@ pub fn load_session(room: RoomId) -> Option<Vec<u8>> {
     Memory::Tab.load_bytes(&saved_key(room))
 }
 
-/// The time since the last [`save_session`], by the wall clock; zero if the clock was set back.
+/// The time since the last [`save_session`], by the wall clock; zero if nothing was saved or the clock was set back.
 #[must_use]
 pub fn session_age(room: RoomId) -> Duration {
     let saved_at = Memory::Tab.load(&saved_at_key(room)).and_then(|text| text.parse().ok());
@@ -200,7 +199,7 @@ pub fn move_out(room: RoomId) -> String {
     text
 }
 
-/// Stores a player that came from another tab, as if this tab were loaded again.
+/// Stores a player that [`move_out`] has serialised in another tab. This tab can then continue as after a reload.
 pub fn move_in(room: RoomId, text: &str) {
     let mut rest = text;
     for key in [identity_key(room), saved_at_key(room)] {

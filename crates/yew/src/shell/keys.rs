@@ -20,16 +20,18 @@ pub struct KeyPair {
 impl KeyPair {
     /// Calls `done` with the key pair stored under `name`, which is generated if it is missing.
     ///
-    /// `open` takes the name and calls the script's function `open`. A page can so load the script when it needs it.
+    /// `open` takes the name and calls the script's function `open`. This lets a page load the script on demand.
     /// `done` gets `None` if that call fails.
     pub fn open_with(open: &Function, name: &str, done: impl FnOnce(Option<Self>) + 'static) {
-        web::call(open, &name.into(), |parts| done(parts.and_then(Self::of)));
+        web::call(open, &name.into(), |parts| done(parts.and_then(Self::from_parts)));
     }
 
-    fn of(parts: JsValue) -> Option<Self> {
+    /// Converts the result of the script's `open`, which is the array `[public key, sign, verify]`.
+    fn from_parts(parts: JsValue) -> Option<Self> {
         let parts: Array = parts.dyn_into().ok()?;
         let public = PublicKey::from(bytes::<32>(&parts.get(0))?);
-        let [sign, verify] = [1, 2].map(|at| parts.get(at).unchecked_into());
+        let sign = parts.get(1).unchecked_into();
+        let verify = parts.get(2).unchecked_into();
         Some(Self { public, sign, verify })
     }
 
@@ -53,6 +55,7 @@ impl KeyPair {
 
     /// Verifies signatures, and calls `done` with whether all of them are valid.
     pub fn verify(&self, checks: &[Check], done: impl FnOnce(bool) + 'static) {
+        // The function takes all checks as one array of fixed-size records.
         let mut records = Vec::new();
         for Check { key, statement, signature } in checks {
             for part in [key.as_bytes(), statement.as_bytes(), signature.as_bytes()] {

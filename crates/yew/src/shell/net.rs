@@ -78,6 +78,7 @@ impl Network {
     }
 
     /// Carries out a command. A failure is reported as the closing of the link or socket.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, command: Command) {
         match command {
             Command::OpenSocket { socket: id, address, token } => {
@@ -98,12 +99,14 @@ impl Network {
             Command::MakeAnswer { link, offer } => {
                 self.connect(link, || None, |link| link.make_answer(&offer));
             }
-            Command::TakeAnswer { link, answer } => self.on(link, |link| link.take_answer(&answer)),
+            Command::TakeAnswer { link, answer } => {
+                self.with_link(link, |link| link.take_answer(&answer));
+            }
             Command::TakeCandidate { link, candidate } => {
-                self.on(link, |link| link.take_candidate(&candidate));
+                self.with_link(link, |link| link.take_candidate(&candidate));
             }
             Command::Send { link, channel, bytes } => {
-                self.on(link, |link| link.send(channel, &bytes));
+                self.with_link(link, |link| link.send(channel, &bytes));
             }
             Command::Close { link } => self.close(link),
             // The network has nothing to do for these.
@@ -133,22 +136,24 @@ impl Network {
         self.closing.clear();
         let links = core::mem::take(&mut self.links);
         let sockets = core::mem::take(&mut self.sockets);
-        let links = links.keys().map(|&link| Input::LinkDown { link });
-        links.chain(sockets.keys().map(|&socket| Input::SocketClosed { socket })).collect()
+        let links_down = links.keys().map(|&link| Input::LinkDown { link });
+        let sockets_closed = sockets.keys().map(|&socket| Input::SocketClosed { socket });
+        links_down.chain(sockets_closed).collect()
     }
 
     /// Starts an exchange of descriptions on a link, and creates the link if needed. A new link uses the prepared peer
-    /// connection from `ahead`, if there is one.
+    /// connection from `take_prepared`, if there is one.
     fn connect(
         &mut self,
         id: LinkId,
-        ahead: fn() -> Option<Connection>,
+        take_prepared: fn() -> Option<Connection>,
         start: impl FnOnce(&Link),
     ) {
         if let Some(link) = self.links.get(&id) {
-            return start(link);
+            start(link);
+            return;
         }
-        match ahead().map_or_else(Connection::new, Ok) {
+        match take_prepared().map_or_else(Connection::new, Ok) {
             Ok(connection) => {
                 let link = Link::new(id, connection, &self.sink);
                 start(&link);
@@ -160,12 +165,13 @@ impl Network {
     }
 
     /// Acts on a link. A command for a link that went down meanwhile does nothing.
-    fn on(&self, id: LinkId, act: impl FnOnce(&Link)) {
+    fn with_link(&self, id: LinkId, act: impl FnOnce(&Link)) {
         if let Some(link) = self.links.get(&id) {
             act(link);
         }
     }
 
+    /// Closes a link once its last messages have left. Also frees the links that have finished closing.
     fn close(&mut self, id: LinkId) {
         self.closing.retain(|link| !link.is_closed());
         if let Some(link) = self.links.remove(&id) {

@@ -33,6 +33,7 @@ impl Online {
     }
 
     /// Carries out a command of the session.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, command: Command) {
         if matches!(command, Command::Save(_) | Command::Sign { .. } | Command::Verify { .. }) {
             self.platform.carry_out::<()>(Task::Command(command));
@@ -50,11 +51,12 @@ impl Online {
     /// Forwards the transport's outputs to the network until the transport yields an input for the session.
     pub fn poll_input(&mut self) -> Option<Input> {
         loop {
-            self.platform.carry_out::<()>(match self.transport.poll_output()? {
+            let task = match self.transport.poll_output()? {
                 Output::Input(input) => return Some(input),
                 Output::Command(command) => Task::Command(command),
                 Output::Frame { socket, channel, bytes } => Task::Frame { socket, channel, bytes },
-            });
+            };
+            self.platform.carry_out::<()>(task);
         }
     }
 

@@ -41,8 +41,8 @@ const HANDOVER: &str = "take ";
 const TAKEN: &str = "taken ";
 
 /// Builds the start of a message from its prefix and the name or token that it concerns.
-fn about(beginning: &str, name: &str) -> String {
-    beginning.to_owned() + name + ":"
+fn header(prefix: &str, name: &str) -> String {
+    prefix.to_owned() + name + ":"
 }
 
 /// Sends a message to the other tabs, and passes theirs to `on_message` until the channel is dropped.
@@ -65,19 +65,20 @@ impl TabResponder {
         let room = room.to_string();
         let on_message = move |reply: Reply<'_>, message: String| {
             for name in [&room, &token] {
-                if message == about(QUESTION, name) {
-                    reply.send(&(about(ANSWER, name) + &token));
+                if message == header(QUESTION, name) {
+                    reply.send(&(header(ANSWER, name) + &token));
                 }
             }
+
             // A tab that was suspended gets this when it wakes up.
-            if message == about(TAKEN, &token) {
+            if message == header(TAKEN, &token) {
                 on_request();
             }
+
             // A suspended tab also gets the request late. Ignore it if the requesting tab has already timed out.
-            let asked_at = message.strip_prefix(&about(REQUEST, &token));
-            let asked_at = asked_at.and_then(|at| at.parse::<u64>().ok());
-            if asked_at
-                .is_some_and(|at| clock::wall_millis() < at.saturating_add(HANDOVER_MS.into()))
+            if let Some(time) = message.strip_prefix(&header(REQUEST, &token))
+                && let Ok(asked_at) = time.parse::<u64>()
+                && clock::wall_millis() < asked_at.saturating_add(HANDOVER_MS.into())
             {
                 on_request();
             }
@@ -96,20 +97,22 @@ impl Probe {
     /// Asks for the player with a token, or for any player of a room. Calls `done` once: with the
     /// player's token when a tab answers, or with `None` after `limit_ms`.
     pub fn ask(name: &str, limit_ms: u32, done: impl FnOnce(Option<String>) + 'static) -> Self {
+        // The answers and the timeout race, and only the first of them finds `done`.
         let done = Rc::new(RefCell::new(Some(done)));
         let finish = move |token| {
             if let Some(done) = done.take() {
                 done(token);
             }
         };
+
         let on_answer = finish.clone();
-        let answer = about(ANSWER, name);
+        let answer = header(ANSWER, name);
         let on_message = move |message: String| {
             if let Some(token) = message.strip_prefix(&answer) {
                 on_answer(Some(token.to_owned()));
             }
         };
-        let channel = send(&about(QUESTION, name), on_message);
+        let channel = send(&header(QUESTION, name), on_message);
         let timeout = Timeout::new(limit_ms, move || finish(None));
         Self { _channel: channel, _timeout: timeout }
     }
@@ -117,7 +120,7 @@ impl Probe {
 
 /// Gives the player with this token to the tab that asked for it.
 pub fn hand_over(room: RoomId, token: &str) {
-    send(&(about(HANDOVER, token) + &identity::move_out(room)), drop);
+    send(&(header(HANDOVER, token) + &identity::move_out(room)), drop);
 }
 
 /// A pending request to take over another tab's player. Dropping it cancels the request.
@@ -135,7 +138,7 @@ impl Takeover {
         done: impl Fn() + Clone + 'static,
         on_silence: impl FnOnce() + 'static,
     ) -> Self {
-        let handover = about(HANDOVER, token);
+        let handover = header(HANDOVER, token);
         let on_handover = done.clone();
         let on_message = move |message: String| {
             if let Some(player) = message.strip_prefix(&handover) {
@@ -144,17 +147,20 @@ impl Takeover {
             }
         };
         let channel =
-            send(&(about(REQUEST, token) + &clock::wall_millis().to_string()), on_message);
+            send(&(header(REQUEST, token) + &clock::wall_millis().to_string()), on_message);
+
         let token = token.to_owned();
-        let on_timeout =
-            move || match identity::all_parked(room).find(|it| it.identity.token == token) {
-                Some(player) => {
-                    identity::move_in(room, &player.packed);
-                    send(&about(TAKEN, &token), drop);
-                    done();
-                }
-                None => on_silence(),
+        let on_timeout = move || {
+            let parked = identity::all_parked(room).find(|player| player.identity.token == token);
+            let Some(player) = parked else {
+                on_silence();
+                return;
             };
+            identity::move_in(room, &player.packed);
+            // The other tab may only be suspended, and must give the player up when it wakes.
+            send(&header(TAKEN, &token), drop);
+            done();
+        };
         Self { _channel: channel, _timeout: Timeout::new(HANDOVER_MS, on_timeout) }
     }
 }
@@ -223,7 +229,7 @@ mod tests {
         let channel = TabChannel::open(CHANNEL, |_, _| {}).unwrap();
         let now = clock::wall_millis();
         for asked_at in [now - u64::from(HANDOVER_MS) - 1, now + u64::from(LATE_ANSWER_MS)] {
-            channel.send(&(about(REQUEST, "slow") + &asked_at.to_string()));
+            channel.send(&(header(REQUEST, "slow") + &asked_at.to_string()));
         }
         assert_eq!(holder("slow").await.as_deref(), Some("slow"));
         assert_eq!(asked.get(), 1);

@@ -8,8 +8,8 @@ use crate::shell::web;
 
 /// Listens until the listeners are dropped.
 ///
-/// - `on_hide`: the page is being unloaded, or kept for a return to it.
-/// - `on_return`: a page that was kept is shown again.
+/// - `on_hide`: the page is being unloaded, or enters the back/forward cache.
+/// - `on_return`: the page is restored from that cache.
 /// - `on_wake`: the tab became visible, or the network came back.
 pub fn listen(
     on_hide: impl Fn() + 'static,

@@ -45,7 +45,7 @@ impl Platform {
     /// Carries out a task. An event is handed back, because only the page can show it.
     pub fn carry_out<E>(&mut self, task: Task<E>) -> Option<E> {
         match task {
-            Task::Command(command) => self.command(command),
+            Task::Command(command) => self.carry_out_command(command),
             Task::Frame { socket, channel, bytes } => {
                 self.network.send_frame(socket, channel, &bytes);
             }
@@ -66,7 +66,7 @@ impl Platform {
     /// Whether a link goes through the server's relay or a TURN server. The answer about TURN dates from the last call.
     pub fn is_relayed(&self, transport: &Transport, now: Instant, link: LinkId) -> bool {
         transport.is_relayed(now, link)
-            || transport.connection(link).is_some_and(|it| self.network.is_relayed(it))
+            || transport.connection(link).is_some_and(|direct| self.network.is_relayed(direct))
     }
 
     /// Closes the network on `pagehide`, after the session has said goodbye.
@@ -81,7 +81,7 @@ impl Platform {
         core::mem::take(&mut self.lost)
     }
 
-    fn command(&mut self, command: Command) {
+    fn carry_out_command(&mut self, command: Command) {
         let sink = Rc::clone(&self.sink);
         match command {
             Command::Save(bytes) => identity::save_session(self.stored_as, &bytes),

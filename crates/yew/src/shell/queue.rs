@@ -19,24 +19,26 @@ impl<A> Default for InputQueue<A> {
 }
 
 impl<A> InputQueue<A> {
-    /// Adds an input. A full queue drops live messages, which may be lost, and frames, which the transport repairs. It
-    /// takes a control message for the end of its link. All other inputs are always added, because this page causes
-    /// them, at most a few for each link.
+    /// Adds an input. A full queue admits no more messages from peers. All other inputs are always added, because this
+    /// page causes them, at most a few for each link.
     pub fn push(&mut self, input: Queued<A>) {
         let is_full = self.0.len() >= INPUT_QUEUE;
-        self.0.push_back(match input {
+        let input = match input {
+            // The transport repairs lost frames, and live messages may be lost anyway.
             Queued::Incoming(
                 Incoming::Frame { .. }
                 | Incoming::Input(Input::Received { channel: Channel::Live, .. }),
             ) if is_full => return,
+            // A control message must not be lost silently, so its link goes down instead.
             Queued::Incoming(Incoming::Input(Input::Received { link, .. })) if is_full => {
                 Input::LinkDown { link }.into()
             }
             input => input,
-        });
+        };
+        self.0.push_back(input);
     }
 
-    /// The oldest input.
+    /// Removes and returns the oldest input.
     pub fn pop(&mut self) -> Option<Queued<A>> {
         self.0.pop_front()
     }
@@ -65,7 +67,9 @@ mod tests {
     #[test]
     fn a_full_queue_drops_live_messages_and_ends_links_but_never_loses_a_tick() {
         let mut queue = InputQueue::default();
-        (0..INPUT_QUEUE).for_each(|_| queue.push(received(Channel::Control)));
+        for _ in 0..INPUT_QUEUE {
+            queue.push(received(Channel::Control));
+        }
         queue.push(received(Channel::Live));
         queue.push(received(Channel::Control));
         queue.push(Input::Tick.into());

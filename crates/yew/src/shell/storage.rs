@@ -14,18 +14,32 @@ pub enum Memory {
     Person,
 }
 
+/// An entry that is held in the page's memory.
+struct Entry {
+    memory: Memory,
+    key: String,
+    text: String,
+}
+
+impl Entry {
+    fn is_at(&self, memory: Memory, key: &str) -> bool {
+        self.memory == memory && self.key == key
+    }
+}
+
 thread_local! {
     /// The entries that the browser refused: a few keys for each room.
-    static REFUSED: RefCell<Vec<(Memory, String, String)>> = const { RefCell::new(Vec::new()) };
+    static REFUSED: RefCell<Vec<Entry>> = const { RefCell::new(Vec::new()) };
 }
 
 impl Memory {
     /// The text under this key.
     #[must_use]
     pub fn load(self, key: &str) -> Option<String> {
+        // A refused entry is newer than what the browser still has under its key.
         let refused = REFUSED.with_borrow(|refused| {
-            let found = refused.iter().find(|(memory, k, _)| (*memory, k.as_str()) == (self, key));
-            found.map(|(_, _, text)| text.clone())
+            let found = refused.iter().find(|entry| entry.is_at(self, key));
+            found.map(|entry| entry.text.clone())
         });
         refused.or_else(|| self.storage()?.get_item(key).ok()?)
     }
@@ -33,9 +47,11 @@ impl Memory {
     /// Stores a text under this key, in place of the one before.
     pub fn save(self, key: &str, text: &str) {
         self.forget_refused(key);
-        let kept = self.storage().is_some_and(|storage| storage.set_item(key, text).is_ok());
-        if !kept {
-            REFUSED.with_borrow_mut(|refused| refused.push((self, key.into(), text.into())));
+        let is_stored = self.storage().is_some_and(|storage| storage.set_item(key, text).is_ok());
+        if !is_stored {
+            REFUSED.with_borrow_mut(|refused| {
+                refused.push(Entry { memory: self, key: key.into(), text: text.into() });
+            });
         }
     }
 
@@ -69,10 +85,15 @@ impl Memory {
             }
         };
         if let Some(storage) = self.storage() {
-            (0..).map_while(|index| storage.key(index).ok()?).for_each(&mut add);
+            for index in 0.. {
+                let Ok(Some(key)) = storage.key(index) else { break };
+                add(key);
+            }
         }
         REFUSED.with_borrow(|refused| {
-            refused.iter().filter(|it| it.0 == self).for_each(|it| add(it.1.clone()));
+            for entry in refused.iter().filter(|entry| entry.memory == self) {
+                add(entry.key.clone());
+            }
         });
         keys
     }
@@ -80,21 +101,22 @@ impl Memory {
     /// Whether the text under this key is only in the page's memory.
     #[cfg(feature = "hooks")]
     pub(crate) fn has_refused(self, key: &str) -> bool {
-        REFUSED.with_borrow(|refused| refused.iter().any(|it| (it.0, it.1.as_str()) == (self, key)))
+        REFUSED.with_borrow(|refused| refused.iter().any(|entry| entry.is_at(self, key)))
     }
 
     fn forget_refused(self, key: &str) {
         REFUSED.with_borrow_mut(|refused| {
-            refused.retain(|(memory, k, _)| (*memory, k.as_str()) != (self, key));
+            refused.retain(|entry| !entry.is_at(self, key));
         });
     }
 
+    /// The browser's storage, or `None` if it is missing or forbidden.
     fn storage(self) -> Option<Storage> {
         let window = crate::shell::web::window();
-        match self {
+        let storage = match self {
             Self::Tab => window.session_storage(),
             Self::Person => window.local_storage(),
-        }
-        .ok()?
+        };
+        storage.ok().flatten()
     }
 }

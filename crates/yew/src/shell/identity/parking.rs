@@ -17,9 +17,9 @@ const PARKED: &str = "seesaw.parked";
 /// same link.
 const PARKED_MS: u64 = 8 * 24 * 3_600_000;
 
-/// The most parked players of all rooms; a further one replaces the oldest. Eight sessions of the largest game take a
-/// third of the storage that browsers grant.
-const MOST_PARKED: usize = 8;
+/// The maximum number of parked players across all rooms; one more replaces the oldest. Eight sessions of the largest
+/// game take a third of the storage that browsers grant.
+const MAX_PARKED: usize = 8;
 
 /// The state of a tab when it parked its player. A tab that is killed has no time to say that it is closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,18 +52,22 @@ pub fn park(room: RoomId) {
     // If the player has moved to another tab, that tab parks it.
     let Some(Identity { token, incarnation, .. }) = Identity::load(room) else { return };
     let key = format!("{PARKED}.{token}");
-    let mut kept = 1;
+
+    // Remove the copies that are superseded, expired or over the limit. The count includes the new copy.
+    let mut count = 1;
     for other in stored() {
-        let is_same = other.identity.token == token;
-        if is_same && other.identity.incarnation > incarnation {
+        let is_same_player = other.identity.token == token;
+        if is_same_player && other.identity.incarnation > incarnation {
+            // Another tab has taken the player over, and its copy is newer.
             return;
         }
-        if !is_same && other.is_recent() && kept < MOST_PARKED {
-            kept += 1;
+        if !is_same_player && other.is_recent() && count < MAX_PARKED {
+            count += 1;
         } else if other.key != key {
             Memory::Person.forget(&other.key);
         }
     }
+
     let state = match (is_held(room), page_lifecycle::is_visible()) {
         (true, true) => "shown",
         (true, false) => "hidden",
@@ -96,27 +100,32 @@ pub fn all_parked(room: RoomId) -> impl Iterator<Item = ParkedPlayer> {
     stored().into_iter().filter(move |player| player.room == room && player.is_recent())
 }
 
+/// The parked copy of this tab's player in its current incarnation.
 fn own_copy(room: RoomId) -> Option<ParkedPlayer> {
     let Identity { token, incarnation, .. } = Identity::load(room)?;
-    all_parked(room).find(|it| it.identity.token == token && it.identity.incarnation == incarnation)
+    all_parked(room)
+        .find(|copy| copy.identity.token == token && copy.identity.incarnation == incarnation)
 }
 
 /// The parked players of all rooms, the newest first.
 fn stored() -> Vec<ParkedPlayer> {
     let mut players: Vec<ParkedPlayer> = Vec::new();
     for player in Memory::Person.keys(PARKED).into_iter().filter_map(ParkedPlayer::load) {
-        players.insert(players.partition_point(|it| it.at_ms > player.at_ms), player);
+        let index = players.partition_point(|other| other.at_ms > player.at_ms);
+        players.insert(index, player);
     }
     players
 }
 
 impl ParkedPlayer {
+    /// Reads the player that is stored under `key`. Returns `None` if the entry is missing or malformed.
     fn load(key: String) -> Option<Self> {
         let text = Memory::Person.load(&key)?;
         let (tab, rest) = match text.split_once(' ')? {
             ("shown", rest) => (TabState::Shown, rest),
             ("hidden", rest) => (TabState::Hidden, rest),
             ("closed", rest) => (TabState::Closed, rest),
+            // Versions up to 0.1.7 write no state.
             _ => (TabState::Hidden, text.as_str()),
         };
         let (room, rest) = rest.split_once(' ')?;
@@ -146,7 +155,9 @@ mod tests {
     fn empty_room() -> RoomId {
         let room = RoomId::from_random(11);
         forget(room);
-        Memory::Person.keys(PARKED).iter().for_each(|key| Memory::Person.forget(key));
+        for key in Memory::Person.keys(PARKED) {
+            Memory::Person.forget(&key);
+        }
         room
     }
 
@@ -200,13 +211,13 @@ mod tests {
     fn a_further_player_replaces_only_the_oldest() {
         let room = empty_room();
         let mut players = Vec::new();
-        for minutes in (1..).take(MOST_PARKED) {
+        for minutes in (1..).take(MAX_PARKED) {
             players.push(enter(room));
             park_earlier(&format!("{PARKED}.{minutes}"), room, minutes * 60_000);
         }
         players.insert(0, enter(room));
         park(room);
-        assert_eq!(Vec::from_iter(all_parked(room).map(|it| it.identity)), players[..MOST_PARKED]);
+        assert_eq!(Vec::from_iter(all_parked(room).map(|it| it.identity)), players[..MAX_PARKED]);
     }
 
     #[wasm_bindgen_test]

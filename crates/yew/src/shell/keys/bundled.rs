@@ -1,5 +1,5 @@
-//! Opens key pairs without any help from the page. wasm-bindgen puts the script beside the WebAssembly, and the Ed25519
-//! for browsers that lack it, such as every browser on plain HTTP, is compiled in.
+//! Opens key pairs without any help from the page: wasm-bindgen puts the script beside the WebAssembly. An
+//! implementation of Ed25519 is compiled in for browsers that lack one, as every browser does on plain HTTP.
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
 use js_sys::{Array, Promise};
@@ -26,8 +26,9 @@ impl KeyPair {
                 &Closure::<dyn Fn(_, _, _) -> _>::new(verify).into_js_value(),
             );
         }
+        // The script falls back to these functions if the browser lacks Ed25519.
         FUNCTIONS.with(use_module);
-        Self::of(JsFuture::from(open(name)).await.ok()?)
+        Self::from_parts(JsFuture::from(open(name)).await.ok()?)
     }
 
     /// The key pair with this private key, which the caller stores.
@@ -35,9 +36,9 @@ impl KeyPair {
         let key = SigningKey::from_bytes(private_key);
         let public = key.verifying_key().to_bytes().into();
         let sign = move |statement: Vec<u8>| key.sign(&statement).to_bytes().to_vec();
-        // Each check is a key, a statement and a signature.
+        // Each check is a key of 32 bytes, a statement of 32 bytes and a signature of 64 bytes.
         let verify = |checks: Vec<u8>| {
-            checks.chunks(128).all(|it| is_valid(&it[..32], &it[32..64], &it[64..]))
+            checks.chunks(128).all(|check| is_valid(&check[..32], &check[32..64], &check[64..]))
         };
         Self {
             public,
@@ -67,6 +68,7 @@ fn verify(public_key: JsValue, statement: Vec<u8>, signature: Vec<u8>) -> bool {
 }
 
 fn is_valid(public_key: &[u8], statement: &[u8], signature: &[u8]) -> bool {
-    let parts = VerifyingKey::try_from(public_key).ok().zip(Signature::from_slice(signature).ok());
-    parts.is_some_and(|(key, signature)| key.verify_strict(statement, &signature).is_ok())
+    let Ok(key) = VerifyingKey::try_from(public_key) else { return false };
+    let Ok(signature) = Signature::from_slice(signature) else { return false };
+    key.verify_strict(statement, &signature).is_ok()
 }

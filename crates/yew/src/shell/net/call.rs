@@ -14,7 +14,7 @@ pub(super) fn call(target: &JsValue, name: &str, values: &[&JsValue]) -> Result<
     Reflect::apply(&method, target, &values.iter().collect::<Array>())
 }
 
-/// Calls a method that should return a promise.
+/// Calls a method that should return a promise. An exception becomes a rejected promise.
 pub(super) fn promise(target: &JsValue, name: &str, values: &[&JsValue]) -> Promise {
     match call(target, name, values) {
         Ok(value) => Promise::resolve(&value),

@@ -88,8 +88,11 @@ impl DataChannel {
         if self.channel.send_with_u8_array(bytes).is_err() {
             return Sent::No;
         }
-        let over = self.channel.buffered_amount() > CONGESTED_BYTES;
-        if over && !self.congested.replace(true) { Sent::AndCongested } else { Sent::Yes }
+        if self.channel.buffered_amount() <= CONGESTED_BYTES {
+            return Sent::Yes;
+        }
+        let was_congested = self.congested.replace(true);
+        if was_congested { Sent::Yes } else { Sent::AndCongested }
     }
 
     /// Clears the congestion flag, and returns its previous value.
@@ -97,7 +100,7 @@ impl DataChannel {
         self.congested.take()
     }
 
-    /// Closes it after everything that was sent on it has left (W3C WebRTC section 6.2.1).
+    /// Closes the channel after everything that was sent on it has left (W3C WebRTC section 6.2.1).
     pub(super) fn close(&self) {
         self.channel.close();
     }

@@ -42,7 +42,7 @@ pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
 /// configuration in the HTTP cache. The connection gathers no candidates, and so contacts nobody.
 pub fn warm_up() {
     spawn(async {
-        // The first link meets the same errors, and deals with them.
+        // Errors are ignored here, because the first link runs into the same ones and handles them.
         if let Ok(connection) = connection() {
             let _ = configure(&connection).await;
             close(&connection);
@@ -78,6 +78,7 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
             Err(error) => return Err(error),
         };
     choose_policy(&configuration)?;
+
     let applied =
         apply(connection, &configuration).or_else(|_| apply_in_parts(connection, &configuration));
     if let Err(error) = &applied
@@ -85,6 +86,8 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
     {
         warn("its policy is unknown", error);
     }
+
+    // A failure is fatal only if direct paths are forbidden, because the connection could then reveal addresses.
     let is_private =
         property(&configuration, POLICY).as_string().is_some_and(|policy| policy != "all");
     if is_private { applied } else { Ok(()) }
@@ -97,6 +100,7 @@ fn is_missing(error: &JsValue) -> bool {
 
 /// The configuration in the file's text, which people write by hand. It is empty if the text is unreadable.
 fn parse(text: &JsString) -> JsValue {
+    // Remove trailing commas. The first alternative matches whole strings, so that their contents stay as they are.
     let trailing_commas = RegExp::new(r#"("(?:\\.|[^"\\])*")|,(?=\s*[\]}])"#, "g");
     let json = String::from(text.trim().replace_by_pattern(&trailing_commas, "$1"));
     match JSON::parse(&json) {
@@ -121,7 +125,9 @@ fn apply_in_parts(connection: &RtcPeerConnection, configuration: &JsValue) -> Re
     Reflect::set(&accepted, &POLICY.into(), &property(configuration, POLICY))?;
     Reflect::set(&accepted, &SERVERS.into(), &servers)?;
     apply(connection, &accepted)?;
+
     let one_or_more = |value: JsValue| Array::of1(&value).flat(1);
+    // Add one URL at a time, and remove it again if the browser refuses the result.
     for server in one_or_more(property(configuration, SERVERS)).iter().filter(JsValue::is_truthy) {
         for url in one_or_more(property(&server, "urls")) {
             let single = Object::assign(&Object::new(), server.unchecked_ref());
@@ -150,12 +156,20 @@ fn warn(problem: &str, cause: &JsValue) {
 pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, JsValue> {
     let report =
         Object::from_entries(&JsFuture::from(promise(connection, "getStats", &[])).await?)?;
-    let named_by = |entry: &JsValue, id| Some(property(&report, &property(entry, id).as_string()?));
+    // The report maps ids to entries. This looks up the entry whose id is in a field of another entry.
+    let follow = |entry: &JsValue, field| {
+        let id = property(entry, field).as_string()?;
+        Some(property(&report, &id))
+    };
+
     // Both channels share one transport, so there is one pair.
-    let pair =
-        Object::values(&report).iter().find_map(|it| named_by(&it, "selectedCandidatePairId"));
-    let pair = pair.unwrap_or_default();
-    let is_relay =
-        |end| named_by(&pair, end).is_some_and(|it| property(&it, "candidateType") == "relay");
+    let pair = Object::values(&report)
+        .iter()
+        .find_map(|entry| follow(&entry, "selectedCandidatePairId"))
+        .unwrap_or_default();
+    let is_relay = |side| {
+        follow(&pair, side)
+            .is_some_and(|candidate| property(&candidate, "candidateType") == "relay")
+    };
     Ok(is_relay("localCandidateId") || is_relay("remoteCandidateId"))
 }

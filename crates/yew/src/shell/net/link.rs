@@ -35,8 +35,8 @@ use crate::shell::web::{property, spawn};
 /// How long a closing link may take to flush its messages. A message and its acknowledgement take one round trip, and a
 /// peer that has not answered in a second is gone.
 ///
-/// Closing the connection at once lets a short message through, but not many: of twenty messages of
-/// 16 kB none arrived in Chromium 156, and all when the channel was closed first.
+/// Closing the connection at once loses all but short messages. In Chromium 156, none of twenty messages of 16 kB
+/// arrive that way, whereas all arrive if the channel is closed first.
 const CLOSE_MS: u32 = 1_000;
 
 /// A connection, or an attempt at one. Dropping it closes the connection and stops its events.
@@ -67,6 +67,7 @@ impl Connection {
     }
 }
 
+/// The state that a link shares with its event listeners and pending tasks.
 struct Shared {
     id: LinkId,
     sink: Sink,
@@ -158,7 +159,7 @@ impl Link {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
         let done = promise(&self.shared.connection, "setRemoteDescription", &[&description]);
-        self.shared.when(JsFuture::from(done), move |shared, _| then(shared));
+        self.shared.when_done(JsFuture::from(done), move |shared, _| then(shared));
     }
 }
 
@@ -179,6 +180,7 @@ impl Shared {
         }
     }
 
+    /// Subscribes to the events of both channels and of the peer connection.
     fn listen(self: &Rc<Self>) -> Vec<EventListener> {
         let mut listeners = Vec::new();
         for which in Channel::ALL {
@@ -186,17 +188,20 @@ impl Shared {
             let on_event = move |event| shared.channel_event(which, event);
             listeners.extend(self.channel(which).listen(on_event));
         }
+
         let shared = Rc::clone(self);
         listeners.push(EventListener::new(&self.connection, "icecandidate", move |event| {
             let event = event.dyn_ref::<RtcPeerConnectionIceEvent>();
-            // The event without a candidate marks the end, as the empty candidate before it does.
+            // The last event has no candidate. It is ignored, because an empty candidate already marks the end.
             if let Some(candidate) = event.and_then(RtcPeerConnectionIceEvent::candidate)
-                && let Some(json) = JSON::stringify(&candidate).ok().and_then(|it| it.as_string())
+                && let Some(json) =
+                    JSON::stringify(&candidate).ok().and_then(|json| json.as_string())
                 && let Ok(candidate) = serde_json::from_str(&json)
             {
                 shared.report(Input::Gathered { link: shared.id, candidate });
             }
         }));
+
         let shared = Rc::clone(self);
         listeners.push(EventListener::new(&self.connection, "connectionstatechange", move |_| {
             // `Disconnected` is not final: the connection may recover.
@@ -214,8 +219,9 @@ impl Shared {
         let link = self.id;
         match event {
             ChannelEvent::Opened => {
-                let both = self.control.is_open() && self.live.is_open();
-                if both && !self.up.replace(true) {
+                let are_both_open = self.control.is_open() && self.live.is_open();
+                if are_both_open && !self.up.get() {
+                    self.up.set(true);
                     self.report(Input::LinkUp { link });
                 }
             }
@@ -223,7 +229,9 @@ impl Shared {
                 self.report(Input::Received { link, channel, bytes });
             }
             ChannelEvent::Drained => {
-                if self.channel(channel).take_congested() && channel == Channel::Live {
+                let was_congested = self.channel(channel).take_congested();
+                // Only the live channel's congestion is reported to the session.
+                if was_congested && channel == Channel::Live {
                     self.report(Input::Drained { link });
                 }
             }
@@ -237,7 +245,8 @@ impl Shared {
 
     /// Reports that the link is down. Only the first call has an effect.
     fn report_down(&self) {
-        if !self.down.replace(true) {
+        let was_down = self.down.replace(true);
+        if !was_down {
             self.report(Input::LinkDown { link: self.id });
         }
     }
@@ -247,18 +256,21 @@ impl Shared {
         let connection = self.connection.clone();
         let is_restart = self.up.get();
         let configured = async move {
-            // A connection that is up has its policy already.
-            ice::configure(&connection).await.or_else(|error| is_restart.then_some(()).ok_or(error))
+            match ice::configure(&connection).await {
+                // A connection that is up already has its policy, so it is safe to go on.
+                Err(_) if is_restart => Ok(()),
+                result => result,
+            }
         };
-        self.when(configured, move |shared, ()| shared.describe_now(kind));
+        self.when_done(configured, move |shared, ()| shared.describe_now(kind));
     }
 
     /// Makes this side's description, sets it and reports it.
     fn describe_now(self: &Rc<Self>, kind: Kind) {
         let connection = self.connection.clone();
-        let ahead = self.offer.take();
+        let prepared_offer = self.offer.take();
         let described = async move {
-            let made = match (kind, ahead) {
+            let made = match (kind, prepared_offer) {
                 (Kind::Offer, Some(offer)) => offer,
                 // A new connection ignores the restart option.
                 (Kind::Offer, None) => {
@@ -272,14 +284,14 @@ impl Shared {
             JsFuture::from(promise(&connection, "setLocalDescription", &[&description])).await?;
             property(&description, "sdp").as_string().ok_or(description)
         };
-        self.when(described, move |shared, sdp| {
+        self.when_done(described, move |shared, sdp| {
             let description = Description { kind: kind.name().into(), sdp };
             shared.report(Input::Described { link: shared.id, description });
         });
     }
 
     /// Calls `then` when `work` is done, if the link still exists. An error takes the link down.
-    fn when<T: 'static>(
+    fn when_done<T: 'static>(
         self: &Rc<Self>,
         work: impl Future<Output = Result<T, JsValue>> + 'static,
         then: impl FnOnce(Rc<Self>, T) + 'static,
@@ -324,10 +336,12 @@ impl Kind {
 pub(super) struct ClosingLink {
     connection: RtcPeerConnection,
     closed: Rc<Cell<bool>>,
-    _until: Option<([EventListener; 4], Timeout)>,
+    /// The listeners and the timeout that close the connection, whichever fires first.
+    _triggers: Option<([EventListener; 4], Timeout)>,
 }
 
 impl ClosingLink {
+    /// Closes the control channel, which flushes its messages, and then the connection.
     fn new(link: &Shared) -> Self {
         let connection = link.connection.clone();
         let closed = Rc::new(Cell::new(false));
@@ -340,9 +354,11 @@ impl ClosingLink {
             }
         };
         if !link.control.is_open() {
+            // There is nothing to flush.
             close();
-            return Self { connection, closed, _until: None };
+            return Self { connection, closed, _triggers: None };
         }
+
         link.control.close();
         let on_closed = close.clone();
         let listeners = link.control.listen(move |event| {
@@ -351,7 +367,7 @@ impl ClosingLink {
             }
         });
         let timeout = Timeout::new(CLOSE_MS, close);
-        Self { connection, closed, _until: Some((listeners, timeout)) }
+        Self { connection, closed, _triggers: Some((listeners, timeout)) }
     }
 
     pub(super) fn is_closed(&self) -> bool {

@@ -25,17 +25,18 @@ struct Waiting {
     _lifetime: Timeout,
 }
 
-/// Makes a connection and its offer, in place of those that waited before.
+/// Prepares a connection and its offer, and discards any that were prepared before.
 pub fn prepare() {
     discard();
-    // The first link meets the same error, and deals with it.
+    // An error is ignored here, because the first link runs into the same one and handles it.
     let Ok(mut connection) = Connection::new() else { return };
     connection.offer = Some(promise(&connection.peer, "createOffer", &[]));
     let lifetime = Timeout::new(LIFETIME_MS, discard);
     WAITING.set(Some(Waiting { connection, is_relayed: wants_relay(), _lifetime: lifetime }));
 }
 
-/// Takes the connection that waits, unless the player has asked for relays since it was made.
+/// Takes the prepared connection. If the player has switched relay-only mode on or off since it was made, closes it
+/// and returns `None`.
 pub(super) fn take() -> Option<Connection> {
     let Waiting { connection, is_relayed, .. } = WAITING.take()?;
     if is_relayed == wants_relay() {

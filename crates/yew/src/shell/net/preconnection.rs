@@ -15,7 +15,7 @@ use crate::shell::page_lifecycle;
 
 /// The number of heartbeats sent before the socket is closed: one minute's worth. After that, a page on which nobody
 /// joins costs the server nothing.
-const HEARTBEATS: u32 = 12;
+const MAX_HEARTBEATS: u32 = 12;
 
 #[expect(clippy::cast_possible_truncation, reason = "it is five seconds")]
 const HEARTBEAT_MS: u32 = SIGNAL_HEARTBEAT.as_millis() as u32;
@@ -44,15 +44,23 @@ pub(super) fn open(url: &str) {
         let answer = Rc::clone(&answer);
         move |event| answer.set(Some(event.clone()))
     });
-    let beating = socket.clone();
-    let mut beats = 0..HEARTBEATS;
-    let heartbeats = Interval::new(HEARTBEAT_MS, move || {
-        let heartbeat = signal::encode(&Envelope::bare(Kind::Heartbeat));
-        let is_open = beating.ready_state() == WebSocket::OPEN;
-        if beats.next().is_none() || !is_open || beating.send_with_str(&heartbeat).is_err() {
-            close();
+
+    let heartbeats = Interval::new(HEARTBEAT_MS, {
+        let socket = socket.clone();
+        let mut sent = 0;
+        move || {
+            if sent == MAX_HEARTBEATS || socket.ready_state() != WebSocket::OPEN {
+                close();
+                return;
+            }
+            sent += 1;
+            let heartbeat = signal::encode(&Envelope::bare(Kind::Heartbeat));
+            if socket.send_with_str(&heartbeat).is_err() {
+                close();
+            }
         }
     });
+
     WAITING.set(Some(Preconnection {
         socket,
         answer,

@@ -14,6 +14,7 @@ struct Offer<'a> {
     serialization: &'static str,
 }
 
+/// Writes a message as JSON. An offer gets the additional fields of [`Offer`].
 pub(super) fn encode(envelope: &Envelope<Payload>) -> String {
     let text = match envelope.clone() {
         Envelope { kind: kind @ Kind::Offer, src, dst, payload: Some(ref payload) } => {
@@ -26,7 +27,7 @@ pub(super) fn encode(envelope: &Envelope<Payload>) -> String {
     text.expect("a message is plain data")
 }
 
-/// Reads a message; `None` if the text is not one. A payload of another form is left out: the server passes on
+/// Reads a message; `None` if the text is not one. A malformed payload is omitted: the server passes on
 /// whatever a client writes, and that must not cost this page its socket.
 pub(super) fn decode(text: &str) -> Option<Envelope<Payload>> {
     let Envelope::<&RawValue> { kind, src, dst, payload } = serde_json::from_str(text).ok()?;

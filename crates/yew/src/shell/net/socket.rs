@@ -54,6 +54,7 @@ impl Socket {
             None => (WebSocket::new(&url)?, None),
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
+
         let shared = Rc::new(Shared { id, sink, frames, socket, waiting: RefCell::default() });
         let on = |kind, handle: fn(&Shared, &JsValue)| {
             let shared = Rc::clone(&shared);
@@ -67,18 +68,23 @@ impl Socket {
             on("error", |shared, _| shared.report_closed()),
             on("close", Shared::on_close),
         ];
+
+        // Replay what the server sent before these listeners existed.
         if let Some(answer) = answer {
             shared.on_message(&answer);
         }
         Ok(Self { shared, _listeners: listeners })
     }
 
-    /// Sends a message, at once or as soon as the socket is open.
+    /// Sends a message, at once or as soon as the socket is open. If too many messages are waiting, reports the socket
+    /// as closed instead.
     pub fn send(&self, envelope: &Envelope<Payload>) {
         let text = signal::encode(envelope);
         if self.shared.socket.ready_state() != WebSocket::CONNECTING {
-            return self.shared.send_text(&text);
+            self.shared.send_text(&text);
+            return;
         }
+
         let mut waiting = self.shared.waiting.borrow_mut();
         if waiting.len() < QUEUED_SIGNALS {
             waiting.push(text);
@@ -88,6 +94,7 @@ impl Socket {
         }
     }
 
+    /// Sends a relay frame if the socket is open. A live frame is dropped if it would wait behind a large backlog.
     pub(super) fn send_frame(&self, channel: Channel, bytes: &[u8]) {
         let socket = &self.shared.socket;
         let is_late =
@@ -125,16 +132,15 @@ impl Shared {
     /// counts as closed.
     fn on_message(&self, event: &JsValue) {
         let data = event.dyn_ref::<MessageEvent>().map_or(JsValue::NULL, MessageEvent::data);
-        let frame = data.dyn_ref::<ArrayBuffer>();
-        if let Some(frame) = frame.filter(|frame| frame.byte_length() as usize <= FRAME_BYTES) {
-            return (self.frames)(self.id, Uint8Array::new(frame).to_vec());
-        }
-        match data
-            .as_string()
-            .filter(|text| text.len() <= SIGNAL_BYTES)
-            .as_deref()
-            .and_then(signal::decode)
+        if let Some(frame) = data.dyn_ref::<ArrayBuffer>()
+            && frame.byte_length() as usize <= FRAME_BYTES
         {
+            (self.frames)(self.id, Uint8Array::new(frame).to_vec());
+            return;
+        }
+
+        let text = data.as_string().filter(|text| text.len() <= SIGNAL_BYTES);
+        match text.as_deref().and_then(signal::decode) {
             Some(envelope) => (self.sink)(Input::Signalled { socket: self.id, envelope }),
             None => self.report_closed(),
         }
