@@ -34,7 +34,7 @@ pub use messages::use_messages;
 pub use provider::{Room, RoomProps, RoomProvider, RoomProviderProps};
 use yew::prelude::*;
 
-/// A context of the provider. `Wanted` is the type that the provider must have been given.
+/// Returns a context of the nearest provider. Panics if there is none; `Wanted` is the type that the message names.
 #[hook]
 fn use_provided<Context, Wanted>() -> Context
 where

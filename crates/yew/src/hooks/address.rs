@@ -14,22 +14,23 @@ use crate::shell::web;
 /// The parameter that holds the key in a route.
 const PARAMETER: &str = "room=";
 
-/// A route that begins with so long a word is more likely a key that was cut off.
-const LONG_WORD: usize = 20;
+/// A word of at least this length is more likely a truncated key than a part of a route.
+const MIN_DAMAGED_KEY_LEN: usize = 20;
 
 /// How often the address is checked. A router changes it without an event.
-const CHECK_MS: u32 = 200;
+const CHECK_INTERVAL_MS: u32 = 200;
 
 /// The room that a page is to enter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Destination {
     pub(super) key: RoomKey,
-    /// Whether the address has a fragment that is no key. The page then fails, and makes no room of its own.
+    /// Whether the given key is invalid. The page then fails instead of creating a room, and `key` is a placeholder.
     pub(super) is_damaged: bool,
 }
 
 impl Destination {
-    pub(super) fn of(key: RoomKey) -> Self {
+    /// The room of `key`. The default key belongs to no room, and counts as damaged.
+    pub(super) fn from_key(key: RoomKey) -> Self {
         if key == RoomKey::default() {
             Self::damaged(RoomKey::random())
         } else {
@@ -37,45 +38,54 @@ impl Destination {
         }
     }
 
-    fn damaged(stand_in: RoomKey) -> Self {
-        stand_in.disown();
-        Self { key: stand_in, is_damaged: true }
+    fn damaged(placeholder: RoomKey) -> Self {
+        // The key was generated here, so entering its room would otherwise create that room.
+        placeholder.disown();
+        Self { key: placeholder, is_damaged: true }
     }
 
-    /// The room of the page's address, unless the address is bare. A `new` key stands in for a damaged one.
-    pub(super) fn of_address(new: fn() -> RoomKey) -> Option<Self> {
+    /// Reads the destination from the page's address. Returns `None` if the address names no room.
+    ///
+    /// If the key in the address is damaged, `new_key` generates a placeholder.
+    pub(super) fn from_address(new_key: fn() -> RoomKey) -> Option<Self> {
         if let Some(url) = unescaped(&web::window().location().href().unwrap_or_default()) {
-            replace(&url);
+            replace_url(&url);
         }
+
         let fragment = fragment();
-        parse(&fragment)
-            .map(Self::of)
-            .or_else(|| is_damaged(&fragment).then(|| Self::damaged(new())))
+        match parse(&fragment) {
+            Some(key) => Some(Self::from_key(key)),
+            None if is_damaged(&fragment) => Some(Self::damaged(new_key())),
+            None => None,
+        }
     }
 
-    /// Writes a key into a bare address.
-    pub(super) fn shown(key: RoomKey) -> Self {
-        show(key);
-        Self::of(key)
+    /// Writes `key` into the page's address, and returns its room.
+    pub(super) fn write_to_address(key: RoomKey) -> Self {
+        write_key(key);
+        Self::from_key(key)
     }
 
     /// Calls `go` when the address gets another key, until the result is dropped. If a router or a link to a heading
     /// takes the key out of the address, this puts it back.
     pub(super) fn watch_address(self, go: impl Fn(Self) + 'static) -> impl Sized {
         let check = Rc::new(move || match parse(&fragment()) {
-            Some(key) if key != self.key => go(Self::of(key)),
-            None if !self.is_damaged => show(self.key),
+            Some(key) if key != self.key => go(Self::from_key(key)),
+            None if !self.is_damaged => write_key(self.key),
             _ => {}
         });
         let check = move || check();
-        // The router renders first, because its new route may have no place for this room.
+
+        // After an event that may navigate, let the router render first: its new route may not contain this room.
         let timeout = Rc::new(Cell::new(None));
-        let later = check.clone();
-        let check_soon = move || timeout.set(Some(Timeout::new(0, later.clone())));
+        let check_soon = {
+            let check = check.clone();
+            move || timeout.set(Some(Timeout::new(0, check.clone())))
+        };
         (
             web::listen(["click", "submit", "popstate"], check_soon),
             web::listen(["hashchange"], check.clone()),
-            Interval::new(CHECK_MS, check),
+            Interval::new(CHECK_INTERVAL_MS, check),
         )
     }
 }
@@ -84,58 +94,73 @@ fn fragment() -> String {
     web::window().location().hash().unwrap_or_default()
 }
 
-/// Programs that detect links often include the punctuation after one, or append parameters.
+/// The first run of letters and digits. Programs that detect links often include trailing punctuation, or append
+/// parameters, and neither is a part of the key.
 fn first_word(text: &str) -> &str {
     let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
     words.find(|word| !word.is_empty()).unwrap_or_default()
 }
 
+/// The value of a route's [`PARAMETER`].
 fn parameter(fragment: &str) -> Option<&str> {
-    fragment.split(['?', '&']).skip(1).find_map(|it| it.strip_prefix(PARAMETER))
+    fragment.split(['?', '&']).skip(1).find_map(|pair| pair.strip_prefix(PARAMETER))
 }
 
+/// Finds a valid key at the start of the fragment, or else in its [`PARAMETER`].
 fn parse(fragment: &str) -> Option<RoomKey> {
-    [Some(fragment), parameter(fragment)].into_iter().find_map(|it| first_word(it?).parse().ok())
+    let key_in = |text| first_word(text).parse().ok();
+    key_in(fragment).or_else(|| key_in(parameter(fragment)?))
 }
 
-/// The address as it was before a messenger escaped the `#` in front of its key, once or twice.
+/// Repairs a URL in which a messenger has percent-encoded the `#` before the key, once or twice. Returns `None` if
+/// the URL needs no repair.
 fn unescaped(url: &str) -> Option<String> {
-    let (address, own) = url.split_once('#').unwrap_or((url, ""));
+    let (address, actual_fragment) = url.split_once('#').unwrap_or((url, ""));
     let (page, rest) = address.rsplit_once("%23").or_else(|| address.rsplit_once("%2523"))?;
     let mut fragment = format!("#{rest}");
     for (code, letter) in [("%25", "%"), ("%2F", "/"), ("%3F", "?"), ("%3D", "="), ("%26", "&")] {
         fragment = fragment.replace(code, letter).replace(&code.to_ascii_lowercase(), letter);
     }
+
     let word = first_word(parameter(&fragment).unwrap_or(&fragment));
-    // A key that is also damaged must not lead to another room either. Unlike a long tag, it has digits.
-    let is_like_key = word.len() >= LONG_WORD && word.contains(|it: char| it.is_ascii_digit());
-    let has_key = parse(&fragment).is_some() || is_like_key && page.ends_with('/');
-    (has_key && parse(own).is_none()).then(|| format!("{page}{fragment}"))
+    // Restore a damaged key too, so that the page fails instead of entering another room. Digits tell such a key
+    // from a long hashtag.
+    let is_like_key =
+        word.len() >= MIN_DAMAGED_KEY_LEN && word.contains(|c: char| c.is_ascii_digit());
+    let has_escaped_key = parse(&fragment).is_some() || (is_like_key && page.ends_with('/'));
+    // A key in the actual fragment takes precedence.
+    if !has_escaped_key || parse(actual_fragment).is_some() {
+        return None;
+    }
+    Some(format!("{page}{fragment}"))
 }
 
 /// Whether a fragment without a key was meant to have one.
 fn is_damaged(fragment: &str) -> bool {
-    let is_route = fragment.starts_with("#/") && first_word(fragment).len() < LONG_WORD;
+    let is_route = fragment.starts_with("#/") && first_word(fragment).len() < MIN_DAMAGED_KEY_LEN;
     !fragment.is_empty() && (!is_route || parameter(fragment).is_some())
 }
 
+/// Adds `key` to a fragment. A route gets the key as a parameter, and any other fragment is replaced.
 fn with_key(fragment: &str, key: RoomKey) -> String {
     if !fragment.starts_with("#/") || is_damaged(fragment) {
         return format!("#{key}");
     }
-    format!("{fragment}{}{PARAMETER}{key}", if fragment.contains('?') { '&' } else { '?' })
+    let separator = if fragment.contains('?') { '&' } else { '?' };
+    format!("{fragment}{separator}{PARAMETER}{key}")
 }
 
-fn show(key: RoomKey) {
+fn write_key(key: RoomKey) {
     let location = web::window().location();
-    let path = location.pathname();
-    let query = location.search();
+    let path = location.pathname().unwrap_or_default();
+    let query = location.search().unwrap_or_default();
     // A bare fragment would be relative to the page's `base` element.
-    let url = path.unwrap_or_default() + &query.unwrap_or_default() + &with_key(&fragment(), key);
-    replace(&url);
+    let url = path + &query + &with_key(&fragment(), key);
+    replace_url(&url);
 }
 
-fn replace(url: &str) {
+/// Changes the page's address without navigating or adding an entry to the history.
+fn replace_url(url: &str) {
     if let Ok(history) = web::window().history() {
         // Some browsers refuse hundreds of changes in a minute. The room works all the same.
         let _ = history.replace_state_with_url(
@@ -167,9 +192,9 @@ mod tests {
     }
 
     #[test]
-    fn an_escaped_hash_is_mended_only_before_a_key() {
+    fn an_escaped_hash_is_repaired_only_before_a_key() {
         let key = "0123456789abc0defghjkmnpqr";
-        for (escaped, mended) in [
+        for (escaped, repaired) in [
             ("/%23KEY", Some("/#KEY")),
             ("/%23KEY0", Some("/#KEY0")),
             ("/c%23/7?a=b%23KEY&from=chat", Some("/c%23/7?a=b#KEY&from=chat")),
@@ -181,7 +206,7 @@ mod tests {
             ("/?back=%23KEY#KEY", None),
         ] {
             let url = |path: &str| format!("https://example.org{}", path.replace("KEY", key));
-            assert_eq!(unescaped(&url(escaped)), mended.map(url), "{escaped}");
+            assert_eq!(unescaped(&url(escaped)), repaired.map(url), "{escaped}");
         }
     }
 

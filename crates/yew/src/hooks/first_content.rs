@@ -10,7 +10,7 @@ use room::crdt::Shared;
 #[derive(Clone)]
 pub struct FirstContent(Rc<Fill>);
 
-/// The properties of a room do not know the type of its state.
+/// The state is passed as `Any`, because a room's properties are not generic over its type.
 type Fill = dyn Fn(&mut dyn Any);
 
 impl FirstContent {

@@ -15,10 +15,10 @@ use super::key::RoomKey;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
-/// A page, whatever the type of its ephemeral messages is.
+/// What a [`RoomHandle`] needs from a page. The trait erases the type of the page's ephemeral messages.
 pub(super) trait Access<T> {
     fn state(&self) -> Ref<'_, T>;
-    /// They are told at most once a frame that the state has changed.
+    /// The listeners that are notified when the state has changed, at most once a frame.
     fn watchers(&self) -> &Listeners<()>;
     fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
     fn revert(&self, direction: Direction) -> Result<bool, Error>;
@@ -34,7 +34,7 @@ pub(super) trait Access<T> {
     fn leave(&self);
 }
 
-/// This page's way into a room with a state of the type `T`. It is cheap to clone.
+/// A handle to a room with a state of the type `T`. It is cheap to clone.
 pub struct RoomHandle<T>(pub(super) Rc<dyn Access<T>>);
 
 /// A state with `#[derive(Shared)]`.
@@ -81,7 +81,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
     }
 
     /// Takes back the last edit of this page, for everybody. Returns whether there was one. A reload forgets the edits.
-    /// [`Document::undo`](room::crdt::document::Document::undo) says what becomes of the changes that others have made since.
+    /// [`Document::undo`](room::crdt::document::Document::undo) says what happens to the changes that others have made
+    /// since.
     ///
     /// # Errors
     ///
@@ -164,7 +165,9 @@ impl<T> RoomHandle<T> {
     ///
     /// Nothing in the name is visible.
     pub fn set_name(&self, name: &str) -> Result<(), NameError> {
-        Name::clean(name).map(|name| self.0.set_name(name))
+        let name = Name::clean(name)?;
+        self.0.set_name(name);
+        Ok(())
     }
 
     /// Hands an error to the provider's [`on_error`](super::RoomProps::on_error), as callbacks do with theirs.
@@ -177,20 +180,24 @@ impl<T> RoomHandle<T> {
         self.0.leave();
     }
 
+    /// Runs `write` as an edit, and returns its result. An error of `write` takes precedence over one of the room.
     fn try_write<R, E: From<Error>>(
         &self,
         write: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<R, E> {
+        // `Access::edit` takes an `FnMut` with a fixed result type, so `write` and its result pass through options.
         let mut write = Some(write);
         let mut outcome = None;
         let written = self.0.edit(&mut |state| {
             outcome = write.take().map(|write| write(state));
-            // Any error undoes the edit. The caller gets its own.
+            // Any error rolls the edit back. `Ended` is only a placeholder: the caller gets the error in `outcome`.
             if matches!(outcome, Some(Ok(_))) { Ok(()) } else { Err(Error::Ended) }
         });
+
         match (outcome, written) {
             (Some(Err(error)), _) => Err(error),
             (Some(Ok(result)), Ok(())) => Ok(result),
+            // The room has rejected the edit, before or after `write` ran.
             (_, written) => Err(written.err().unwrap_or(Error::Ended).into()),
         }
     }
@@ -213,6 +220,7 @@ impl<T: State + 'static> RoomHandle<T> {
     ) -> Result<(), Error> {
         let mut copy = self.0.state().clone();
         let delta = change(&mut copy, self.me()).into_delta()?;
+        // An edit of a plain lattice starts from an empty state, and what it leaves there is merged as the delta.
         self.try_write(|empty| {
             *empty = delta;
             Ok(())
@@ -280,13 +288,14 @@ where
     let RoomHandle(room) = use_room::<T>();
     let component = use_force_update();
     let value = select(&room.state());
+
     let watched = Rc::clone(&room);
     let shown = value.clone();
-    let compare = move |(): &()| {
+    let render_if_changed = move |(): &()| {
         if select(&watched.state()) != shown {
             component.force_update();
         }
     };
-    use_listener(room.watchers(), Rc::new(compare));
+    use_listener(room.watchers(), Rc::new(render_if_changed));
     value
 }

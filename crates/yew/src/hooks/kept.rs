@@ -14,7 +14,7 @@ use super::key::RoomKey;
 use super::{person, saves};
 use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
-pub(super) use adapter::{News, StoreAdapter, token_in_use};
+pub(super) use adapter::{StoreAdapter, StoreEvent, token_in_use};
 pub(super) use record::Record;
 
 /// The keys of the rooms of this application that the browser keeps, beginning with the one that was opened last.
@@ -22,6 +22,7 @@ pub(super) use record::Record;
 /// # Errors
 ///
 /// [`Error::Storage`] if the browser's storage can't be read.
+#[doc(alias = "persisted_rooms")]
 pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
     let mut records = database::records().await?;
     records.retain(|record| record.application == application);
@@ -37,7 +38,7 @@ pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
 /// [`Error::Storage`] if the browser's storage can't be changed.
 pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     let room = key.stored_as(application);
-    adapter::dismiss_all(room);
+    adapter::broadcast_forgotten(room);
     key.disown();
     saves::forget(room);
     person::forget(room);
@@ -47,7 +48,8 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     Ok(database::forget(room).await?)
 }
 
-/// The room that was opened last. A copy of its key serves while the database fails, which the room's page reports.
+/// The key of the room that was opened last. If the database fails, this falls back to a copy in `localStorage`; the
+/// page reports the failure once it has entered the room.
 pub(super) async fn last_room(application: &str) -> Option<RoomKey> {
     match kept_rooms(application).await {
         Ok(keys) => keys.first().copied(),
@@ -59,8 +61,9 @@ fn last_room_key(application: &str) -> String {
     format!("seesaw.last-room.{application}")
 }
 
-/// Returns the record of a room that a page enters, which is made if it is missing. If the page `is_member`, the
-/// record has an incarnation that no other page has had.
+/// Updates and returns the record of a room that a page enters, or creates the record if it is missing.
+///
+/// `is_member` says whether the page enters as the record's member. If so, the page gets an unused incarnation.
 pub(super) async fn enter(
     application: &str,
     key: RoomKey,
@@ -79,12 +82,15 @@ pub(super) async fn enter(
         private_key: random::secret().0,
     };
     Memory::Person.save(&last_room_key(application), &new.key);
+
     let mut entered = new.clone();
     let mut update = |stored: Option<Record>| {
         if let Some(stored) = stored {
             let opened_ms = new.opened_ms;
-            entered = match stored.incarnation.checked_add(is_member.into()) {
+            let increment = u16::from(is_member);
+            entered = match stored.incarnation.checked_add(increment) {
                 Some(incarnation) => Record { incarnation, opened_ms, ..stored },
+                // The incarnations are used up, so continue as a new member with the same name.
                 None => Record { name: stored.name, is_creator: false, ..new.clone() },
             };
         }

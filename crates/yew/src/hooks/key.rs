@@ -18,7 +18,7 @@ use crate::shell::random;
 /// The digits of each half of a long key, which is written like a member's id.
 const HALF_DIGITS: usize = 13;
 
-/// The first letter of a strong key. No other key has it, so a strong key that was cut off is no key at all.
+/// The first letter of a strong key. No other key has it, so a truncated strong key can't pass for another kind.
 const STRONG: char = 'u';
 
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
@@ -27,8 +27,8 @@ const STRONG: char = 'u';
 /// application has a room of its own under one key. An [`Invitation`] is a shorter key, whose room the server does
 /// not keep.
 ///
-/// For serde, a key is its text, so a shared state can hold the keys of other rooms. The default is the key of no room:
-/// its text is empty, and a [`Room`](super::Room) treats it as damaged.
+/// A key is serialised as its text, so a shared state can hold the keys of other rooms. The default key belongs to no
+/// room: its text is empty, and a [`Room`](super::Room) treats it as damaged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RoomKey(Form);
 
@@ -65,17 +65,19 @@ impl RoomKey {
         Self(Form::Long([random::bits(), random::bits()])).made_here()
     }
 
+    /// Records that this browser has generated the key, so that the first tab to enter its room creates the room.
     fn made_here(self) -> Self {
         new_keys::remember(&self.to_string());
         self
     }
 
-    /// The room may exist elsewhere by now, so this page must look for it like any other.
+    /// Gives up this browser's right to create the key's room, which may exist elsewhere by now.
     pub(super) fn disown(self) {
         new_keys::forget(&self.to_string());
     }
 
-    /// How a new member of this page comes to the room. Only the first call in a browser can give `Create`.
+    /// Decides whether this page creates the room or joins it. Only the browser that generated the key gets `Create`,
+    /// and only once for each application.
     pub(super) fn claim(self, application: &str) -> Opening {
         if new_keys::claim(&self.to_string(), application) {
             Opening::Create
@@ -91,7 +93,7 @@ impl RoomKey {
             Form::Short(invitation) => invitation,
             Form::Long(key) | Form::Strong(key) => {
                 let bits =
-                    |what| u64::from_be_bytes(truncated(self.derive(what, key, application)));
+                    |label| u64::from_be_bytes(truncated(self.derive(label, key, application)));
                 let game = RoomId::from_random(bits(b"room id."));
                 Invitation { game, code: InviteCode::from_random(bits(b"invite..")) }
             }
@@ -106,7 +108,8 @@ impl RoomKey {
         RoomId::from_random(u64::from_be_bytes(truncated(digest)))
     }
 
-    /// `None` for a short key, whose 60 secret bits the server could find by trying.
+    /// Derives the keys for keeping the room on the server. A short key has none, because the server could find its
+    /// 60 secret bits by brute force.
     pub(super) fn server_keys(self, application: &str) -> Option<ServerKeys> {
         let (Form::Long(key) | Form::Strong(key)) = self.0 else { return None };
         let cipher = Secret(self.derive(b"cipher..", key, application));
@@ -119,25 +122,36 @@ impl RoomKey {
         Some(Secret(self.derive(b"link....", key, application)))
     }
 
-    fn derive(self, what: &[u8; 8], key: [u64; 2], application: &str) -> [u8; 32] {
+    /// Derives a secret from the key's bits. Each label, application and form of key gives an independent secret.
+    fn derive(self, label: &[u8; 8], key: [u64; 2], application: &str) -> [u8; 32] {
         let form: &[u8] = if matches!(self.0, Form::Strong(_)) { b"strong.." } else { b"" };
         let key = key.map(u64::to_be_bytes);
-        hash(Purpose::InviteCode, &[form, what, key.as_flattened(), application.as_bytes()])
+        hash(Purpose::InviteCode, &[form, label, key.as_flattened(), application.as_bytes()])
     }
 }
 
-/// An id whose last digit is the check character. The key's digits are a polynomial over GF(32), which is evaluated at
-/// a generator. That notices every wrong digit, and every swap of two digits.
-fn check(key: [u64; 2]) -> PlayerId {
+/// Computes a strong key's check character. It is returned as the last digit of an id, whose alphabet it shares.
+///
+/// The key's base-32 digits are the coefficients of a polynomial over GF(32), which is evaluated at a generator. That
+/// detects every wrong digit, and every swap of two digits.
+fn check_character(key: [u64; 2]) -> PlayerId {
     /// x⁵ + x² + 1.
     const MODULUS: u64 = 0b10_0101;
-    let digits = key
-        .into_iter()
-        .flat_map(|half| (0..HALF_DIGITS).rev().map(move |at| half >> (5 * at) & 31));
-    PlayerId::from_random(digits.fold(0, |sum, digit| {
-        let doubled = (sum ^ digit) << 1;
-        if doubled < 32 { doubled } else { doubled ^ MODULUS }
-    }))
+    const DIGIT_BITS: usize = 5;
+    const BASE: u64 = 1 << DIGIT_BITS;
+
+    let mut sum = 0;
+    for half in key {
+        for position in (0..HALF_DIGITS).rev() {
+            let digit = (half >> (DIGIT_BITS * position)) % BASE;
+            // Horner's method: add the digit, multiply by x, and reduce.
+            sum = (sum ^ digit) << 1;
+            if sum >= BASE {
+                sum ^= MODULUS;
+            }
+        }
+    }
+    PlayerId::from_random(sum)
 }
 
 impl From<Invitation> for RoomKey {
@@ -151,13 +165,15 @@ impl fmt::Display for RoomKey {
         match self.0 {
             Form::Empty => Ok(()),
             Form::Short(invitation) => invitation.fmt(f),
-            Form::Strong(key) => write!(
-                f,
-                "{STRONG}{}{}",
-                Self(Form::Long(key)),
-                &check(key).to_string()[HALF_DIGITS - 1..]
-            ),
-            Form::Long(key) => key.into_iter().try_for_each(|it| PlayerId::from_random(it).fmt(f)),
+            Form::Strong(key) => {
+                let padded_check = check_character(key).to_string();
+                let check = &padded_check[HALF_DIGITS - 1..];
+                write!(f, "{STRONG}{}{check}", Self(Form::Long(key)))
+            }
+            Form::Long([first, second]) => {
+                PlayerId::from_random(first).fmt(f)?;
+                PlayerId::from_random(second).fmt(f)
+            }
         }
     }
 }
@@ -169,11 +185,16 @@ impl FromStr for RoomKey {
         let bits = |half: &str| half.parse().map(PlayerId::to_bits);
         if let Some(rest) = text.trim().strip_prefix([STRONG, STRONG.to_ascii_uppercase()]) {
             let (first, rest) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
-            let (second, last) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
+            let (second, check) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
             let key = [bits(first)?, bits(second)?];
-            let is_whole = ("0".repeat(HALF_DIGITS - 1) + last).parse() == Ok(check(key));
-            return is_whole.then_some(Self(Form::Strong(key))).ok_or(ParseIdError);
+            let padded_check = "0".repeat(HALF_DIGITS - 1) + check;
+            if padded_check.parse() != Ok(check_character(key)) {
+                return Err(ParseIdError);
+            }
+            return Ok(Self(Form::Strong(key)));
         }
+
+        // The other two forms differ in their length.
         match text.trim().split_at_checked(HALF_DIGITS) {
             Some((first, second)) if second.len() == HALF_DIGITS => {
                 Ok(Self(Form::Long([bits(first)?, bits(second)?])))
@@ -246,7 +267,8 @@ mod tests {
     fn each_application_has_its_own_room_under_a_long_key() {
         let key = RoomKey::random();
         assert_ne!(key.invitation("list").game, key.invitation("chat").game);
-        let [list, chat] = ["list", "chat"].map(|it| key.server_keys(it).unwrap());
+        let list = key.server_keys("list").unwrap();
+        let chat = key.server_keys("chat").unwrap();
         assert!(list.access != chat.access && list.cipher != chat.cipher);
         assert_ne!(list.access, list.cipher.0);
     }
@@ -274,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn a_strong_key_with_one_slip_is_no_key() {
+    fn a_strong_key_with_one_typo_is_no_key() {
         let key = RoomKey::strong();
         let text = key.to_string();
         assert_eq!(text.to_uppercase().replace('0', "O").replace('1', "l").parse(), Ok(key));
@@ -282,25 +304,26 @@ mod tests {
             let before = &text[..at];
             let letter = &text[at..=at];
             let after = &text[at + 1..];
-            let mut slips = vec![before.to_owned(), format!("{before}{after}")];
+            let mut typos = vec![before.to_owned(), format!("{before}{after}")];
             for other in "0123456789abcdefghjkmnpqrstuvwxyzé".chars() {
-                slips.extend([
+                typos.extend([
                     format!("{before}{other}{after}"),
                     format!("{before}{letter}{other}{after}"),
                 ]);
             }
-            slips.extend(
+            typos.extend(
                 after.split_at_checked(1).map(|(next, rest)| [before, next, letter, rest].concat()),
             );
-            for slip in slips.iter().filter(|it| **it != text) {
-                assert!(slip.parse::<RoomKey>().is_err(), "{slip} for {text}");
+            for typo in typos.iter().filter(|it| **it != text) {
+                assert!(typo.parse::<RoomKey>().is_err(), "{typo} for {text}");
             }
         }
     }
 
     #[test]
     fn a_strong_key_keeps_its_text_and_its_secrets_which_its_bits_alone_do_not_give() {
-        let [strong, long] = [Form::Strong([1, 2]), Form::Long([1, 2])].map(RoomKey);
+        let strong = RoomKey(Form::Strong([1, 2]));
+        let long = RoomKey(Form::Long([1, 2]));
         let secret = strong.link_secret("list").unwrap();
         let keys = strong.server_keys("list").unwrap();
         let starts = [secret.0, keys.access, keys.cipher.0].map(|it| [it[0], it[1]]);

@@ -1,4 +1,4 @@
-//! The functions of mounted components that want to hear of something.
+//! Callbacks with which mounted components subscribe to a page's events.
 
 use core::cell::RefCell;
 use std::rc::{Rc, Weak};
@@ -17,14 +17,17 @@ impl<V> Default for Listeners<V> {
 }
 
 impl<V> Listeners<V> {
-    pub(super) fn tell(&self, value: &V) {
-        // A listener may cause another one to be added.
+    pub(super) fn notify(&self, value: &V) {
+        // Iterate over a copy, because a listener may cause another one to be added.
         let listeners = self.0.borrow().clone();
-        listeners.iter().filter_map(Weak::upgrade).for_each(|listener| listener(value));
+        for listener in listeners.iter().filter_map(Weak::upgrade) {
+            listener(value);
+        }
     }
 
     fn add(&self, listener: &Rc<Listener<V>>) {
         let mut listeners = self.0.borrow_mut();
+        // Every rendering leaves a dead entry. Pruning only before the vector would grow spreads the cost.
         if listeners.len() == listeners.capacity() {
             listeners.retain(|listener| listener.strong_count() > 0);
         }
@@ -32,9 +35,10 @@ impl<V> Listeners<V> {
     }
 }
 
-/// Lets the component listen with this function, in place of the one from its last rendering.
+/// Subscribes `listener`, in place of the one from the component's previous rendering.
 #[hook]
 pub(super) fn use_listener<V: 'static>(listeners: &Listeners<V>, listener: Rc<Listener<V>>) {
     listeners.add(&listener);
+    // This is the only strong reference, so replacing it unsubscribes the previous listener.
     use_mut_ref(|| None).replace(Some(listener));
 }

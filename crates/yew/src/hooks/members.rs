@@ -1,4 +1,4 @@
-//! Who is in the room, and how this page stands to it.
+//! Who is in the room, and the status of this page.
 
 use std::rc::Rc;
 
@@ -30,7 +30,7 @@ pub(super) fn name_of(state: &RoomState, member: PlayerId) -> Option<AttrValue> 
     state.profile(member).map(|profile| profile.name.to_string().into())
 }
 
-/// The members as a room knows them. This page is among them even before it has joined.
+/// Lists the connected members. This page is always among them, even before it has joined or after it has left.
 pub(super) fn members_of(
     room: &Room,
     state: &RoomState,
@@ -44,7 +44,9 @@ pub(super) fn members_of(
         Role::Neither => None,
     };
     let connected = if room.ending().is_some() { &[] } else { view.presence().players() };
-    let ids = connected.iter().copied().chain((!connected.contains(&me)).then_some(me));
+    let me_if_missing = (!connected.contains(&me)).then_some(me);
+    let ids = connected.iter().copied().chain(me_if_missing);
+
     let member = |id| {
         let name = name_of(state, id).unwrap_or_default();
         Member { id, person: person_of(id), name, is_me: id == me, is_host: Some(id) == host }
@@ -73,7 +75,7 @@ pub fn use_people() -> Rc<[Member]> {
     let members = use_members();
     let mut people = Vec::<Member>::new();
     for member in members.iter() {
-        match people.iter_mut().find(|it| it.person == member.person) {
+        match people.iter_mut().find(|listed| listed.person == member.person) {
             Some(first) if member.is_me => first.clone_from(member),
             Some(_) => {}
             None => people.push(member.clone()),
@@ -100,6 +102,7 @@ pub fn use_connection() -> Connection {
 ///
 /// If there is no [`Room`](super::Room) above the component.
 #[hook]
+#[doc(alias = "use_persisted")]
 pub fn use_kept() -> Kept {
     use_provided::<Kept, Kept>()
 }

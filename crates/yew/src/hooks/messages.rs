@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
-/// A page, whatever the type of its state is.
+/// What [`use_messages`] needs from a page. The trait erases the type of the page's state.
 pub(super) trait Post<M> {
     fn send(&self, message: M);
     fn receivers(&self) -> &Listeners<(PlayerId, M)>;

@@ -1,7 +1,7 @@
 //! The keys that this browser has made. The first tab that enters a room of such a key creates that room.
 //!
 //! A link to a new room may be opened in any tab, so all tabs share a list of marks in `localStorage`. A mark is a hash,
-//! which does not lead into the room.
+//! which does not reveal the key.
 
 use core::cell::RefCell;
 
@@ -12,24 +12,27 @@ use crate::shell::storage::Memory;
 
 const STORAGE_KEY: &str = "seesaw.new-keys";
 
-/// The most marks in the list, of 13 bytes each. A component may make a key whenever it renders. The oldest marks go.
-const MARKS: usize = 512;
+/// The maximum number of marks in the list, of 13 bytes each. A component may generate a key whenever it renders, so
+/// the oldest marks are dropped.
+const MAX_MARKS: usize = 512;
 
 thread_local! {
-    /// The marks of this page, which stay however many follow.
+    /// The marks that this page has added. Unlike those in the shared list, they are never dropped.
     static OWN: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
+/// Records that this browser has generated `key`.
 pub(super) fn remember(key: &str) {
     add(mark(&["made", key]));
 }
 
-/// No tab creates a room of this key any more.
+/// Prevents all tabs from creating a room with `key` from now on.
 pub(super) fn forget(key: &str) {
     add(mark(&["used", key]));
 }
 
-/// Returns whether the caller creates this application's room. That is so at most once.
+/// Claims the right to create this application's room. Succeeds at most once, and only for a key that was
+/// [remembered](remember) and not [forgotten](forget).
 pub(super) fn claim(key: &str, application: &str) -> bool {
     let list = load();
     let has = |mark: &String| list.contains(mark) || OWN.with_borrow(|own| own.contains(mark));
@@ -46,19 +49,25 @@ fn mark(words: &[&str]) -> String {
     RoomId::from_random(u64::from_be_bytes(truncated(digest))).to_string()
 }
 
+/// Adds a mark to the front of the shared list, and to this page's own marks.
 fn add(mark: String) {
     if has_storage() {
         let list = format!("{mark} {}", load());
-        Memory::Person.save(STORAGE_KEY, list.get(..MARKS * (mark.len() + 1)).unwrap_or(&list));
+        let max_len = MAX_MARKS * (mark.len() + 1);
+        Memory::Person.save(STORAGE_KEY, list.get(..max_len).unwrap_or(&list));
     }
     OWN.with_borrow_mut(|own| own.push(mark));
 }
 
+/// The shared list: marks separated by spaces, the newest first.
 fn load() -> String {
-    has_storage().then(|| Memory::Person.load(STORAGE_KEY)).flatten().unwrap_or_default()
+    if !has_storage() {
+        return String::new();
+    }
+    Memory::Person.load(STORAGE_KEY).unwrap_or_default()
 }
 
-/// Native programs and workers can make keys too.
+/// Whether `localStorage` exists. Native programs and workers lack it, but can generate keys too.
 fn has_storage() -> bool {
     cfg!(target_arch = "wasm32") && web_sys::window().is_some()
 }

@@ -22,7 +22,7 @@ use yew::Callback;
 
 use super::first_content::FirstContent;
 use super::handle::Access;
-use super::kept::{News, StoreAdapter};
+use super::kept::{StoreAdapter, StoreEvent};
 use super::key::RoomKey;
 use super::listeners::Listeners;
 use super::members::{Member, members_of};
@@ -47,7 +47,7 @@ pub(super) struct Status {
     pub(super) connection: Connection,
     pub(super) kept: Kept,
     pub(super) origin: Origin,
-    /// Whether the state that the device keeps is still to come.
+    /// Whether the kept state is still being read from the device.
     pub(super) is_loading: bool,
 }
 
@@ -65,16 +65,22 @@ pub(super) struct PageGuard<V: Value + 'static, M: EphemeralMessage + 'static> {
 }
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> PageGuard<V, M> {
+    /// Starts the session, and connects it to the events of the page's lifecycle.
     pub(super) fn start(plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
+        // Tell other tabs that this member is in use, but ignore their requests to take it over.
         let responder = TabResponder::of(entry.stored_as, entry.config.token.clone(), || ());
         let page = Rc::new_cyclic(|this| Page::new(this, plan, entry, callbacks));
-        page.work();
+        page.drive();
+
         let lifecycle = page_lifecycle::listen(
-            task(&page.this, Page::hide),
-            task(&page.this, Page::come_back),
-            task(&page.this, Page::wake),
+            weak_callback(&page.this, Page::hide),
+            weak_callback(&page.this, Page::restore),
+            weak_callback(&page.this, Page::wake),
         );
-        let store_at_once = task(&page.this, |page| page.act(|it| it.store_at_once(clock::now())));
+        // The browser may end a hidden tab without warning.
+        let store_at_once = weak_callback(&page.this, |page| {
+            page.act(|session| session.store_at_once(clock::now()));
+        });
         let visibility = page_lifecycle::when_seen_or_hidden(move |is_visible| {
             if !is_visible {
                 store_at_once();
@@ -98,7 +104,7 @@ pub(super) struct Page<V: Value, M> {
     this: Weak<Self>,
     key: RoomKey,
     stored_as: RoomId,
-    /// It is never borrowed mutably while code of the application runs.
+    /// Never borrowed mutably while the application's code runs, because that code may use the room.
     engine: RefCell<Engine<Session<V, M>>>,
     /// Whether the session has lent its state to an edit, and must not run.
     is_editing: Cell<bool>,
@@ -126,26 +132,39 @@ struct Storage {
 }
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
+    /// Opens the session from what the tab has saved, and sets up its I/O. Call [`Self::drive`] next.
     fn new(this: &Weak<Self>, plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
         let Entry { mut config, keys, stored_as, record, is_kept_member, person } = entry;
         let is_readable =
             |saved: &[u8]| room::shared::is_readable::<V::Delta>(saved, config.invitation.game);
         let (slot, earlier) = Slot::choose(stored_as, &is_readable);
         config.saved = earlier.own;
-        let server = plan.key.server_keys(&plan.application);
-        let (access, cipher) = server.map(|keys| (keys.access, keys.cipher)).unzip();
-        let keep = cipher.map_or(Keep::Device, Keep::Everywhere);
+
+        let server_keys = plan.key.server_keys(&plan.application);
+        let access = server_keys.as_ref().map(|keys| keys.access);
+        let keep = match server_keys {
+            _ if !plan.is_kept => Keep::No,
+            Some(keys) => Keep::Everywhere(keys.cipher),
+            None => Keep::Device,
+        };
         let setup = Setup {
             loaded_ms: clock::loaded_millis(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
-            keep: if plan.is_kept { keep } else { Keep::No },
+            keep,
             also_saved: earlier.others,
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
-        warnings.queue(matches!(setup.keep, Keep::Device).then_some(Error::ShortKey));
-        let member = (record, is_kept_member);
-        let hear = handler(this, Self::hear);
-        let adapter = plan.is_kept.then(|| StoreAdapter::new(stored_as, member, access, hear));
+        if matches!(setup.keep, Keep::Device) {
+            // The application wants the room kept, but the key is too short to use the server.
+            warnings.queue(Error::ShortKey);
+        }
+        let adapter = if plan.is_kept {
+            let on_event = weak_handler(this, Self::handle_store_event);
+            Some(StoreAdapter::new(stored_as, record, is_kept_member, access, on_event))
+        } else {
+            None
+        };
+
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
         extras.version = plan.version;
@@ -153,15 +172,18 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         extras.link_secret = plan.key.link_secret(&plan.application);
         let session =
             Session::open_with(config, &plan.application, (&setup, &extras), clock::now());
+
+        let on_incoming = weak_handler(this, Self::feed);
+        let on_alarm = weak_callback(this, |page| page.feed(Input::Tick.into()));
         Self {
             this: this.clone(),
             key: plan.key,
             stored_as,
             engine: RefCell::new(Engine::new(session, transport)),
             is_editing: Cell::new(false),
-            platform: RefCell::new(Platform::new(stored_as, keys, handler(this, Self::feed))),
+            platform: RefCell::new(Platform::new(stored_as, keys, on_incoming)),
             storage: RefCell::new(Some(Storage { slot, adapter })),
-            alarm: RefCell::new(Alarm::new(task(this, |page| page.feed(Input::Tick.into())))),
+            alarm: RefCell::new(Alarm::new(on_alarm)),
             queue: RefCell::default(),
             frame: RefCell::default(),
             shown_version: Cell::default(),
@@ -174,27 +196,31 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         }
     }
 
-    /// The status as of the last frame. If the provider rendered a later one, it would miss a change back to this one.
+    /// The status as of the last frame, which the provider must render. Changes are detected against this status, so a
+    /// provider that rendered a newer one would miss a change back.
     pub(super) fn shown_status(&self) -> Status {
         self.shown_status.borrow_mut().get_or_insert_with(|| self.status()).clone()
     }
 
-    /// The transport notices a dead socket some seconds before the session does.
+    /// Computes the current status.
     pub(super) fn status(&self) -> Status {
         let engine = self.engine.borrow();
         let session = engine.session();
         let mut connection = session.connection();
-        if let Connection::Connected { server } = &mut connection {
-            *server &= !engine.is_server_silent();
+        // The transport notices a dead socket some seconds before the session does.
+        if let Connection::Connected { server } = &mut connection
+            && engine.is_server_silent()
+        {
+            *server = false;
         }
         let origin = match (session.origin(), connection) {
+            // A page with a wrong or damaged key will never find the room.
             (Origin::Searching, Connection::Ended(Ending::Uninvited)) => Origin::Missing,
             (origin, _) => origin,
         };
+        let person_of = |member| session.person_of(member);
         Status {
-            members: members_of(session.room(), session.application().state(), &|it| {
-                session.person_of(it)
-            }),
+            members: members_of(session.room(), session.application().state(), &person_of),
             connection,
             kept: session.kept(),
             origin,
@@ -203,7 +229,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     }
 
     /// Adds the first content if this page has just created the room.
-    pub(super) fn furnish(&self, content: &FirstContent) {
+    pub(super) fn add_first_content(&self, content: &FirstContent) {
         if self.status().origin != Origin::Created {
             return;
         }
@@ -211,7 +237,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             content.fill(state);
             Ok(())
         });
-        self.warnings.queue(edited.err());
+        if let Err(error) = edited {
+            self.warnings.queue(error);
+        }
+        // The first content must not be undoable.
         self.act(Session::clear_history);
     }
 
@@ -222,144 +251,181 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Lets the page's user act on the session, and carries out what follows.
     fn act<R>(&self, act: impl FnOnce(&mut Session<V, M>) -> R) -> R {
         let result = self.engine.borrow_mut().act(clock::now(), act);
-        self.work();
+        self.drive();
         result
     }
 
+    /// Queues an input from the browser, and runs the session.
     fn feed(&self, incoming: Incoming) {
         self.queue.borrow_mut().push(Queued::Incoming(incoming));
-        self.work();
+        self.drive();
     }
 
-    fn hear(&self, news: News) {
-        match news {
-            News::Answer(store, response) => {
+    fn handle_store_event(&self, event: StoreEvent) {
+        match event {
+            StoreEvent::Response(store, response) => {
                 self.act(|session| {
                     session.set_wall_clock(clock::now(), clock::wall_millis());
                     session.handle_response(clock::now(), store, response);
                 });
                 // The first rendering does not wait for a frame.
-                if self.shown_status.borrow().as_ref().is_none_or(|it| it.is_loading) {
+                if self.shown_status.borrow().as_ref().is_none_or(|shown| shown.is_loading) {
                     self.show_status();
                 }
             }
-            News::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
-            News::Forgotten => {
+            StoreEvent::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
+            StoreEvent::Forgotten => {
                 self.key.disown();
+                // Drop the storage first, so that ending the session saves nothing.
                 self.storage.take();
                 self.end(Ending::Left);
                 saves::forget(self.stored_as);
             }
-            News::Failure(error) => self.warnings.report(error),
+            StoreEvent::Failure(error) => self.warnings.report(error),
         }
     }
 
     /// Handles inputs and carries out commands until there are none left. A command can cause an input at once. That
     /// input waits in the queue for the call that is already running.
-    fn work(&self) {
-        let (false, Ok(mut engine)) = (self.is_editing.get(), self.engine.try_borrow_mut()) else {
+    fn drive(&self) {
+        if self.is_editing.get() {
+            // The session has lent out its state. It is driven again when the edit ends.
+            return;
+        }
+        let Ok(mut engine) = self.engine.try_borrow_mut() else {
+            // This is a re-entrant call, so the inputs stay queued.
             return;
         };
+
         loop {
             while let Some(task) = engine.poll_task(clock::now()) {
                 self.carry_out(task);
             }
             let Some(Queued::Incoming(incoming)) = self.queue.borrow_mut().pop() else { break };
-            if matches!(incoming, Incoming::Input(Input::Tick)) {
-                self.alarm.borrow_mut().rang();
-            }
-            self.platform.borrow_mut().before_input(&incoming);
-            let now = clock::now();
-            engine.session_mut().set_wall_clock(now, clock::wall_millis());
-            engine.handle_input(now, incoming);
-            let has_server = engine.session().room().has_server() && !engine.is_server_silent();
-            if !self.has_server.replace(has_server) && has_server {
-                // A dead spot ends without an `online` event.
-                self.with_adapter(|adapter| adapter.doubt_request());
-                engine.act(now, |session| session.look_at(now, Store::Server));
-            }
+            self.handle_input(&mut engine, incoming);
         }
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
+
         let session = engine.session_mut();
         while let Some(request) = session.poll_request() {
             self.with_adapter(|adapter| adapter.run(request));
         }
-        self.warnings.queue(core::iter::from_fn(|| session.poll_error()));
-        self.warnings.queue_recoveries(core::iter::from_fn(|| session.poll_recovery()));
+        while let Some(error) = session.poll_error() {
+            self.warnings.queue(error);
+        }
+        while let Some(error) = session.poll_recovery() {
+            self.warnings.queue_recovery(error);
+        }
         let messages: Vec<_> = core::iter::from_fn(|| session.poll_message()).collect();
+
+        // The receivers are the application's code, which may use the room.
         drop(engine);
-        messages.iter().for_each(|message| self.receivers.tell(message));
-        // A frame costs the browser more than an input does, and most inputs change nothing that is shown. During a
-        // stream of ephemeral messages, one comparison a frame is cheaper than one for each message.
-        if self.frame.borrow().is_none() && (!messages.is_empty() || self.has_news()) {
-            let draw = task(&self.this, Self::draw);
-            let timeout = Timeout::new(HIDDEN_FRAME_MS, draw.clone());
-            self.frame.replace(Some((timeout, request_animation_frame(move |_| draw()))));
+        for message in &messages {
+            self.receivers.notify(message);
+        }
+
+        // A frame costs the browser more than an input does, and most inputs change nothing that is shown. Ephemeral
+        // messages skip the check: they come in streams, so checking once a frame is cheaper than once a message.
+        if self.frame.borrow().is_none() && (!messages.is_empty() || self.needs_frame()) {
+            let on_frame = weak_callback(&self.this, Self::on_frame);
+            let timeout = Timeout::new(HIDDEN_FRAME_MS, on_frame.clone());
+            self.frame.replace(Some((timeout, request_animation_frame(move |_| on_frame()))));
+        }
+    }
+
+    /// Passes one input to the engine, and checks the server's store if that input has brought the server back.
+    fn handle_input(&self, engine: &mut Engine<Session<V, M>>, incoming: Incoming) {
+        if matches!(incoming, Incoming::Input(Input::Tick)) {
+            self.alarm.borrow_mut().rang();
+        }
+        self.platform.borrow_mut().before_input(&incoming);
+        let now = clock::now();
+        engine.session_mut().set_wall_clock(now, clock::wall_millis());
+        engine.handle_input(now, incoming);
+
+        // The browser fires no `online` event after a gap in reception, so watch the socket instead.
+        let has_server = engine.session().room().has_server() && !engine.is_server_silent();
+        let had_server = self.has_server.replace(has_server);
+        if has_server && !had_server {
+            self.with_adapter(|adapter| adapter.shorten_request_timeout());
+            engine.act(now, |session| session.look_at(now, Store::Server));
         }
     }
 
     /// Whether the next frame has anything to tell the components.
-    fn has_news(&self) -> bool {
+    fn needs_frame(&self) -> bool {
         self.engine.borrow().session().version() != self.shown_version.get()
             || self.warnings.are_waiting()
             || self.shown_status.borrow().as_ref() != Some(&self.status())
     }
 
+    /// Carries out a task of the engine. Saves go to this page's slot, and the other commands to the platform.
     fn carry_out(&self, task: Task<Event>) {
         match task {
             Task::Command(Command::Save(bytes)) => {
-                let saved = self.storage.borrow_mut().as_mut().map(|it| it.slot.save(&bytes));
-                self.warnings.queue(saved.and_then(Result::err));
+                let mut storage = self.storage.borrow_mut();
+                let Some(storage) = storage.as_mut() else { return };
+                if let Err(error) = storage.slot.save(&bytes) {
+                    self.warnings.queue(error);
+                }
             }
             Task::Event(Event::Refused { reason, .. }) => {
                 web::log(&format!("A message of another page was refused: {reason}"));
             }
+            // Other events are dropped, because the components follow the status instead.
             task => _ = self.platform.borrow_mut().carry_out(task),
         }
     }
 
+    /// Calls `act` if the room is kept and this page may still store it.
     fn with_adapter(&self, act: impl FnOnce(&Rc<StoreAdapter>)) {
         if let Some(Storage { adapter: Some(adapter), .. }) = &*self.storage.borrow() {
             act(adapter);
         }
     }
 
-    fn draw(&self) {
+    /// Notifies the components of all that has changed since the last frame.
+    fn on_frame(&self) {
         self.frame.take();
         let version = self.engine.borrow().session().version();
-        if self.shown_version.replace(version) != version {
-            self.watchers.tell(&());
+        let previous = self.shown_version.replace(version);
+        if previous != version {
+            self.watchers.notify(&());
         }
         self.warnings.flush();
         self.show_status();
     }
 
+    /// Notifies the provider if the status has changed.
     fn show_status(&self) {
         let status = self.status();
-        if self.shown_status.replace(Some(status.clone())).as_ref() == Some(&status) {
+        let previous = self.shown_status.replace(Some(status.clone()));
+        if previous.as_ref() == Some(&status) {
             return;
         }
         if status.connection == Connection::Ended(Ending::Replaced) {
-            // After a reload, this tab would write under the same replica as the other one.
+            // Another tab has taken this member. If this tab remembered it, both would be one replica after a reload.
             tab::forget_member(self.stored_as);
             self.storage.take();
         }
         self.on_status.emit(status.connection);
     }
 
-    /// The page is unloaded, or enters the back/forward cache.
+    /// Says goodbye when the page is unloaded or enters the back/forward cache.
     fn hide(&self) {
         self.feed(Input::Unloading.into());
         self.release();
     }
 
+    /// Closes all connections, and marks the member as free for another page.
     fn release(&self) {
         self.platform.borrow_mut().page_hides();
         self.with_adapter(|adapter| adapter.release());
     }
 
-    /// The page is restored from the back/forward cache.
-    fn come_back(&self) {
+    /// Resumes when the page is restored from the back/forward cache.
+    fn restore(&self) {
+        // Only queue the inputs: `feed` would borrow the platform, which this loop still holds.
         for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
@@ -367,18 +433,18 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         self.wake();
     }
 
-    /// The tab is visible again, or the network is back.
+    /// Checks the connections and the stores when the tab is visible again or the network is back.
     fn wake(&self) {
         self.feed(Input::Resumed.into());
-        self.with_adapter(|adapter| adapter.doubt_request());
+        self.with_adapter(|adapter| adapter.shorten_request_timeout());
         for store in [Store::Device, Store::Server] {
             self.act(|session| session.look_at(clock::now(), store));
         }
     }
 }
 
-/// A function that does nothing once the page is dropped.
-fn task<P: 'static>(page: &Weak<P>, act: fn(&P)) -> impl Fn() + Clone + 'static {
+/// Makes a callback that calls `act` on the page, and does nothing once the page is dropped.
+fn weak_callback<P: 'static>(page: &Weak<P>, act: fn(&P)) -> impl Fn() + Clone + 'static {
     let page = page.clone();
     move || {
         if let Some(page) = page.upgrade() {
@@ -387,8 +453,8 @@ fn task<P: 'static>(page: &Weak<P>, act: fn(&P)) -> impl Fn() + Clone + 'static 
     }
 }
 
-/// As [`task`], for a function with an argument.
-fn handler<P: 'static, A: 'static>(page: &Weak<P>, act: fn(&P, A)) -> Rc<dyn Fn(A)> {
+/// As [`weak_callback`], for a function with an argument.
+fn weak_handler<P: 'static, A: 'static>(page: &Weak<P>, act: fn(&P, A)) -> Rc<dyn Fn(A)> {
     let page = page.clone();
     Rc::new(move |argument| {
         if let Some(page) = page.upgrade() {

@@ -9,20 +9,23 @@ use crate::shell::storage::Memory;
 /// The key in `localStorage` of the secret from which the ids in rooms that are not kept are derived.
 const SECRET: &str = "seesaw.person";
 
-/// The person is the member that the browser keeps. A copy of its id serves while the database fails.
+/// Returns this browser's person in a room: the id of the kept member if there is one, and otherwise a derived id.
 pub(super) fn choose(room: RoomId, kept_member: Option<PlayerId>) -> PlayerId {
     if let Some(member) = kept_member {
+        // This copy keeps the person the same if the database fails at a later visit.
         Memory::Person.save(&copy_key(room), &member.to_string());
+        return member;
     }
-    let copy = || Memory::Person.load(&copy_key(room))?.parse().ok();
-    kept_member.or_else(copy).unwrap_or_else(|| derive(room))
+    let copy = Memory::Person.load(&copy_key(room)).and_then(|text| text.parse().ok());
+    copy.unwrap_or_else(|| derive(room))
 }
 
 pub(super) fn forget(room: RoomId) {
     Memory::Person.forget(&copy_key(room));
 }
 
-/// Nobody else can tell that the ids in two rooms are one person.
+/// Derives an id from the room and this browser's secret, which is generated on first use. Without the secret, nobody
+/// can tell that the ids in two rooms are one person.
 fn derive(room: RoomId) -> PlayerId {
     let secret = Memory::Person.load(SECRET).unwrap_or_else(random::token);
     Memory::Person.save(SECRET, &secret);

@@ -51,14 +51,14 @@ pub struct RoomProps {
     /// The name with which a new member enters. The default is one such as "Visitor 472".
     #[prop_or_default]
     pub member_name: AttrValue,
-    /// Takes every error that no call can return. By default they go to the console.
+    /// Receives every error that no call can return. By default they go to the console.
     #[prop_or_default]
     pub on_error: Option<Callback<Error>>,
-    /// Takes an [`Error::Storage`] or [`Error::NotKept`] of a kept room again when its cause has gone, so that you can
-    /// take the warning down. When the provider goes to another room, this takes all errors of the former room.
+    /// Receives an earlier [`Error::Storage`] or [`Error::NotKept`] of a kept room once its cause has gone, so that you
+    /// can remove the warning. When the provider goes to another room, this receives all errors of the former room.
     #[prop_or_default]
     pub on_recovery: Callback<Error>,
-    /// They appear as soon as the browser's storage is read, and do not wait for a connection.
+    /// The children appear as soon as the browser's storage is read, and do not wait for a connection.
     #[prop_or_default]
     pub children: Html,
 }
@@ -76,10 +76,8 @@ where
     T::Value: 'static,
     M: EphemeralMessage + 'static,
 {
-    use_provider::<T::Value, M>(
-        props,
-        if props.strong_key { RoomKey::strong } else { RoomKey::random },
-    )
+    let new_key = if props.strong_key { RoomKey::strong } else { RoomKey::random };
+    use_provider::<T::Value, M>(props, new_key)
 }
 
 /// The properties of a [`RoomProvider`]. They mean the same as in [`RoomProps`].
@@ -94,7 +92,7 @@ pub struct RoomProviderProps {
     /// The name with which a new member enters.
     #[prop_or_default]
     pub member_name: AttrValue,
-    /// Takes every error that no call can return.
+    /// Receives every error that no call can return.
     #[prop_or_default]
     pub on_error: Option<Callback<Error>>,
     /// The components that use the room.
@@ -119,6 +117,8 @@ where
     use_provider::<<T as Shareable>::Value, M>(&props, || new_invitation().into())
 }
 
+/// Enters the room, and wraps the children in the contexts that the hooks read. Renders nothing until the browser's
+/// storage has been read. `new_key` generates the key if a room must be created.
 #[hook]
 fn use_provider<V, M>(props: &RoomProps, new_key: fn() -> RoomKey) -> Html
 where
@@ -128,13 +128,19 @@ where
     let destination = use_destination(props, new_key);
     let page = use_page::<V, M>(props, destination);
     let Some(page) = page else { return Html::default() };
-    let Status { members, connection, kept, origin, is_loading: false } = page.shown_status()
-    else {
+    let Status { members, connection, kept, origin, is_loading } = page.shown_status();
+    if is_loading {
         return Html::default();
-    };
-    let children = provide::<Kept>(kept, provide::<Origin>(origin, props.children.clone()));
-    let children = provide::<Rc<[Member]>>(members, provide(connection, children));
-    provide(RoomHandle::<V::State>(page.clone()), provide(Mailbox::<M>(page), children))
+    }
+
+    // Each value has its own context, so that a component renders again only for what it uses.
+    let mut html = props.children.clone();
+    html = provide::<Origin>(origin, html);
+    html = provide::<Kept>(kept, html);
+    html = provide::<Connection>(connection, html);
+    html = provide::<Rc<[Member]>>(members, html);
+    html = provide(Mailbox::<M>(page.clone()), html);
+    provide(RoomHandle::<V::State>(page), html)
 }
 
 fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
@@ -146,92 +152,130 @@ fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
 fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
     let given = props.room_key;
     let application = props.application.clone();
-    let current = use_memo(given, |given| {
-        let named = given.map(Destination::of).or_else(|| Destination::of_address(new_key));
-        Cell::new(named.or_else(|| (!props.reopen).then(|| Destination::shown(new_key()))))
-    });
+    let current = use_memo(given, |_| Cell::new(initial_destination(props, new_key)));
     let destination = current.get();
     let component = use_force_update();
+
     use_effect_with((given, destination), move |_| {
         let go = Rc::new(move |next| {
             current.set(Some(next));
             component.force_update();
         });
         if destination.is_none() {
+            // Reopen the last room. The weak reference discards the result if this effect is cleaned up first.
             let go = Rc::downgrade(&go);
             web::spawn(async move {
                 let last = last_room(&application).await;
                 let Some(go) = go.upgrade() else { return };
                 // Another provider may have filled the address meanwhile.
-                let named = Destination::of_address(new_key);
-                go(named.unwrap_or_else(|| Destination::shown(last.unwrap_or_else(new_key))));
+                match Destination::from_address(new_key) {
+                    Some(named) => go(named),
+                    None => go(Destination::write_to_address(last.unwrap_or_else(new_key))),
+                }
             });
         }
-        let watched = destination.filter(|_| given.is_none());
-        let follow = Rc::clone(&go);
-        let watch = watched.map(|it| it.watch_address(move |next| follow(next)));
+
+        // A provider that is given its key leaves the address alone.
+        let watch = match destination {
+            Some(destination) if given.is_none() => {
+                let go = Rc::clone(&go);
+                Some(destination.watch_address(move |next| go(next)))
+            }
+            _ => None,
+        };
         move || drop((watch, go))
     });
     destination
 }
 
-/// The page, once it has entered its room. It leaves with the component, or when the plan changes.
+/// Chooses the room of the given key, that of the address, or a new room, in this order. Returns `None` if the last
+/// room must be looked up instead of creating one.
+fn initial_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
+    if let Some(key) = props.room_key {
+        return Some(Destination::from_key(key));
+    }
+    if let Some(destination) = Destination::from_address(new_key) {
+        return Some(destination);
+    }
+    if props.reopen {
+        return None;
+    }
+    Some(Destination::write_to_address(new_key()))
+}
+
+/// Starts a page in the room, and returns it once it has entered. The page leaves when the component is removed, and
+/// is replaced when its [`Plan`] changes.
 #[hook]
-fn use_page<V, M>(props: &RoomProps, to: Option<Destination>) -> Option<Rc<Page<V, M>>>
+fn use_page<V, M>(props: &RoomProps, destination: Option<Destination>) -> Option<Rc<Page<V, M>>>
 where
     V: Value + 'static,
     M: EphemeralMessage + 'static,
 {
     let component = use_force_update();
+    // The page outlives this rendering, and finds the latest callbacks in these cells.
     let on_error = use_mut_ref(|| None::<Callback<Error>>);
     on_error.replace(props.on_error.clone());
     let on_recovery = use_mut_ref(Callback::noop);
     on_recovery.replace(props.on_recovery.clone());
-    let replacements = use_memo(to, |_| RefCell::new(0));
-    let plan = to.map(|to| Plan {
+
+    let replacements = use_memo(destination, |_| RefCell::new(0));
+    let plan = destination.map(|destination| Plan {
         application: props.application.to_string(),
-        key: to.key,
-        is_kept: props.keep && !to.is_damaged,
+        key: destination.key,
+        is_kept: props.keep && !destination.is_damaged,
         version: props.version,
         replacements: *replacements.borrow(),
     });
+    // A new plan drops the old guard, whose page then leaves its room.
     let guard = use_memo(plan.clone(), |_| RefCell::new(None::<PageGuard<V, M>>));
     let slot = Rc::downgrade(&guard);
     let name = props.member_name.clone();
     let first_content = props.first_content.clone();
+
     use_effect_with(plan, move |plan| {
-        let Some((plan, to)) = plan.clone().zip(to) else { return };
+        let Some(plan) = plan.clone() else { return };
+        let Some(destination) = destination else { return };
         let is_kept = plan.is_kept;
         let on_status = Callback::from(move |connection| {
-            // The state is on the device, so the tab enters again as a member of its own.
+            // Another tab has taken this member. The state is on the device, so change the plan to enter again as a
+            // separate member.
             if is_kept && connection == Connection::Ended(Ending::Replaced) {
                 *replacements.borrow_mut() += 1;
             }
             component.force_update();
         });
         let on_error = Callback::from(move |error: Error| {
+            // End the borrow before the call, which may render this component again.
             let on_error = on_error.borrow().clone();
-            on_error.map_or_else(|| web::log(&format!("Room: {error}")), |it| it.emit(error));
+            match on_error {
+                Some(on_error) => on_error.emit(error),
+                None => web::log(&format!("Room: {error}")),
+            }
         });
         let on_recovery = Callback::from(move |error| {
             let on_recovery = on_recovery.borrow().clone();
             on_recovery.emit(error);
         });
+
         web::spawn(async move {
             let entry = tab::enter(&plan, &name).await;
-            let Some(slot) = slot.upgrade() else { return };
+            let Some(slot) = slot.upgrade() else {
+                // The component was removed or the plan has changed meanwhile.
+                return;
+            };
             let callbacks = Callbacks { on_status: on_status.clone(), on_error, on_recovery };
             let guard = PageGuard::start(&plan, entry, callbacks);
-            if to.is_damaged {
+            if destination.is_damaged {
                 guard.page.end(Ending::Uninvited);
             } else if let Some(content) = &first_content {
-                guard.page.furnish(content);
+                guard.page.add_first_content(content);
             }
             let connection = guard.page.status().connection;
             slot.replace(Some(guard));
             on_status.emit(connection);
         });
     });
+
     let guard = guard.borrow();
     guard.as_ref().map(|guard| Rc::clone(&guard.page))
 }

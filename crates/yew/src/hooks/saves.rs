@@ -1,7 +1,7 @@
 //! The saved sessions of one room in this tab.
 //!
 //! A page never saves over a session that it can't read, because the deployment may be rolled back. So the tab has a
-//! row of slots. A page takes over every slot that it can read, and writes to the first of them or else to a new one.
+//! list of slots. A page merges every slot that it can read, and writes to the first of them or else to a new one.
 
 use protocol::id::RoomId;
 use room::shared::Error;
@@ -22,13 +22,16 @@ pub(super) struct Slot {
 pub(super) struct Earlier {
     /// The session in this page's slot.
     pub(super) own: Option<Vec<u8>>,
+    /// The sessions in all other slots, readable or not.
     pub(super) others: Vec<Vec<u8>>,
 }
 
 impl Slot {
+    /// Chooses the first slot whose session `is_readable`, or else a new slot. Also returns the contents of all slots.
     pub(super) fn choose(room: RoomId, is_readable: &dyn Fn(&[u8]) -> bool) -> (Self, Earlier) {
         let first = identity::saved_key(room);
         let key = |index| if index == 0 { first.clone() } else { format!("{first}.{index}") };
+
         let mut earlier = Earlier::default();
         let mut chosen = None;
         let mut index = 0;
@@ -42,7 +45,10 @@ impl Slot {
             }
             index += 1;
         }
-        (Self { room, key: key(chosen.unwrap_or(index)), is_failing: false }, earlier)
+
+        // `index` is now that of the first unused slot.
+        let slot = Self { room, key: key(chosen.unwrap_or(index)), is_failing: false };
+        (slot, earlier)
     }
 
     /// Saves a session. If the browser refuses it, the session from before stays.
@@ -61,12 +67,16 @@ impl Slot {
     }
 }
 
-/// Removes all slots.
+/// Removes all slots, and the tab's identity in the room.
 pub(super) fn forget(room: RoomId) {
     let first = identity::saved_key(room);
-    let further = (1..).map(|index| format!("{first}.{index}"));
-    further
-        .take_while(|key| Memory::Tab.load(key).is_some())
-        .for_each(|it| Memory::Tab.forget(&it));
+    for index in 1.. {
+        let key = format!("{first}.{index}");
+        if Memory::Tab.load(&key).is_none() {
+            break;
+        }
+        Memory::Tab.forget(&key);
+    }
+    // This includes the first slot.
     identity::forget(room);
 }

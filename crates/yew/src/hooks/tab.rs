@@ -1,7 +1,7 @@
 //! Chooses the member as which this tab enters a room: the one from before, or a new one.
 //!
-//! A tab remembers its member over a reload. In a kept room the browser remembers one, which the first open tab is.
-//! A further tab is a member of its own with the same name, because a room has each member only once.
+//! A tab remembers its member across a reload. In a kept room the browser also stores one member, which the first
+//! open tab takes. Each additional tab is a separate member with the same name, because a member can connect only once.
 
 use js_sys::{Function, Promise};
 use protocol::delta::{Colour, Profile};
@@ -49,7 +49,8 @@ pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
     let Plan { application, key, is_kept, replacements, .. } = plan;
     let opening = key.claim(application);
     let stored_as = key.stored_as(application);
-    let name = clean(name);
+    let name = name_or_default(name);
+
     let mut record = None;
     let mut is_kept_member = false;
     if *is_kept {
@@ -57,28 +58,33 @@ pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
             Some(token) => is_in_another_tab(&token).await,
             None => false,
         };
+        // A tab that has lost the kept member to another tab does not take it back.
         let is_free = !is_taken && *replacements == 0;
         // The page reports the failure when it first reads the device.
         record = kept::enter(application, *key, &name, opening, is_free).await.ok();
         is_kept_member = is_free && record.is_some();
     }
+
     let (member, keys) = match &record {
         Some(record) if is_kept_member => kept_member(record),
-        Some(record) => tabs_member(stored_as, Opening::Join, record.name.clone()).await,
-        None => tabs_member(stored_as, opening, name).await,
+        Some(record) => member_of_tab(stored_as, Opening::Join, record.name.clone()).await,
+        None => member_of_tab(stored_as, opening, name).await,
     };
     let config = member.config(key.invitation(application), stored_as, keys.public());
-    let kept_keys = record.as_ref().map(|it| KeyPair::with_private_key(&it.private_key));
+
+    // All tabs are the same person as the kept member, whichever member they entered as.
+    let kept_keys = record.as_ref().map(|record| KeyPair::with_private_key(&record.private_key));
     let kept_id = kept_keys.map(|keys| PlayerId::of(config.invitation.game, keys.public()));
     let person = person::choose(stored_as, kept_id);
     Entry { config, keys, stored_as, record, is_kept_member, person }
 }
 
-/// The tab is a new member at its next load. What it has saved stays, and is merged then.
+/// Makes the tab a new member at its next load. Its saved session stays, and is merged then.
 pub(super) fn forget_member(stored_as: RoomId) {
     Memory::Tab.forget(&identity::identity_key(stored_as));
 }
 
+/// The identity and keys of the member that the browser keeps. Only the creator's first page load creates the room.
 fn kept_member(record: &Record) -> (Identity, KeyPair) {
     let is_creating = record.is_creator && record.incarnation == 0;
     let member = Identity {
@@ -90,10 +96,13 @@ fn kept_member(record: &Record) -> (Identity, KeyPair) {
     (member, KeyPair::with_private_key(&record.private_key))
 }
 
-async fn tabs_member(stored_as: RoomId, opening: Opening, name: Name) -> (Identity, KeyPair) {
+/// The identity and keys of a member that belongs to this tab alone: the one from before a reload, or else a new one.
+async fn member_of_tab(stored_as: RoomId, opening: Opening, name: Name) -> (Identity, KeyPair) {
     let fresh = || Identity::fresh(opening, Profile::new(name, Colour::default()));
     let member = returning_member(stored_as).await.unwrap_or_else(fresh);
     member.save(stored_as);
+
+    // If the stored key pair can't be opened, use one that lasts only for this page load.
     let for_this_page = || KeyPair::with_private_key(&random::secret().0);
     let keys = KeyPair::open(&member.token).await.unwrap_or_else(for_this_page);
     (member, keys)
@@ -108,7 +117,9 @@ async fn returning_member(stored_as: RoomId) -> Option<Identity> {
     member.next_incarnation()
 }
 
+/// Asks the other tabs whether one of them is the member with this token. Waits at most [`ANSWER_MS`].
 async fn is_in_another_tab(token: &str) -> bool {
+    // Dropping the probe would withdraw the question, so it must outlive the closure.
     let mut probe = None;
     let answer = Promise::new(&mut |resolve: Function, _| {
         probe = Some(Probe::ask(token, ANSWER_MS, move |holder| {
@@ -119,8 +130,8 @@ async fn is_in_another_tab(token: &str) -> bool {
     JsFuture::from(answer).await.is_ok_and(|answer| answer.is_truthy())
 }
 
-/// A name in which nothing is visible gives way to one such as "Visitor 472".
-fn clean(name: &str) -> Name {
+/// Cleans up `name`. If nothing in it is visible, returns a name such as "Visitor 472".
+fn name_or_default(name: &str) -> Name {
     let made_up = || Name::clean(&format!("Visitor {}", 100 + random::bits() % 900));
     Name::clean(name).or_else(|_| made_up()).expect("letters are a name")
 }

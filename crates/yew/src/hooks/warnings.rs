@@ -6,12 +6,17 @@ use room::shared::Error;
 use yew::Callback;
 
 pub(super) struct Warnings {
-    /// What the next frame tells: errors, each with whether it is over.
-    waiting: RefCell<Vec<(Error, bool)>>,
+    /// What the next frame reports, in order.
+    waiting: RefCell<Vec<Notice>>,
     /// The errors that the application may be showing.
     shown: RefCell<Vec<Error>>,
     on_error: Callback<Error>,
     on_recovery: Callback<Error>,
+}
+
+enum Notice {
+    Error(Error),
+    Recovery(Error),
 }
 
 impl Warnings {
@@ -19,14 +24,17 @@ impl Warnings {
         Self { waiting: RefCell::default(), shown: RefCell::default(), on_error, on_recovery }
     }
 
-    pub(super) fn queue(&self, errors: impl IntoIterator<Item = Error>) {
-        self.waiting.borrow_mut().extend(errors.into_iter().map(|error| (error, false)));
+    /// Queues an error for the next [`flush`](Self::flush).
+    pub(super) fn queue(&self, error: Error) {
+        self.waiting.borrow_mut().push(Notice::Error(error));
     }
 
-    pub(super) fn queue_recoveries(&self, errors: impl IntoIterator<Item = Error>) {
-        self.waiting.borrow_mut().extend(errors.into_iter().map(|error| (error, true)));
+    /// Queues the notice that the cause of an earlier error has gone.
+    pub(super) fn queue_recovery(&self, error: Error) {
+        self.waiting.borrow_mut().push(Notice::Recovery(error));
     }
 
+    /// Passes an error to the application at once, and remembers it so that it can be withdrawn.
     pub(super) fn report(&self, error: Error) {
         if !self.shown.borrow().contains(&error) {
             self.shown.borrow_mut().push(error);
@@ -38,19 +46,23 @@ impl Warnings {
         !self.waiting.borrow().is_empty()
     }
 
+    /// Passes all queued errors and recoveries to the application.
     pub(super) fn flush(&self) {
-        for (error, is_over) in self.waiting.take() {
-            if is_over {
-                self.shown.borrow_mut().retain(|it| *it != error);
-                self.on_recovery.emit(error);
-            } else {
-                self.report(error);
+        for notice in self.waiting.take() {
+            match notice {
+                Notice::Error(error) => self.report(error),
+                Notice::Recovery(error) => {
+                    self.shown.borrow_mut().retain(|shown| *shown != error);
+                    self.on_recovery.emit(error);
+                }
             }
         }
     }
 
-    /// The page has left its room.
+    /// Reports a recovery from each error that may still be shown. Call this when the page leaves its room.
     pub(super) fn withdraw_all(&self) {
-        self.shown.take().into_iter().for_each(|error| self.on_recovery.emit(error));
+        for error in self.shown.take() {
+            self.on_recovery.emit(error);
+        }
     }
 }

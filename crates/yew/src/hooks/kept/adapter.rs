@@ -16,14 +16,16 @@ use crate::shell::storage::Memory;
 use crate::shell::tab_channel::TabChannel;
 use crate::shell::{clock, web};
 
-/// What one tab tells the others about a room. The second message ends with its time, in milliseconds since 1970.
+/// The message by which a tab tells the others that it has stored a piece.
 const WRITTEN: &str = "written";
+
+/// The prefix of the message that the room is forgotten. The time follows, in milliseconds since 1970.
 const FORGOTTEN: &str = "forgotten ";
 
-/// What concerns the page of a [`StoreAdapter`].
-pub(in crate::hooks) enum News {
-    /// The answer to a request, or its absence.
-    Answer(Store, Option<Response>),
+/// What a [`StoreAdapter`] reports to its page.
+pub(in crate::hooks) enum StoreEvent {
+    /// The response to a request, or `None` if the request has failed.
+    Response(Store, Option<Response>),
     /// Another tab has written to the device.
     Written,
     /// The application has forgotten the room.
@@ -36,17 +38,18 @@ pub(in crate::hooks) struct StoreAdapter {
     room: RoomId,
     /// `None` if the device has failed when the page entered.
     record: RefCell<Option<Record>>,
-    /// The token of the record's member, if the page is that member and not a further tab.
+    /// The token of the record's member, if the page is that member and not an additional tab.
     token: Option<String>,
     device: Cell<Device>,
     writes: Cell<Writes>,
+    /// The room's access token for the server. `None` if the key is too short for the server to keep the room.
     access: Option<[u8; 32]>,
     /// `None` before the first request to the server, and during each.
     cache: Cell<Option<Cache>>,
     /// The request to the server that is under way.
     exchange: RefCell<Weak<Exchange>>,
     tabs: Option<TabChannel>,
-    tell: Rc<dyn Fn(News)>,
+    on_event: Rc<dyn Fn(StoreEvent)>,
 }
 
 /// How the last request to the device has ended.
@@ -66,50 +69,58 @@ enum Writes {
 }
 
 impl StoreAdapter {
+    /// `is_member` says whether the page is the member in `record`. If so, that member is marked as in use.
     pub(in crate::hooks) fn new(
         room: RoomId,
-        (record, is_member): (Option<Record>, bool),
+        record: Option<Record>,
+        is_member: bool,
         access: Option<[u8; 32]>,
-        tell: Rc<dyn Fn(News)>,
+        on_event: Rc<dyn Fn(StoreEvent)>,
     ) -> Rc<Self> {
         let adapter = Rc::new_cyclic(|this: &Weak<Self>| {
             let this = this.clone();
-            let tabs = TabChannel::open(&channel(room), move |_, message| {
-                this.upgrade().inspect(|this| this.hear(&message));
+            let tabs = TabChannel::open(&channel_name(room), move |_, message| {
+                if let Some(this) = this.upgrade() {
+                    this.handle_tab_message(&message);
+                }
             });
-            let token = record.as_ref().filter(|_| is_member).map(|it| it.token.clone());
-            let device = Device::Untried.into();
-            let writes = Writes::Allowed { last_ms: 0 }.into();
+            let token = match &record {
+                Some(record) if is_member => Some(record.token.clone()),
+                _ => None,
+            };
             Self {
                 room,
-                record: record.into(),
+                record: RefCell::new(record),
                 token,
-                device,
-                writes,
+                device: Cell::new(Device::Untried),
+                writes: Cell::new(Writes::Allowed { last_ms: 0 }),
                 access,
                 cache: Cell::default(),
                 exchange: RefCell::default(),
                 tabs,
-                tell,
+                on_event,
             }
         });
         adapter.hold();
         adapter
     }
 
-    fn hear(&self, message: &str) {
+    /// Handles a [`WRITTEN`] or [`FORGOTTEN`] message.
+    fn handle_tab_message(&self, message: &str) {
         let Some(Ok(forgotten_ms)) = message.strip_prefix(FORGOTTEN).map(str::parse) else {
-            return (self.tell)(News::Written);
+            (self.on_event)(StoreEvent::Written);
+            return;
         };
-        (self.tell)(News::Forgotten);
-        // What this page has written while the message was on its way may have come after the deletion.
+        (self.on_event)(StoreEvent::Forgotten);
+
+        // A write that began while the message was in flight may have landed after the deletion, so delete again.
         let writes = self.writes.replace(Writes::Forbidden);
         if matches!(writes, Writes::Allowed { last_ms } if last_ms >= forgotten_ms) {
             let room = self.room;
-            let tell = Rc::clone(&self.tell);
+            let on_event = Rc::clone(&self.on_event);
             web::spawn(async move {
                 if database::forget(room).await.is_err() {
-                    tell(News::Failure(Error::Storage));
+                    on_event(StoreEvent::Failure(Error::Storage));
                 }
             });
         }
@@ -117,26 +128,29 @@ impl StoreAdapter {
 
     /// Notes that a write to the device begins. Returns `false` if the room is forgotten, and must not be written.
     fn begin_write(&self) -> bool {
-        let is_allowed = self.writes.get() != Writes::Forbidden;
-        if is_allowed {
-            self.writes.set(Writes::Allowed { last_ms: clock::wall_millis() });
+        if self.writes.get() == Writes::Forbidden {
+            return false;
         }
-        is_allowed
+        self.writes.set(Writes::Allowed { last_ms: clock::wall_millis() });
+        true
     }
 
-    /// Lets a tab that opens know that it should ask whether the member is taken.
+    /// Marks the kept member as in use, if this page is that member. A new tab that finds the mark asks the other tabs
+    /// before it takes the member.
     pub(in crate::hooks) fn hold(&self) {
         if let Some(token) = &self.token {
-            Memory::Person.save(&mark(self.room), token);
+            Memory::Person.save(&in_use_key(self.room), token);
         }
     }
 
+    /// Removes the mark that [`hold`](Self::hold) has set.
     pub(in crate::hooks) fn release(&self) {
         if self.token.is_some() {
-            Memory::Person.forget(&mark(self.room));
+            Memory::Person.forget(&in_use_key(self.room));
         }
     }
 
+    /// Starts a request. If the session awaits it, the outcome is reported as a [`StoreEvent::Response`].
     pub(in crate::hooks) fn run(
         self: &Rc<Self>,
         StoreRequest { store, request, is_awaited }: StoreRequest,
@@ -145,27 +159,34 @@ impl StoreAdapter {
         match (store, self.access) {
             (Store::Server, Some(access)) if is_awaited => web::spawn(async move {
                 let response = this.exchange_with_server(request, &access).await;
-                (this.tell)(News::Answer(store, response));
+                (this.on_event)(StoreEvent::Response(store, response));
             }),
             (Store::Server, access) => {
-                if let Some(Ok(exchange)) = access.map(|it| Exchange::start(&request, &it)) {
-                    web::spawn(async move { drop(exchange.answer().await) });
+                if let Some(access) = access
+                    && let Ok(exchange) = Exchange::start(&request, &access)
+                {
+                    web::spawn(async move { drop(exchange.response().await) });
                 }
             }
             (Store::Device, _) if is_awaited => web::spawn(async move {
                 let response = this.exchange_with_device(&request).await;
-                (this.tell)(News::Answer(store, response));
+                (this.on_event)(StoreEvent::Response(store, response));
             }),
             // If this fails, the tab's saved session still has the change.
             (Store::Device, _) => _ = database::write_at_once((self.room, store), &request),
         }
     }
 
-    /// The network is back, and may have lost the request that is under way.
-    pub(in crate::hooks) fn doubt_request(&self) {
-        self.exchange.borrow().upgrade().inspect(|exchange| exchange.doubt());
+    /// Shortens the timeout of the pending request to the server. Call this when the network is back, because the
+    /// outage may have lost the request.
+    pub(in crate::hooks) fn shorten_request_timeout(&self) {
+        if let Some(exchange) = self.exchange.borrow().upgrade() {
+            exchange.shorten_timeout();
+        }
     }
 
+    /// Sends a request to the server, without downloading the cached pieces again. Returns `None` if the server can't
+    /// be reached.
     async fn exchange_with_server(
         &self,
         mut request: Request,
@@ -176,11 +197,13 @@ impl StoreAdapter {
             None => Cache::load(self.room).await,
         };
         cache.add_known(&mut request);
+
         let mut response = None;
         if let Ok(exchange) = Exchange::start(&request, access).map(Rc::new) {
             self.exchange.replace(Rc::downgrade(&exchange));
-            response = exchange.answer().await;
+            response = exchange.response().await;
         }
+
         if let Some(response) = &mut response {
             if self.begin_write() {
                 cache.store(&request, response);
@@ -191,43 +214,57 @@ impl StoreAdapter {
         response
     }
 
+    /// Runs a request against the browser's database. Returns `None` if the database fails, or if the request would
+    /// add a piece to a forgotten room.
     async fn exchange_with_device(self: &Rc<Self>, request: &Request) -> Option<Response> {
-        if request.add.is_some() && !self.begin_write() {
+        let is_write = request.add.is_some();
+        if is_write && !self.begin_write() {
             return None;
         }
-        let response = database::exchange((self.room, Store::Device), request).await.ok();
-        let before =
-            self.device.replace(if response.is_some() { Device::Working } else { Device::Failing });
-        let response = response?;
-        // The session reports only a failure of the pieces, and these could be read.
+        let Ok(response) = database::exchange((self.room, Store::Device), request).await else {
+            self.device.set(Device::Failing);
+            return None;
+        };
+        let before = self.device.replace(Device::Working);
+
+        // If only the record was unreadable, the session sees no failure. So report that here, once.
         if before == Device::Untried && self.record.borrow().is_none() {
-            (self.tell)(News::Failure(Error::Storage));
+            (self.on_event)(StoreEvent::Failure(Error::Storage));
         }
-        if let Some((tabs, _)) = self.tabs.as_ref().zip(request.add.as_ref()) {
+        if is_write && let Some(tabs) = &self.tabs {
             tabs.send(WRITTEN);
         }
-        // A store that was cleared is written from its first piece again.
-        let is_first_piece = request.add.is_some() && request.known.len() == response.gone.len();
+
+        // After a failure, or when all known pieces are gone, the browser may have cleared the record too.
+        let is_first_piece = is_write && request.known.len() == response.gone.len();
         if before == Device::Failing || is_first_piece {
             self.store_record(None);
         }
         Some(response)
     }
 
-    /// Stores the record again: with a new name, or because the browser may have cleared it.
+    /// Restores the record if the browser has cleared it. With a `name`, also renames the record's member.
     pub(in crate::hooks) fn store_record(self: &Rc<Self>, name: Option<Name>) {
         let mut record = self.record.borrow_mut();
         let Some(record) = record.as_mut() else { return };
-        record.name = name.clone().unwrap_or_else(|| record.name.clone());
+        if let Some(name) = &name {
+            record.name = name.clone();
+        }
+
         let this = Rc::clone(self);
         let own = record.clone();
         web::spawn(async move {
             let mut update = |stored: Option<Record>| match stored {
-                Some(stored) => Some(Record { name: name.clone()?, ..stored }),
-                None => this.begin_write().then(|| own.clone()),
+                // Change only the name, because another tab may have updated the other fields.
+                Some(stored) => name.clone().map(|name| Record { name, ..stored }),
+                None => {
+                    let may_write = this.begin_write();
+                    if may_write { Some(own.clone()) } else { None }
+                }
             };
-            if database::update_record(this.room, &mut update).await.is_err() && name.is_some() {
-                (this.tell)(News::Failure(Error::Storage));
+            let updated = database::update_record(this.room, &mut update).await;
+            if updated.is_err() && name.is_some() {
+                (this.on_event)(StoreEvent::Failure(Error::Storage));
             }
         });
     }
@@ -235,22 +272,22 @@ impl StoreAdapter {
 
 /// The token of the room's member, if a tab may be that member now.
 pub(in crate::hooks) fn token_in_use(room: RoomId) -> Option<String> {
-    Memory::Person.load(&mark(room))
+    Memory::Person.load(&in_use_key(room))
 }
 
 /// Tells the adapters of a room in all tabs that the application forgets the room.
-pub(super) fn dismiss_all(room: RoomId) {
-    if let Some(tabs) = TabChannel::open(&channel(room), |_, _| ()) {
+pub(super) fn broadcast_forgotten(room: RoomId) {
+    if let Some(tabs) = TabChannel::open(&channel_name(room), |_, _| ()) {
         tabs.send(&format!("{FORGOTTEN}{}", clock::wall_millis()));
     }
-    Memory::Person.forget(&mark(room));
+    Memory::Person.forget(&in_use_key(room));
 }
 
-fn channel(room: RoomId) -> String {
+fn channel_name(room: RoomId) -> String {
     format!("seesaw.kept.{room}")
 }
 
-/// The key in `localStorage` that has the member's token while a tab is that member, and after such a tab has crashed.
-fn mark(room: RoomId) -> String {
+/// The key in `localStorage` that holds the member's token while a tab is that member. A crash leaves it behind.
+fn in_use_key(room: RoomId) -> String {
     format!("seesaw.{room}.member")
 }

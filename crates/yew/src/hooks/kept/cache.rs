@@ -1,7 +1,7 @@
 //! Copies of the server's pieces on the device, so that a page downloads only the pieces that are new.
 //!
-//! The session does not know of them. It gets the copies as a part of the server's first answer, once the server has
-//! confirmed that it still has those pieces. So a cache that fails or is out of date costs only a download.
+//! The cache is invisible to the session. The cached pieces are added to the server's first response, if the server
+//! confirms that it still has them. So a cache that fails or is out of date costs only a download.
 
 use core::mem::take;
 
@@ -12,42 +12,48 @@ use room::shared::Store;
 use super::database;
 
 /// A smaller piece, such as that of one tick, is not worth a transaction. A room has about 32 of them at most.
-const LEAST_BYTES: usize = 160;
+const MIN_PIECE_BYTES: usize = 160;
 
 pub(super) struct Cache {
     room: RoomId,
     /// The copies that the session has not got yet.
     unconfirmed: Vec<Piece>,
+    /// The ids of all cached pieces.
     stored: Vec<PieceId>,
 }
 
 impl Cache {
+    /// Reads a room's cached pieces. If the database fails, the cache is empty.
     pub(super) async fn load(room: RoomId) -> Self {
         let read = database::exchange((room, Store::Server), &Request::default()).await;
-        let mut unconfirmed = read.map_or_else(|_| Vec::new(), |it| it.pieces);
+        let mut unconfirmed = read.map_or_else(|_| Vec::new(), |response| response.pieces);
         unconfirmed.truncate(PIECES);
-        Self { room, stored: unconfirmed.iter().map(|it| it.id).collect(), unconfirmed }
+        Self { room, stored: unconfirmed.iter().map(|piece| piece.id).collect(), unconfirmed }
     }
 
-    /// Until its first answer, the session itself knows no piece.
+    /// Lists the cached pieces as known, so that the server omits them. The session itself knows no piece before its
+    /// first response.
     pub(super) fn add_known(&self, request: &mut Request) {
-        request.known.extend(self.unconfirmed.iter().map(|it| it.id));
+        request.known.extend(self.unconfirmed.iter().map(|piece| piece.id));
     }
 
-    /// Makes the copies follow an exchange.
+    /// Updates the cache after an exchange: removes the pieces that the server no longer has, and adds the new ones.
     pub(super) fn store(&mut self, request: &Request, response: &Response) {
-        let is_done = response.refusal.is_none();
+        let is_accepted = response.refusal.is_none();
         let is_gone =
-            |id: &mut _| response.gone.contains(id) || is_done && request.delete.contains(id);
+            |id: &mut _| response.gone.contains(id) || (is_accepted && request.delete.contains(id));
         let mut delete: Vec<_> = self.stored.extract_if(.., is_gone).collect();
         let write = |add, delete| {
             let request = Request { add, delete, ..Request::default() };
-            // The device's own pieces report a storage that fails.
+            // If the storage fails, the requests for the device's own pieces report that.
             let _ = database::write_at_once((self.room, Store::Server), &request);
         };
-        for piece in response.pieces.iter().chain(request.add.iter().filter(|_| is_done)) {
-            if piece.bytes.len() >= LEAST_BYTES && self.stored.len() < PIECES {
+
+        let uploaded = if is_accepted { request.add.as_ref() } else { None };
+        for piece in response.pieces.iter().chain(uploaded) {
+            if piece.bytes.len() >= MIN_PIECE_BYTES && self.stored.len() < PIECES {
                 self.stored.push(piece.id);
+                // The deletions share the transaction of the first write.
                 write(Some(piece.clone()), take(&mut delete));
             }
         }
@@ -56,11 +62,11 @@ impl Cache {
         }
     }
 
-    /// Adds the pieces that the server has left out because of [`add_known`](Self::add_known).
+    /// Adds the pieces that the server has omitted because of [`add_known`](Self::add_known).
     pub(super) fn complete(&mut self, response: &mut Response) {
         if response.refusal.is_none() {
             let copies = take(&mut self.unconfirmed).into_iter();
-            response.pieces.extend(copies.filter(|it| !response.gone.contains(&it.id)));
+            response.pieces.extend(copies.filter(|piece| !response.gone.contains(&piece.id)));
         }
     }
 }

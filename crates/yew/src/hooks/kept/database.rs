@@ -29,12 +29,12 @@ const NAME: &str = "seesaw rooms";
 const ROOMS: &str = "rooms";
 const PIECES: &str = "pieces";
 
-/// Some browsers never answer a request to open a database, such as Safari 14. And a transaction does not begin while a
-/// suspended tab is in the middle of another one.
-const PATIENCE_MS: u32 = 4_000;
+/// How long to wait for the database. Some browsers, such as Safari 14, never answer a request to open one. And a
+/// transaction does not begin while a suspended tab is in the middle of another one.
+const TIMEOUT_MS: u32 = 4_000;
 
 thread_local! {
-    /// It stays open, because a page that is being unloaded can't wait for a new connection.
+    /// The connection stays open, because a page that is being unloaded can't wait for a new connection.
     static CONNECTION: RefCell<Option<Rc<Database>>> = const { RefCell::new(None) };
     /// Whether a request is overdue. No transaction is begun until it is answered, so nothing piles up behind it.
     static IS_BLOCKED: Cell<bool> = const { Cell::new(false) };
@@ -43,7 +43,7 @@ thread_local! {
 /// Where pieces are: a room, and whether they are those of the device or the copies of those of the server.
 type Location = (RoomId, Store);
 
-/// The browser has refused, or has something else than what this file stores.
+/// The browser has refused a request or timed out, or the database holds data of an unexpected form.
 pub(super) struct Failure;
 
 impl From<idb::Error> for Failure {
@@ -58,15 +58,16 @@ impl From<Failure> for room::shared::Error {
     }
 }
 
-/// Replaces a room's record by what `update` makes of it, unless that is `None`. No other tab comes in between.
+/// Atomically replaces a room's record by the result of `update`. If that result is `None`, nothing is written.
 pub(super) async fn update_record(
     room: RoomId,
     update: &mut dyn FnMut(Option<Record>) -> Option<Record>,
 ) -> Result<(), Failure> {
     let (transaction, rooms) = begin(ROOMS).await?;
     let key = JsValue::from(room.to_string());
-    let stored = in_time(rooms.get(key.clone())?).await?;
-    if let Some(record) = update(stored.map(|it| record(&it)).transpose()?) {
+    let stored = await_request(rooms.get(key.clone())?).await?;
+    let stored = stored.map(|value| decode_record(&value)).transpose()?;
+    if let Some(record) = update(stored) {
         rooms.put(&Uint8Array::from(&record.encode()[..]), Some(&key))?;
     }
     finish(transaction).await
@@ -74,17 +75,18 @@ pub(super) async fn update_record(
 
 pub(super) async fn records() -> Result<Vec<Record>, Failure> {
     let (_, rooms) = begin(ROOMS).await?;
-    in_time(rooms.get_all(None, None)?).await?.iter().map(record).collect()
+    await_request(rooms.get_all(None, None)?).await?.iter().map(decode_record).collect()
 }
 
 /// Deletes a room's pieces, and then its record.
 pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
     let (transaction, pieces) = begin(PIECES).await?;
-    pieces.delete(pieces_of((room, Store::Server))?)?;
-    in_time(pieces.delete(pieces_of((room, Store::Device))?)?).await?;
+    pieces.delete(key_range((room, Store::Server))?)?;
+    await_request(pieces.delete(key_range((room, Store::Device))?)?).await?;
     finish(transaction).await?;
+
     let (transaction, rooms) = begin(ROOMS).await?;
-    in_time(rooms.delete(JsValue::from(room.to_string()))?).await?;
+    await_request(rooms.delete(JsValue::from(room.to_string()))?).await?;
     finish(transaction).await
 }
 
@@ -92,24 +94,32 @@ pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
 pub(super) async fn exchange(location: Location, request: &Request) -> Result<Response, Failure> {
     let (transaction, pieces) = begin(PIECES).await?;
     write(&pieces, location, request)?;
+
+    // Each known piece counts as gone until its key is found.
     let mut response = Response { gone: request.known.clone(), ..Response::default() };
     let mut reads = Vec::new();
-    for key in in_time(pieces.get_all_keys(Some(pieces_of(location)?.into()), None)?).await? {
+    let range = key_range(location)?;
+    let keys = await_request(pieces.get_all_keys(Some(range.into()), None)?).await?;
+    for key in keys {
         let id = piece_id(&key).ok_or(Failure)?;
-        response.gone.retain(|it| *it != id);
-        if !request.known.contains(&id) && request.add.as_ref().is_none_or(|it| it.id != id) {
+        response.gone.retain(|gone| *gone != id);
+        let is_just_added = request.add.as_ref().is_some_and(|piece| piece.id == id);
+        if !request.known.contains(&id) && !is_just_added {
             reads.push((id, pieces.get(key)?));
         }
     }
+
     // Requests finish in their order, so each is awaited before its answer comes.
     for (id, read) in reads {
-        response.pieces.push(Piece { id, bytes: bytes(&read.await?.ok_or(Failure)?)? });
+        let value = read.await?.ok_or(Failure)?;
+        response.pieces.push(Piece { id, bytes: bytes(&value)? });
     }
     finish(transaction).await?;
     Ok(response)
 }
 
-/// Hands the write of a request to the browser at once, which finishes it even if the page is gone by then.
+/// Commits the changes of a request without waiting. The browser finishes them even if the page is gone by then.
+/// Fails unless the database is already open.
 pub(super) fn write_at_once(location: Location, request: &Request) -> Result<(), Failure> {
     let (transaction, pieces) = begin_connected(PIECES)?;
     write(&pieces, location, request)?;
@@ -128,27 +138,31 @@ fn write(pieces: &ObjectStore, location: Location, request: &Request) -> Result<
     Ok(())
 }
 
+/// The common prefix of the keys of all pieces at a location.
 fn prefix((room, store): Location) -> String {
     format!("{room}{}/", if store == Store::Server { ".server" } else { "" })
 }
 
-fn pieces_of(location: Location) -> Result<KeyRange, idb::Error> {
+/// The keys of all pieces at a location. `~` sorts after every hexadecimal digit.
+fn key_range(location: Location) -> Result<KeyRange, idb::Error> {
     KeyRange::bound(&prefix(location).into(), &(prefix(location) + "~").into(), None, None)
 }
 
 fn piece_id(key: &JsValue) -> Option<PieceId> {
-    u128::from_str_radix(key.as_string()?.split_once('/')?.1, 16).ok().map(u128::to_be_bytes)
+    let key = key.as_string()?;
+    let (_room, digits) = key.split_once('/')?;
+    u128::from_str_radix(digits, 16).ok().map(u128::to_be_bytes)
 }
 
 fn bytes(value: &JsValue) -> Result<Vec<u8>, Failure> {
     value.dyn_ref().map(Uint8Array::to_vec).ok_or(Failure)
 }
 
-fn record(value: &JsValue) -> Result<Record, Failure> {
+fn decode_record(value: &JsValue) -> Result<Record, Failure> {
     Record::decode(&bytes(value)?).ok_or(Failure)
 }
 
-/// The browser closes the connection when it clears the site's data.
+/// Begins a transaction on one store, and opens the database if necessary.
 async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     if IS_BLOCKED.get() {
         return Err(Failure);
@@ -156,6 +170,8 @@ async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     if let Ok(begun) = begin_connected(store) {
         return Ok(begun);
     }
+
+    // There is no connection yet, or it was closed, as happens when the browser clears the site's data.
     let database = connect().await?;
     // Another task may have connected meanwhile.
     if let Ok(begun) = begin_connected(store) {
@@ -166,6 +182,7 @@ async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     begin_connected(store)
 }
 
+/// Begins a transaction on the open connection. Fails if there is none.
 fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     let database = CONNECTION.with_borrow(Clone::clone).ok_or(Failure)?;
     let transaction = database.transaction(&[store], TransactionMode::ReadWrite)?;
@@ -173,27 +190,28 @@ fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     Ok((transaction, store))
 }
 
-/// Waits for the first request of a transaction, but not for ever.
-async fn in_time<T, R>(request: R) -> Result<T, Failure>
+/// Waits for the first request of a transaction. After a timeout, [`begin`] fails until that request has ended.
+async fn await_request<T, R>(request: R) -> Result<T, Failure>
 where
     R: IntoFuture<Output = Result<T, idb::Error>, IntoFuture: 'static>,
 {
     let mut answer = Box::pin(request.into_future());
-    if let Some(answer) = patiently(answer.as_mut()).await {
+    if let Some(answer) = with_timeout(answer.as_mut()).await {
         return Ok(answer?);
     }
+
     IS_BLOCKED.set(true);
     web::spawn(async move {
-        // The caller has taken the request as failed.
+        // The caller has already got a failure, so the late result is discarded.
         drop(answer.await);
         IS_BLOCKED.set(false);
     });
     Err(Failure)
 }
 
-/// Returns `None` after [`PATIENCE_MS`].
-async fn patiently<T>(mut future: Pin<&mut impl Future<Output = T>>) -> Option<T> {
-    let mut timeout = pin!(TimeoutFuture::new(PATIENCE_MS));
+/// Waits for `future`, or returns `None` after [`TIMEOUT_MS`].
+async fn with_timeout<T>(mut future: Pin<&mut impl Future<Output = T>>) -> Option<T> {
+    let mut timeout = pin!(TimeoutFuture::new(TIMEOUT_MS));
     poll_fn(|context| match future.as_mut().poll(context) {
         Poll::Ready(output) => Poll::Ready(Some(output)),
         Poll::Pending => timeout.as_mut().poll(context).map(|()| None),
@@ -201,8 +219,10 @@ async fn patiently<T>(mut future: Pin<&mut impl Future<Output = T>>) -> Option<T
     .await
 }
 
-/// Waits for the very end. The future of a `Transaction` returns at a failed request, and the browser would then call
-/// its dropped listener for the abort.
+/// Waits until a transaction has completed or aborted.
+///
+/// Awaiting the `Transaction` itself would return at the first failed request and drop the listener for the abort,
+/// which the browser then still calls.
 async fn finish(mut transaction: Transaction) -> Result<(), Failure> {
     let end = Promise::new(&mut |resolve, reject| {
         transaction.on_complete(move |_| drop(resolve.call0(&JsValue::NULL)));
@@ -211,6 +231,7 @@ async fn finish(mut transaction: Transaction) -> Result<(), Failure> {
     JsFuture::from(end).await.map(drop).map_err(|_| Failure)
 }
 
+/// Opens the database, and creates its stores on first use.
 async fn connect() -> Result<Database, Failure> {
     let mut opening = Factory::new()?.open(NAME, Some(1))?;
     opening.on_upgrade_needed(|event| {
@@ -221,10 +242,15 @@ async fn connect() -> Result<Database, Failure> {
             }
         }
     });
-    let mut database = patiently(pin!(opening.into_future())).await.ok_or(Failure)??;
+
+    let mut database = with_timeout(pin!(opening.into_future())).await.ok_or(Failure)??;
     // An open connection would block whoever deletes or upgrades the database.
     database.on_version_change(|_| {
-        CONNECTION.with_borrow(|database| database.iter().for_each(|it| it.close()));
+        CONNECTION.with_borrow(|database| {
+            if let Some(database) = database {
+                database.close();
+            }
+        });
     });
     Ok(database)
 }

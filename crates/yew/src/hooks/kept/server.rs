@@ -14,21 +14,25 @@ use web_sys::{AbortController, Url};
 use crate::shell::web::{property, window};
 use crate::shell::{clock, net};
 
-/// A browser finishes a request after its page is gone, but only for bodies of 64 kB together.
+/// The largest body that is sent with `keepalive`, which lets a request outlive its page. Browsers limit all such
+/// bodies to 64 kB in total.
 const KEEPALIVE_BYTES: usize = 16_000;
 
-/// A request has failed when nothing has arrived for so long. A page can't see the progress of an upload, so each byte
+/// A request fails when nothing has arrived for this long. A page can't see the progress of an upload, so each byte
 /// that it sends adds [`UPLOAD_PER_BYTE`] to the first wait.
-const SILENCE: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// That of a line of 32 kbit/s.
+/// The time to send one byte over a connection of 32 kbit/s.
 const UPLOAD_PER_BYTE: Duration = Duration::from_micros(250);
 
-/// Replace [`SILENCE`] once when the network has come back: before the answer begins, and within the answer.
-const DOUBTED_SILENCE: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
+/// Replaces [`IDLE_TIMEOUT`] once if the network comes back before the response has begun.
+const SHORT_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// No valid answer is longer: all pieces of a room, and ample room for their ids.
-const ANSWER_BYTES: usize = ROOM_BYTES + (1 << 16);
+/// Replaces [`IDLE_TIMEOUT`] once if the network comes back during the download.
+const SHORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The longest valid response: all pieces of a room, and ample space for their ids.
+const MAX_RESPONSE_BYTES: usize = ROOM_BYTES + (1 << 16);
 
 /// A request that was sent.
 pub(super) struct Exchange {
@@ -36,17 +40,20 @@ pub(super) struct Exchange {
     abort: AbortController,
     /// When the upload should have ended, or when the last bytes have arrived.
     silent_since: Cell<Instant>,
-    has_begun: Cell<bool>,
+    is_downloading: Cell<bool>,
     timeout: Cell<Option<Timeout>>,
 }
 
 impl Exchange {
+    /// Posts `request` with the room's `access` token, and starts the timeout.
     pub(super) fn start(request: &Request, access: &[u8; 32]) -> Result<Self, JsValue> {
         let signalling = net::signalling_server()?;
         let body = request.encode(access);
+        // `ws` and `wss` become `http` and `https`.
         let base =
-            signalling.strip_prefix("ws").map_or(signalling.clone(), |it| format!("http{it}"));
+            signalling.strip_prefix("ws").map_or(signalling.clone(), |rest| format!("http{rest}"));
         let url = Url::new_with_base(&format!(".{ROUTE}"), &base)?.href();
+
         let options = Object::new();
         let abort = AbortController::new()?;
         for (name, value) in [
@@ -57,20 +64,22 @@ impl Exchange {
         ] {
             Reflect::set(&options, &name.into(), &value)?;
         }
+
         let upload = UPLOAD_PER_BYTE * u32::try_from(body.len()).unwrap_or(u32::MAX);
         let exchange = Self {
             fetching: window().fetch_with_str_and_init(&url, options.unchecked_ref()),
             abort,
             silent_since: Cell::new(clock::now() + upload),
-            has_begun: Cell::new(false),
+            is_downloading: Cell::new(false),
             timeout: Cell::new(None),
         };
-        exchange.allow(SILENCE);
+        exchange.set_timeout(IDLE_TIMEOUT);
         Ok(exchange)
     }
 
-    /// The result is `None` if the server can't be reached.
-    pub(super) async fn answer(&self) -> Option<Response> {
+    /// Waits for the response. An HTTP error becomes a refusal. Returns `None` if the server can't be reached or the
+    /// download fails.
+    pub(super) async fn response(&self) -> Option<Response> {
         let response: web_sys::Response =
             JsFuture::from(self.fetching.clone()).await.ok()?.unchecked_into();
         let refusal = match response.status() {
@@ -89,22 +98,30 @@ impl Exchange {
         Some(Response { refusal: Some(refusal), ..Response::default() })
     }
 
-    /// Gives the request up soon, unless it makes progress.
-    pub(super) fn doubt(&self) {
-        self.allow(DOUBTED_SILENCE[usize::from(self.has_begun.get())]);
+    /// Aborts the request soon, unless it makes progress.
+    pub(super) fn shorten_timeout(&self) {
+        let timeout =
+            if self.is_downloading.get() { SHORT_DOWNLOAD_TIMEOUT } else { SHORT_RESPONSE_TIMEOUT };
+        self.set_timeout(timeout);
     }
 
+    /// Reads the body as a stream, so that each chunk restarts the timeout. Returns `None` if the download fails or
+    /// exceeds [`MAX_RESPONSE_BYTES`].
     async fn download(&self, response: &JsValue) -> Option<Vec<u8>> {
-        let call = |on: &JsValue, name| property(on, name).dyn_ref::<Function>()?.call0(on).ok();
+        let call = |target: &JsValue, name| {
+            property(target, name).dyn_ref::<Function>()?.call0(target).ok()
+        };
         let reader = call(&property(response, "body"), "getReader")?;
+
         let mut bytes = Vec::new();
-        self.has_begun.set(true);
-        while bytes.len() <= ANSWER_BYTES {
+        self.is_downloading.set(true);
+        while bytes.len() <= MAX_RESPONSE_BYTES {
             self.silent_since.set(clock::now());
-            self.allow(SILENCE);
+            self.set_timeout(IDLE_TIMEOUT);
             let read = JsFuture::from(Promise::resolve(&call(&reader, "read")?)).await.ok()?;
             match property(&read, "value").dyn_ref::<Uint8Array>() {
                 Some(chunk) => bytes.extend(chunk.to_vec()),
+                // The stream has ended.
                 None => return Some(bytes),
             }
         }
@@ -112,7 +129,8 @@ impl Exchange {
         None
     }
 
-    fn allow(&self, silence: Duration) {
+    /// Schedules the request's abort for when it has been silent for `silence`. This replaces the previous timeout.
+    fn set_timeout(&self, silence: Duration) {
         let millis = clock::millis_until(self.silent_since.get() + silence, clock::now());
         let abort = self.abort.clone();
         self.timeout.set(Some(Timeout::new(millis, move || abort.abort())));

@@ -23,20 +23,26 @@ use crate::shell::{clock, web};
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Acts at once, or right after the edit that is running.
     fn outside_edits(&self, act: impl FnOnce(&Self) + 'static) {
-        match self.this.upgrade().filter(|_| self.is_editing.get()) {
-            Some(page) => web::spawn(async move { act(&page) }),
-            None => act(self),
+        if self.is_editing.get()
+            && let Some(page) = self.this.upgrade()
+        {
+            web::spawn(async move { act(&page) });
+        } else {
+            act(self);
         }
     }
 
+    /// Changes this member's name in the room, and stores it for later page loads.
     fn rename(&self, name: Name) {
         let profile = Profile::new(name.clone(), Colour::default());
         let renamed = self.act(|session| {
             session.act(clock::now(), |shared, room| room.set_profile(shared, profile.clone()))
         });
         if renamed.is_none() {
+            // The session has ended.
             return;
         }
+
         if let Some(member) = Identity::load(self.stored_as) {
             Identity { profile, ..member }.save(self.stored_as);
         }
@@ -55,6 +61,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
 
     fn edit(&self, edit: Edit<'_, V::State>) -> Result<(), Error> {
         assert!(!self.is_editing.get(), "an edit of a room can't start another edit of that room");
+        // Move the state out of the session, so that the engine is not borrowed while the application's code runs.
         let mut draft = self.engine.borrow_mut().session_mut().lend()?;
         self.is_editing.set(true);
         let delta = draft.edit(edit);
@@ -103,9 +110,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         let me = self.me().player;
         let view = session.room().view();
         let tabs = view.presence().players().iter().copied().chain([me]);
-        let mut ids = tabs.filter(|&tab| session.person_of(tab) == member);
+        let mut tabs_of_person = tabs.filter(|&tab| session.person_of(tab) == member);
         let name = |id| name_of(session.application().state(), id);
-        name(member).or_else(|| ids.find_map(name))
+        // The id may be that of a person, who goes by the name of one of their connected tabs.
+        name(member).or_else(|| tabs_of_person.find_map(name))
     }
 
     fn set_name(&self, name: Name) {

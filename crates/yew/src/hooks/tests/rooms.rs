@@ -68,14 +68,14 @@ async fn only_the_first_load_of_the_creator_may_add_the_first_content() {
 }
 
 #[wasm_bindgen_test]
-async fn a_damaged_address_leads_to_no_room_until_it_is_mended() {
+async fn a_damaged_address_leads_to_no_room_until_it_is_repaired() {
     let key = RoomKey::random();
     set_address(&format!("#{}", &key.to_string()[1..]));
     let page = enter("list", None).await;
     let ended = Connection::Ended(Ending::Uninvited);
     assert_eq!(page.view(|it| (it.connection, it.origin)), (ended, Origin::Missing));
     web::window().location().set_hash(&key.to_string()).unwrap();
-    until("the room of the mended address", || page.room().key() == key).await;
+    until("the room of the repaired address", || page.room().key() == key).await;
     page.add("tea");
     page.unmount().await;
 }

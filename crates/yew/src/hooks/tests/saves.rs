@@ -98,7 +98,7 @@ async fn a_full_session_storage_is_reported_once_and_the_room_goes_on() {
     let fillers =
         Vec::from_iter((8..24).rev().map(|power| (format!("filler {power}"), 1 << power)));
     for (key, length) in &fillers {
-        // The pieces that fit leave less room than the smallest one takes.
+        // The pieces that fit leave less space than the smallest one takes.
         let _ = storage.set_item(key, &"x".repeat(*length));
     }
     let long = "x".repeat(10_000);
