@@ -63,6 +63,7 @@ pub fn build_server(workspace: &Workspace) -> Result<PathBuf> {
     program::build(workspace, SERVER, Build::Release)
 }
 
+/// Compiles the app, and bundles it into `dist/` unless all inputs are the same as at the last build.
 fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, profile: Profile) -> Result<()> {
     let _lock = lock(step, workspace)?;
     let page = Page::read(&workspace.root().join("index.html"))?;
@@ -86,15 +87,18 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, profile: Prof
     Bundle { step, workspace, tools, profile, folder: staging.path() }.write(&page)?;
     step.note("compressing");
     compress::compress_below(staging.path(), profile == Profile::Released)?;
+
     if workspace.dist().exists() {
         fs::remove_dir_all(workspace.dist())?;
     }
     // The target folder may be on another file system, so the files are copied.
     copy_below(staging.path(), &workspace.dist())?;
-    Ok(fs::write(stamp, fingerprint(&versions, &inputs)?)?)
+    // The fingerprint is computed again, because `dist/` has changed.
+    fs::write(stamp, fingerprint(&versions, &inputs)?)?;
+    Ok(())
 }
 
-/// Waits until no other process builds the app.
+/// Waits until no other process builds the app. The lock is held until the returned file is dropped.
 fn lock(step: &Step, workspace: &Workspace) -> Result<File> {
     fs::create_dir_all(workspace.scratch())?;
     let file = File::create(workspace.scratch().join("app-lock"))?;

@@ -2,16 +2,28 @@
 
 use std::{env, ffi::OsString};
 
-/// The value of the option with one of these `names` among `words`, or else that of its `variable`.
+/// The value of the option with one of these `names` among `words`, or else that of the environment `variable`.
+///
+/// Accepts `--name value`, `--name=value` and `-nvalue`. An empty variable counts as unset.
 pub(crate) fn value(words: &[OsString], names: &[&str], variable: &str) -> Option<String> {
     let words: Vec<_> = words.iter().map(|word| word.to_string_lossy()).collect();
-    let value_at = |at: usize, name: &str| match words[at].strip_prefix(name)? {
-        "" => words.get(at + 1).map(ToString::to_string),
-        // Only a short option may touch its value.
-        rest => rest.strip_prefix('=').or((name.len() == 2).then_some(rest)).map(Into::into),
-    };
-    let given = (0..words.len()).find_map(|at| names.iter().find_map(|name| value_at(at, name)));
-    given.or_else(|| env::var(variable).ok().filter(|value| !value.is_empty()))
+    for (index, word) in words.iter().enumerate() {
+        for name in names {
+            let Some(rest) = word.strip_prefix(name) else { continue };
+            let is_short = name.len() == 2;
+            let value = match rest.strip_prefix('=') {
+                Some(value) => Some(value),
+                None if rest.is_empty() => words.get(index + 1).map(AsRef::as_ref),
+                None if is_short => Some(rest),
+                // Another option, whose name only begins with this one.
+                None => None,
+            };
+            if let Some(value) = value {
+                return Some(value.to_owned());
+            }
+        }
+    }
+    env::var(variable).ok().filter(|value| !value.is_empty())
 }
 
 #[cfg(test)]

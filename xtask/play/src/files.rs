@@ -51,7 +51,8 @@ pub fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
 /// `from` does not exist, or a file can't be copied.
 pub fn copy_below(from: &Path, to: &Path) -> Result<()> {
     if !from.is_dir() {
-        return Ok(fs::copy(from, to).map(drop)?);
+        fs::copy(from, to)?;
+        return Ok(());
     }
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {

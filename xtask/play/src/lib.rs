@@ -1,6 +1,6 @@
 //! The part of `cargo xtask` that builds and serves the game, with the helpers that all commands share.
 //!
-//! A newcomer waits for this package to compile before the first game. So what only checks, measures or releases
+//! A newcomer waits for this package to compile before the first game. So code for checks, benchmarks and releases
 //! belongs in the package `xtask`, to which `main.rs` passes on all other commands.
 //!
 //! | Modules | Purpose |

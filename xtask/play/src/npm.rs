@@ -19,7 +19,7 @@ use crate::{
     workspace::Workspace,
 };
 
-/// A folder in `xtask/npm`, with the texts of its two files.
+/// A folder in `xtask/npm`, with the contents of its two files.
 #[derive(Hash)]
 pub(crate) struct Project<'a> {
     name: &'a str,
@@ -34,6 +34,7 @@ impl<'a> Project<'a> {
         Ok(Self { name, manifest: read("package.json")?, lock: read("package-lock.json")? })
     }
 
+    /// The version of `package` that the manifest pins.
     pub(crate) fn version(&self, package: &str) -> Result<String> {
         let manifest: Value = serde_json::from_str(&self.manifest)?;
         let version = manifest["dependencies"][package].as_str().map(str::to_owned);
@@ -44,13 +45,14 @@ impl<'a> Project<'a> {
     pub(crate) fn install(&self, step: &Step, cache: &Path) -> Result<PathBuf> {
         let home = cache.join(format!("{}-{}", self.name, fingerprint(self, &[])?));
         fs::create_dir_all(&home)?;
-        // `npm ci` would delete what another process is installing.
-        let turn = fs::File::create(home.join("turn"))?;
-        turn.file().lock()?;
+        // Without the lock, `npm ci` would delete what another process is installing.
+        let lock_file = fs::File::create(home.join("turn"))?;
+        lock_file.file().lock()?;
+
         // npm writes this file last, so an interrupted installation does not count.
         if !home.join("node_modules/.package-lock.json").is_file() {
             step.begin(&format!("installing xtask/npm/{}", self.name));
-            // On Windows it is a script, which is found only with its extension.
+            // On Windows npm is a script, which is found only with its extension.
             let npm = which("npm")
                 .map_err(|_| Skip("npm is missing: install Node.js 20 or newer".to_owned()))?;
             fs::write(home.join("package.json"), &self.manifest)?;
@@ -76,7 +78,8 @@ mod tests {
             let name = folder.unwrap().file_name().into_string().unwrap();
             let Project { manifest, lock, .. } = Project::read(&workspace, &name).unwrap();
             assert!(!lock.contains("\"resolved\""), "{name}");
-            let [manifest, lock] = [manifest, lock].map(|text| text.parse::<Value>().unwrap());
+            let manifest: Value = manifest.parse().unwrap();
+            let lock: Value = lock.parse().unwrap();
             assert_eq!(lock["packages"][""]["dependencies"], manifest["dependencies"]);
             // `npm ci` asks the registry what `latest` means, and refuses the lock file after each new release.
             let packages = lock["packages"].as_object().unwrap().values();

@@ -75,24 +75,36 @@ pub struct Options {
 /// # Errors
 /// A tool is missing, a build fails, or the server fails.
 pub fn run(options: &Options) -> Result<()> {
-    let cloudflared = options.share.then(|| options.check_sharing().and_then(|()| share::find()));
-    let cloudflared = cloudflared.transpose()?;
+    // Check this first, so that the user does not wait for a build in vain.
+    let cloudflared = if options.share {
+        options.check_sharing()?;
+        Some(share::find()?)
+    } else {
+        None
+    };
+
     let workspace = Workspace::load()?;
     app::build_plain(&workspace)?;
     let program = program::build(&workspace, SERVER, Build::Played)?;
-    let store = store_for_the_world(&workspace)?;
-    let spare = options.port_in_place_of(PORT);
+    let store = lock_counter_store(&workspace)?;
+
+    let spare = options.fallback_port(PORT);
     if spare.is_some() {
         println!("Another program has port {PORT}, so the game takes a free port.");
     }
     let mut port = options.port.or(spare);
-    let server = |port: Option<u16>| {
+    let server_command = |port: Option<u16>| {
         let mut server = serve::command(&program);
-        server.envs(store.iter().map(|(file, _lock)| (STORE_VARIABLE, file)));
-        server.envs(port.map(|port| ("SEESAW_PORT", port.to_string())));
+        if let Some((file, _lock)) = &store {
+            server.env(STORE_VARIABLE, file);
+        }
+        if let Some(port) = port {
+            server.env("SEESAW_PORT", port.to_string());
+        }
         options.pass_to(&mut server);
         server
     };
+    // Open the browser once, at the first address that the server prints.
     let mut may_open = !options.no_open;
     let mut on_line = |line: &str| {
         if may_open && let Some(address) = address_in(line) {
@@ -100,41 +112,50 @@ pub fn run(options: &Options) -> Result<()> {
             may_open = false;
         }
     };
+
     let stopper = Stopper::at_ctrl_c()?;
     if let Some(cloudflared) = cloudflared {
-        let local = options.tunnel_end(port)?;
+        let local = options.tunnel_target(port)?;
         port = Some(local.port());
-        let shared = |url: &str| options.behind_tunnel(server(port), local.ip(), url);
+        let shared = |url: &str| options.behind_tunnel(server_command(port), local.ip(), url);
         share::serve(Tunnel::start(&cloudflared, local)?, shared, &stopper, &mut on_line)?;
     }
     if stopper.is_stopped() {
         return Ok(());
     }
+
+    // Serve without a tunnel: either none was wanted, or it has died.
     if !options.has_public_address() {
         println!("For friends outside your network, start again with `cargo xtask play --share`.");
     }
-    Foreground::start(server(port), &stopper)?.wait(on_line)
+    Foreground::start(server_command(port), &stopper)?.wait(on_line)
 }
 
 impl Options {
+    /// Adds the arguments that are meant for the server to its command.
     fn pass_to(&self, server: &mut Command) {
-        server.args(self.listen.map(|address| format!("--listen={address}")));
-        server.args(self.public_url.as_ref().map(|url| format!("--public-url={url}")));
+        if let Some(address) = self.listen {
+            server.arg(format!("--listen={address}"));
+        }
+        if let Some(url) = &self.public_url {
+            server.arg(format!("--public-url={url}"));
+        }
         server.args(&self.server);
     }
 
-    /// The value of the first of these options that the server will get from the user.
-    fn given(&self, options: &[ServerOption]) -> Option<String> {
+    /// The value of the first of these options that the user has set, after `--` or in the environment.
+    fn server_option(&self, options: &[ServerOption]) -> Option<String> {
         options.iter().find_map(|(names, variable)| arguments::value(&self.server, names, variable))
     }
 
     fn has_public_address(&self) -> bool {
-        self.public_url.is_some() || self.given(&ADDRESS_OPTIONS).is_some()
+        self.public_url.is_some() || self.server_option(&ADDRESS_OPTIONS).is_some()
     }
 
+    /// Fails if an option conflicts with `--share`.
     fn check_sharing(&self) -> Result<()> {
         let has_tls = self.server.iter().any(|word| word == "--self-signed")
-            || self.given(&[(&["--tls-cert"], "SEESAW_TLS_CERT")]).is_some();
+            || self.server_option(&[(&["--tls-cert"], "SEESAW_TLS_CERT")]).is_some();
         ensure!(
             !has_tls && !self.has_public_address(),
             "`--share` brings its own address and certificate: leave out `--public-url`, `--domain` and the \
@@ -143,9 +164,10 @@ impl Options {
         Ok(())
     }
 
-    /// Where the server will listen. The port must be free, or the tunnel would publish another program.
-    fn tunnel_end(&self, port: Option<u16>) -> Result<SocketAddr> {
-        let port = match (port, self.given(&PORT_OPTIONS)) {
+    /// The local address to which the tunnel forwards, and on which the server will listen. The port must be free, or
+    /// the tunnel would publish another program.
+    fn tunnel_target(&self, port: Option<u16>) -> Result<SocketAddr> {
+        let port = match (port, self.server_option(&PORT_OPTIONS)) {
             (None, Some(given)) => {
                 given.parse::<NonZeroU16>().map(u16::from).with_context(|| {
                     format!(
@@ -156,47 +178,59 @@ impl Options {
             (port, _) => port.unwrap_or(PORT),
         };
         ensure!(!self.is_taken(port), "another program has port {port}: choose another `--port`");
-        let listen = self.given(&[(&["--listen", "--host", "-H"], "SEESAW_LISTEN")]);
+
+        let listen = self.server_option(&[(&["--listen", "--host", "-H"], "SEESAW_LISTEN")]);
         let ip = self.listen.or_else(|| listen?.parse().ok()).filter(|ip| !ip.is_unspecified());
         let wanted = SocketAddr::new(ip.unwrap_or(Ipv4Addr::LOCALHOST.into()), port);
+        // Binding for a moment checks the address, and resolves port 0 to a free port.
         let free = TcpListener::bind(wanted).and_then(|listener| listener.local_addr());
         free.with_context(|| format!("can't listen on {wanted}"))
     }
 
-    /// Tells the server the tunnel's `url`, and that the tunnel names each friend's address.
+    /// Tells the server its public `url`, and to trust the client addresses that the tunnel forwards from `local`.
     fn behind_tunnel(&self, mut server: Command, local: IpAddr, url: &str) -> Command {
-        let path = self.given(&[(&["--path"], "SEESAW_PATH")]).unwrap_or_default();
+        let path = self.server_option(&[(&["--path"], "SEESAW_PATH")]).unwrap_or_default();
         server.arg(format!("--public-url={url}/{}", path.trim_start_matches('/')));
         server.arg(format!("--trust-proxy=127.0.0.1,{local}"));
         server
     }
 
     /// A free port, if the `usual` port is taken and the user has named neither a port nor a public address.
-    fn port_in_place_of(&self, usual: u16) -> Option<u16> {
-        let is_fixed =
-            self.port.is_some() || self.given(&PORT_OPTIONS).is_some() || self.has_public_address();
-        let spare = || SPARE_PORTS.into_iter().find(|&port| !self.is_taken(port)).unwrap_or(0);
-        (!is_fixed && self.is_taken(usual)).then(spare)
+    fn fallback_port(&self, usual: u16) -> Option<u16> {
+        let is_fixed = self.port.is_some()
+            || self.server_option(&PORT_OPTIONS).is_some()
+            || self.has_public_address();
+        if is_fixed || !self.is_taken(usual) {
+            return None;
+        }
+        let spare = SPARE_PORTS.into_iter().find(|&port| !self.is_taken(port));
+        // With port 0, the system chooses.
+        Some(spare.unwrap_or(0))
     }
 
+    /// Whether another program listens on `port`, at the address of `--listen` or else at any of the usual ones.
     fn is_taken(&self, port: u16) -> bool {
         let is_taken_at = |address: IpAddr| {
             TcpListener::bind((address, port))
                 .is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
         };
-        // Only on Linux does a listener on one address keep others from listening on all addresses.
+        if let Some(address) = self.listen {
+            return is_taken_at(address);
+        }
+
+        // Try each address, because only on Linux does a listener on one address make a wildcard bind fail.
         let all = [
             Ipv6Addr::UNSPECIFIED.into(),
             Ipv4Addr::UNSPECIFIED.into(),
             Ipv4Addr::LOCALHOST.into(),
         ];
-        self.listen.map_or_else(|| all.into_iter().any(is_taken_at), is_taken_at)
+        all.into_iter().any(is_taken_at)
     }
 }
 
 /// A store for the world counter, unless the user has named one. Servers can't share a store, so a
 /// second `play` gets another. The store stays locked until the returned file is dropped.
-fn store_for_the_world(workspace: &Workspace) -> Result<Option<(PathBuf, File)>> {
+fn lock_counter_store(workspace: &Workspace) -> Result<Option<(PathBuf, File)>> {
     if env::var_os(STORE_VARIABLE).is_some() {
         return Ok(None);
     }
@@ -207,10 +241,8 @@ fn store_for_the_world(workspace: &Workspace) -> Result<Option<(PathBuf, File)>>
         let lock = File::create(folder.join("lock"))?;
         match lock.try_lock() {
             Err(TryLockError::WouldBlock) => number += 1,
-            locked => {
-                locked?;
-                return Ok(Some((folder.join("counter"), lock)));
-            }
+            Err(error) => return Err(error.into()),
+            Ok(()) => return Ok(Some((folder.join("counter"), lock))),
         }
     }
 }
@@ -256,8 +288,7 @@ mod tests {
     fn a_taken_port_is_replaced_unless_the_user_relies_on_it() {
         let other_program = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let taken = other_program.local_addr().unwrap().port();
-        let replacement =
-            |line, usual| Line::parse_from(words(line)).options.port_in_place_of(usual);
+        let replacement = |line, usual| Line::parse_from(words(line)).options.fallback_port(usual);
         for line in ["", "--listen 127.0.0.1", "-- --no-relay"] {
             assert!(replacement(line, taken).is_some_and(|port| port != taken), "{line}");
             assert_eq!(replacement(line, 0), None, "port 0 is always free");
@@ -273,7 +304,7 @@ mod tests {
     fn a_tunnel_never_leads_to_another_program() {
         let other_program = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let taken = other_program.local_addr().unwrap().port();
-        let end = |line: &str, port| Line::parse_from(words(line)).options.tunnel_end(port);
+        let end = |line: &str, port| Line::parse_from(words(line)).options.tunnel_target(port);
         assert!(end("", Some(taken)).is_err() && end(&format!("-- -p{taken}"), None).is_err());
         let free = end("--listen 0.0.0.0", Some(0)).unwrap();
         assert!(free.ip().is_loopback() && free.port() != 0, "{free}");

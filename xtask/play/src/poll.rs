@@ -7,10 +7,10 @@ use anyhow::Result;
 /// Short enough that nobody notices the wait.
 const INTERVAL: Duration = Duration::from_millis(200);
 
-/// Calls `poll` until it has a value.
+/// Calls `poll` until it returns a value.
 ///
 /// # Errors
-/// The first one of `poll`.
+/// The first error of `poll`.
 pub fn until<T>(mut poll: impl FnMut() -> Result<Option<T>>) -> Result<T> {
     loop {
         if let Some(value) = poll()? {

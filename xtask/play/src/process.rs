@@ -27,7 +27,7 @@ const CARGO_PROGRESS: [(&str, &str); 3] = [
 /// # Errors
 /// The program can't be started, or it fails; then the error contains all that it wrote.
 pub fn run_quietly(step: &Step, command: Command) -> Result<String> {
-    follow(step, command, None)
+    run_with_progress(step, command, None)
 }
 
 /// Like [`run_quietly`] for a program whose standard output is not for people. Returns that output alone.
@@ -36,13 +36,14 @@ pub fn run_quietly(step: &Step, command: Command) -> Result<String> {
 /// The program can't be started, or it fails; then the error contains its standard error.
 pub fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
     let mut output = tempfile::tempfile()?;
-    follow(step, command, Some(output.try_clone()?.into()))?;
+    run_with_progress(step, command, Some(output.try_clone()?.into()))?;
     output.rewind()?;
     Ok(io::read_to_string(output)?)
 }
 
-/// Shows and returns the standard error of `command`, with its standard output unless that goes to `stdout`.
-fn follow(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<String> {
+/// Runs `command`, shows each line of its output beside the step, and returns that output. If `stdout` is given, the
+/// standard output goes there instead, and only the standard error is shown and returned.
+fn run_with_progress(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<String> {
     let name = describe(&command);
     let (reader, writer) = io::pipe().context("can't create a pipe for a program's output")?;
     let stdout = stdout.unwrap_or(writer.try_clone()?.into());
@@ -50,18 +51,21 @@ fn follow(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<St
     let mut child = command.spawn().with_context(|| format!("can't start `{name}`"))?;
     // The reader sees the end of the output only after the command's writers are closed.
     drop(command);
+
     let mut output = String::new();
     let mut line = Vec::new();
+    // Cargo ends its progress bar with `\r`, so that ends a line too. The added `\n` flushes an unfinished last line.
     for byte in BufReader::new(reader).bytes().chain([Ok(b'\n')]) {
         match byte.context("can't read a program's output")? {
             b'\r' | b'\n' if line.is_empty() => {}
             b'\r' | b'\n' => {
-                take_line(step, &String::from_utf8_lossy(&line), &mut output);
+                handle_line(step, &String::from_utf8_lossy(&line), &mut output);
                 line.clear();
             }
             byte => line.push(byte),
         }
     }
+
     let status = child.wait().with_context(|| format!("can't wait for `{name}`"))?;
     if !status.success() {
         bail!("`{name}` failed ({status})\n{}", output.trim_end());
@@ -70,21 +74,26 @@ fn follow(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<St
 }
 
 /// Shows a line beside the step, and adds it to `output` unless it is cargo's progress bar.
-fn take_line(step: &Step, line: &str, output: &mut String) {
+fn handle_line(step: &Step, line: &str, output: &mut String) {
     // Cargo erases its bar with this sequence.
     let line = line.trim_start_matches("\x1b[K");
     if let Some(progress) = cargo_progress(line) {
-        return step.note(&progress);
+        step.note(&progress);
+        return;
     }
-    // The bar names the same crates, and says how many are left.
-    if !["Compiling ", "Checking "].iter().any(|verb| line.trim_start().starts_with(verb)) {
+
+    // Such a line must not replace the progress bar, which names the same crates and says how many are left.
+    let announces_crate =
+        ["Compiling ", "Checking "].iter().any(|verb| line.trim_start().starts_with(verb));
+    if !announces_crate {
         step.note(line);
     }
     output.push_str(line);
     output.push('\n');
 }
 
-/// What a line of cargo's progress bar says, in words. Cargo counts a crate's build script as a crate too.
+/// Puts cargo's progress bar, such as `Building [==>  ] 12/250: syn`, into words. Returns `None` for any other line.
+/// Cargo counts a crate's build script as a crate too.
 fn cargo_progress(line: &str) -> Option<String> {
     let (_bar, rest) = line.trim().strip_prefix("Building [")?.split_once("] ")?;
     let (done, rest) = rest.trim_start().split_once('/')?;

@@ -29,7 +29,7 @@ pub const STATIC_TARGET: &str = "x86_64-unknown-linux-musl";
 /// How a program is built.
 #[derive(Clone, Copy)]
 pub enum Build {
-    /// Not optimised, and with no more dependencies than it needs: the quickest from nothing.
+    /// Not optimised, and with no more dependencies than it needs: the quickest clean build.
     Debug,
     /// Not optimised, with the features that the workspace gives its dependencies, so that the tests reuse them.
     Played,

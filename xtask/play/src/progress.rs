@@ -27,8 +27,8 @@ const REDRAW_INTERVAL: Duration = Duration::from_millis(120);
 /// How often a log gets a line about a step that goes on.
 const LOG_INTERVAL: Duration = Duration::from_secs(15);
 
-/// The most characters of a message in such a line.
-const LOGGED_CHARACTERS: usize = 80;
+/// The length to which a step's message is truncated in the log.
+const MAX_LOGGED_CHARACTERS: usize = 80;
 
 /// The lines of the running steps on a terminal. Steps of several threads may run at once.
 static LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
@@ -40,11 +40,11 @@ pub struct Step {
     warnings: RefCell<Vec<String>>,
 }
 
-/// The error of a step that was not run, with the reason. It is no failure.
+/// The error of a step that was not run, with the reason. It does not count as a failure.
 #[derive(Clone, Debug)]
 pub struct Skip(pub String);
 
-/// Runs `work` under `name`.
+/// Runs `work` as a step called `name`, and then prints its outcome, duration and warnings.
 ///
 /// # Errors
 /// Those of `work`; the step is then shown as failed, unless the error is a [`Skip`].
@@ -53,6 +53,7 @@ pub fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
     let step = Step { bar, outcome: RefCell::default(), warnings: RefCell::default() };
     let started = Instant::now();
     let result = thread::scope(|scope| {
+        // `_running` is dropped when the work is done, which ends the logging thread.
         let (_running, ended) = mpsc::channel();
         let bar = &step.bar;
         if !io::stdout().is_terminal() {
@@ -61,6 +62,7 @@ pub fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
         work(&step)
     });
     step.bar.finish_and_clear();
+
     let mark = match &result {
         Ok(_) => "✓",
         // The reason says more than a line with the time would.
@@ -79,11 +81,12 @@ pub fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
 /// Prints the latest message of a step now and then, until the sender of `ended` is dropped.
 fn log_until(ended: &Receiver<()>, name: &str, bar: &ProgressBar) {
     while ended.recv_timeout(LOG_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-        let message: String = bar.message().chars().take(LOGGED_CHARACTERS).collect();
+        let message: String = bar.message().chars().take(MAX_LOGGED_CHARACTERS).collect();
         println!("… {name} {} · {message}", seconds(bar.elapsed()));
     }
 }
 
+/// Shows that a step has started: as a spinner on a terminal, and otherwise as a line, with a hidden bar.
 fn start(name: &str) -> ProgressBar {
     if !io::stdout().is_terminal() {
         println!("… {name}");

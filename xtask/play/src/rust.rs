@@ -23,8 +23,8 @@ const RUSTDOC: &str = "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unsta
 /// # Errors
 /// There is no compiler.
 pub fn version() -> Result<String> {
-    let said = capture(command("rustc", "--version"))?;
-    Ok(said.split(' ').nth(1).unwrap_or_default().to_owned())
+    let output = capture(command("rustc", "--version"))?;
+    Ok(output.split(' ').nth(1).unwrap_or_default().to_owned())
 }
 
 /// The target of this machine, such as `x86_64-unknown-linux-gnu`.

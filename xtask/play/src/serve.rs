@@ -19,12 +19,13 @@ pub(crate) struct Foreground {
     stopper: Stopper,
 }
 
-/// Ends the command, and with it the server that runs at that time.
+/// A shared handle that stops the xtask command, and the server that is running at that time.
 #[derive(Clone)]
 pub(crate) struct Stopper(Arc<Mutex<Serving>>);
 
 #[derive(Default)]
 struct Serving {
+    /// The process id of the running server.
     server: Option<u32>,
     is_stopped: bool,
 }
@@ -47,6 +48,7 @@ impl Foreground {
     pub(crate) fn start(mut command: Command, stopper: &Stopper) -> Result<Self> {
         let child = command.spawn().context("can't start the server")?;
         stopper.serving().server = Some(child.id());
+        // A Ctrl-C that came before the id was recorded has found no server to end.
         if stopper.is_stopped() {
             stopper.end_server();
         }
@@ -63,6 +65,8 @@ impl Foreground {
             println!("{line}");
             on_line(&line);
         }
+
+        // Clear the id first, because the system may reuse it once the process has been waited for.
         self.stopper.serving().server = None;
         let status = self.child.wait()?;
         ensure!(
@@ -74,8 +78,8 @@ impl Foreground {
 }
 
 impl Stopper {
-    /// A stopper that a request to end this process uses too. A terminal's Ctrl-C reaches the server directly, but a
-    /// signal sent only to this process must be forwarded.
+    /// Creates a stopper, and installs a signal handler that triggers it. A terminal's Ctrl-C reaches the server
+    /// directly, but a signal sent only to this process must be forwarded.
     pub(crate) fn at_ctrl_c() -> Result<Self> {
         let stopper = Self(Arc::default());
         let at_signal = stopper.clone();
@@ -83,6 +87,7 @@ impl Stopper {
         Ok(stopper)
     }
 
+    /// Marks the command as stopped, and ends its server.
     pub(crate) fn stop(&self) {
         self.serving().is_stopped = true;
         self.end_server();
@@ -92,7 +97,7 @@ impl Stopper {
         self.serving().is_stopped
     }
 
-    /// Asks only the server to stop; it closes its connections within a second.
+    /// Asks the server to exit, without marking the command as stopped. It closes its connections within a second.
     pub(crate) fn end_server(&self) {
         if let Some(id) = self.serving().server {
             terminate(id);
@@ -108,8 +113,9 @@ impl Stopper {
 #[cfg(unix)]
 pub(crate) fn terminate(id: u32) {
     use rustix::process::{Pid, Signal, kill_process};
-    let id = i32::try_from(id).ok().and_then(Pid::from_raw);
-    let _ended = id.map(|id| kill_process(id, Signal::TERM));
+    if let Some(pid) = i32::try_from(id).ok().and_then(Pid::from_raw) {
+        let _ended = kill_process(pid, Signal::TERM);
+    }
 }
 
 #[cfg(not(unix))]

@@ -3,7 +3,6 @@
 use std::{
     collections::VecDeque,
     io::{self, BufRead, BufReader, Write},
-    mem,
     net::SocketAddr,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
@@ -60,6 +59,9 @@ pub(crate) fn find() -> Result<PathBuf> {
 }
 
 /// Waits for the tunnel's address, and runs the `server` for that address until either of them ends.
+///
+/// If the tunnel dies while the server runs, this succeeds without triggering `stopper`, so that the caller can go on
+/// serving locally.
 pub(crate) fn serve(
     mut tunnel: Tunnel,
     server: impl FnOnce(&str) -> Command,
@@ -67,20 +69,23 @@ pub(crate) fn serve(
     on_line: impl FnMut(&str) + Send,
 ) -> Result<()> {
     println!("Opening a tunnel with cloudflared…");
-    let url = poll::until(|| match stopper.is_stopped() {
-        true => Ok(Some(None)),
-        false => Ok(tunnel.poll(Instant::now())?.map(Some)),
-    });
-    let Some(url) = url.context(NO_TUNNEL)? else { return Ok(()) };
+    let Some(url) = wait_for_url(&mut tunnel, stopper).context(NO_TUNNEL)? else {
+        return Ok(());
+    };
+
     println!("Anybody with the address below can reach this server, through Cloudflare.");
     let server = Foreground::start(server(&url), stopper)?;
     thread::scope(|scope| {
         let serving = scope.spawn(|| server.wait(on_line));
-        let followed = follow(&mut tunnel, || serving.is_finished() || stopper.is_stopped());
+        let monitored = monitor(&mut tunnel, || serving.is_finished() || stopper.is_stopped());
         // The server must not go on offering the dead link.
         stopper.end_server();
         let served = serving.join().expect("printing lines does not panic");
-        if let (Err(ending), false) = (followed, stopper.is_stopped()) {
+
+        // Ctrl-C ends cloudflared too, which is not a failure of the tunnel.
+        if let Err(ending) = monitored
+            && !stopper.is_stopped()
+        {
             println!("{ending}\nIts link is dead. The game goes on in your own network.");
             return Ok(());
         }
@@ -89,17 +94,32 @@ pub(crate) fn serve(
     })
 }
 
+/// Waits until the tunnel is connected, and returns its public address. Returns `None` if the user stops first.
+fn wait_for_url(tunnel: &mut Tunnel, stopper: &Stopper) -> Result<Option<String>> {
+    poll::until(|| {
+        // The outer `Some` ends the polling.
+        if stopper.is_stopped() {
+            return Ok(Some(None));
+        }
+        let url = tunnel.poll(Instant::now())?;
+        Ok(url.map(Some))
+    })
+}
+
 /// Says when the tunnel loses its connection and when it is back, until `is_over`. Fails if the tunnel ends before.
-fn follow(tunnel: &mut Tunnel, is_over: impl Fn() -> bool) -> Result<()> {
+fn monitor(tunnel: &mut Tunnel, is_over: impl Fn() -> bool) -> Result<()> {
     let mut was_connected = true;
     poll::until(|| {
         let is_connected = tunnel.poll(Instant::now())?.is_some();
-        match (mem::replace(&mut was_connected, is_connected), is_connected) {
-            _ if is_over() => return Ok(Some(())),
+        if is_over() {
+            return Ok(Some(()));
+        }
+        match (was_connected, is_connected) {
             (true, false) => println!("{}", tunnel.report("is interrupted, and tries again")),
             (false, true) => println!("The tunnel is connected again."),
             _ => {}
         }
+        was_connected = is_connected;
         Ok(None)
     })
 }
@@ -114,10 +134,15 @@ impl Tunnel {
         tunnel.arg(config.path()).env("TUNNEL_LOGLEVEL", "info");
         tunnel.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
         let child = tunnel.spawn().with_context(|| format!("can't start {}", program.display()))?;
-        let (send, log) = mpsc::channel();
-        let mut lines = BufReader::new(reader).split(b'\n').map_while(Result::ok);
+
+        // Reading the log blocks, so a thread does it. The channel disconnects when cloudflared exits.
+        let (sender, log) = mpsc::channel();
         thread::spawn(move || {
-            lines.try_for_each(|line| send.send(String::from_utf8_lossy(&line).into_owned()))
+            for line in BufReader::new(reader).split(b'\n').map_while(Result::ok) {
+                if sender.send(String::from_utf8_lossy(&line).into_owned()).is_err() {
+                    break;
+                }
+            }
         });
         Ok(Self {
             child,
@@ -137,17 +162,22 @@ impl Tunnel {
     fn poll(&mut self, now: Instant) -> Result<Option<String>> {
         loop {
             match self.log.try_recv() {
-                Ok(line) => self.read(line),
+                Ok(line) => self.handle_line(line),
                 Err(TryRecvError::Empty) => break,
                 Err(TryRecvError::Disconnected) => bail!(self.report("has ended")),
             }
         }
-        let url = self.url.clone().filter(|_| self.is_connected);
-        self.deadline = self.deadline.filter(|_| url.is_none());
+
+        if self.is_connected
+            && let Some(url) = &self.url
+        {
+            self.deadline = None;
+            return Ok(Some(url.clone()));
+        }
         if self.deadline.is_some_and(|deadline| now >= deadline) {
             bail!(self.report(&format!("has not connected within {CONNECT_TIMEOUT:?}")));
         }
-        Ok(url)
+        Ok(None)
     }
 
     /// Says what has happened to the tunnel, with the end of its log.
@@ -156,26 +186,37 @@ impl Tunnel {
         format!("The tunnel {event}. The last words of cloudflared were:\n  {lines}")
     }
 
-    fn read(&mut self, line: String) {
-        // The box is left out of the last words, because its address is dead when they are shown.
+    /// Updates the tunnel's address and state from a line of cloudflared's log.
+    fn handle_line(&mut self, line: String) {
+        // Cloudflared prints the address in an ASCII box. The box is omitted from `last_lines`, because the address is
+        // dead by the time that they are shown.
         if let Some(boxed) = line.split('|').nth(1).map(str::trim) {
             if boxed.starts_with("https://") && boxed.contains(".trycloudflare.com") {
                 self.url = Some(boxed.trim_end_matches('/').to_owned());
             }
-        } else if !line.trim_end().ends_with("-+") {
-            // A quick tunnel has only one connection.
-            self.is_connected |= line.contains("Registered tunnel connection");
-            self.is_connected &= !line.contains("Retrying connection");
-            if self.last_lines.len() == LAST_LINES {
-                self.last_lines.pop_front();
-            }
-            self.last_lines.push_back(line);
+            return;
         }
+        let is_box_border = line.trim_end().ends_with("-+");
+        if is_box_border {
+            return;
+        }
+
+        // A quick tunnel has only one connection.
+        if line.contains("Retrying connection") {
+            self.is_connected = false;
+        } else if line.contains("Registered tunnel connection") {
+            self.is_connected = true;
+        }
+
+        if self.last_lines.len() == LAST_LINES {
+            self.last_lines.pop_front();
+        }
+        self.last_lines.push_back(line);
     }
 }
 
 impl Drop for Tunnel {
-    /// After a gentler signal, cloudflared would wait half a minute for its connections.
+    /// Kills cloudflared. After a gentler signal, it would wait half a minute for its connections.
     fn drop(&mut self) {
         let _has_ended = self.child.kill().and_then(|()| self.child.wait());
     }
@@ -199,9 +240,9 @@ mod tests {
         let url = poll::until(|| tunnel.poll(Instant::now())).unwrap();
         assert_eq!(url, "https://four-plain-test-words.trycloudflare.com");
         let later = Instant::now() + CONNECT_TIMEOUT;
-        tunnel.read("INF Retrying connection in up to 1s".into());
+        tunnel.handle_line("INF Retrying connection in up to 1s".into());
         assert_eq!(tunnel.poll(later).unwrap(), None);
-        tunnel.read("INF Registered tunnel connection".into());
+        tunnel.handle_line("INF Registered tunnel connection".into());
         assert_eq!(tunnel.poll(later).unwrap(), Some(url));
     }
 

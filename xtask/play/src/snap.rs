@@ -12,9 +12,11 @@ const SCRIPT_BYTES: u64 = 16_384;
 pub fn is_snap(program: &Path) -> bool {
     let mut start = String::new();
     let read =
-        fs::File::open(program).and_then(|it| it.take(SCRIPT_BYTES).read_to_string(&mut start));
-    read.is_ok() && ["/snap/bin/", "snap run "].iter().any(|words| start.contains(words))
-        || fs::canonicalize(program).is_ok_and(|target| target.ends_with("snap"))
+        fs::File::open(program).and_then(|file| file.take(SCRIPT_BYTES).read_to_string(&mut start));
+    let is_launcher_script =
+        read.is_ok() && ["/snap/bin/", "snap run "].iter().any(|words| start.contains(words));
+    // A snap's command is a symbolic link to the program `snap`.
+    is_launcher_script || fs::canonicalize(program).is_ok_and(|target| target.ends_with("snap"))
 }
 
 #[cfg(test)]

@@ -10,7 +10,6 @@
 use std::{
     env::{self, consts},
     ffi::OsString,
-    iter,
     path::{Path, PathBuf},
     process::Command,
 };
@@ -128,16 +127,16 @@ pub const ESLINT: Tool = Tool::npm("eslint", "linters", &[]);
 pub const AXE_CORE: Script = Script("axe-core", "axe-core/axe.min.js");
 
 /// The extension that darkens pages.
-pub const DARK_READER: Script = Script("stories", "darkreader/darkreader.js");
+pub const DARK_READER: Script = Script("e2e", "darkreader/darkreader.js");
 
 /// The official signalling server, which our app must work with.
-const PEER_SERVER: Tool = Tool::npm("peer", "stories", &["peerjs"]);
+const PEER_SERVER: Tool = Tool::npm("peer", "e2e", &["peerjs"]);
 
 /// The official client, which must work with our server.
-pub const PEERJS: Script = Script("stories", "peerjs/dist/peerjs.min.js");
+pub const PEERJS: Script = Script("e2e", "peerjs/dist/peerjs.min.js");
 
 /// The frameworks in which `<seesaw-counter>` must work.
-pub const FRAMEWORKS: Tool = Tool::npm("react", "stories", &[]);
+pub const FRAMEWORKS: Tool = Tool::npm("react", "e2e", &[]);
 
 /// The library beside which ours is measured, with its network and its store.
 pub const YJS: Tool = Tool::npm("yjs", "yjs", &[]);
@@ -197,7 +196,7 @@ impl Toolbox {
         Ok(Self { installed })
     }
 
-    /// Whether the optional `tool` is in the box.
+    /// Whether the optional `tool` is in the toolbox.
     pub fn has(&self, tool: &Tool) -> bool {
         self.installed.iter().any(|installed| installed.name == tool.name)
     }
@@ -205,7 +204,7 @@ impl Toolbox {
     /// The folder `node_modules` that has the plugins of `tool`.
     ///
     /// # Errors
-    /// The tool is not in the box.
+    /// The tool is not in the toolbox.
     pub fn packages(&self, tool: &Tool) -> Result<&Path> {
         let installed = self.installed.iter().find(|installed| installed.name == tool.name);
         let packages = installed.and_then(|installed| installed.folder.parent());
@@ -215,27 +214,28 @@ impl Toolbox {
     /// The path of `program`.
     ///
     /// # Errors
-    /// Neither the box nor `PATH` has it.
+    /// Neither the toolbox nor `PATH` has it.
     pub fn program(&self, program: &str) -> Result<PathBuf> {
         which_in(program, Some(self.path()?), ".")
             .with_context(|| format!("{program} is missing; `cargo xtask setup` installs it"))
     }
 
-    /// `program` with the arguments in `line`, which are separated by spaces. It finds the box's
+    /// `program` with the arguments in `line`, which are separated by spaces. It finds the toolbox's
     /// tools before those on `PATH`.
     ///
     /// # Errors
-    /// Neither the box nor `PATH` has it.
+    /// Neither the toolbox nor `PATH` has it.
     pub fn command(&self, program: &str, line: &str) -> Result<Command> {
         let mut command = command(self.program(program)?, line);
         command.env("PATH", self.path()?);
         Ok(command)
     }
 
+    /// The user's `PATH`, with the folders of the tools in front.
     fn path(&self) -> Result<OsString> {
-        let users = env::var_os("PATH").unwrap_or_default();
+        let user_path = env::var_os("PATH").unwrap_or_default();
         let folders = self.installed.iter().map(|installed| installed.folder.clone());
-        let folders = folders.chain(env::split_paths(&users));
+        let folders = folders.chain(env::split_paths(&user_path));
         env::join_paths(folders).context("a folder of the tools can't be added to PATH")
     }
 }
@@ -254,10 +254,12 @@ impl Tool {
         SHRINKING.iter().any(|tool| tool.name == self.name)
     }
 
+    /// Finds or installs the pinned version.
     pub(crate) fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
         self.obtain_version(step, workspace, self.version(workspace)?, Compile::IfNeeded)
     }
 
+    /// Finds `version` on `PATH` or in the cache, or else installs it in the cache.
     pub(crate) fn obtain_version(
         &self,
         step: &Step,
@@ -270,18 +272,18 @@ impl Tool {
             (Some(folder), _) => folder,
             (None, Source::Crates(package, flags)) => {
                 let home = cache()?.join(format!("{name}-{version}"));
-                if !self.is_in(&home) {
+                if !self.is_installed_in(&home) {
                     step.begin(&format!("looking for a download of {name} {version}"));
                     let by_hand = format!("cargo install {package} --version {version} {flags}");
-                    self.install_from_conda_forge(step, &version, &home)
-                        .or_else(|_| install_prebuilt(step, workspace, package, &version, &home))
-                        .or_else(|error| match compile {
-                            Compile::IfNeeded => {
-                                self.compile(step, package, &version, flags, &home)
-                            }
-                            Compile::Never => Err(error),
-                        })
-                        .with_context(|| format!("can't install {name}: run `{by_hand}`"))?;
+                    // Try the downloads first. Only the error of the last attempt is reported.
+                    let mut result = self.install_from_conda_forge(step, &version, &home);
+                    if result.is_err() {
+                        result = install_prebuilt(step, workspace, package, &version, &home);
+                    }
+                    if result.is_err() && matches!(compile, Compile::IfNeeded) {
+                        result = self.compile(step, package, &version, flags, &home);
+                    }
+                    result.with_context(|| format!("can't install {name}: run `{by_hand}`"))?;
                     step.outcome(&format!("{name} {version} installed"));
                 }
                 home.join("bin")
@@ -299,18 +301,24 @@ impl Tool {
         if [WASM_BINDGEN.name, WASM_SPLIT.name].contains(&self.name) { "1" } else { "0" }
     }
 
+    /// Installs the tool as a conda environment at `home`. Fails if conda-forge lacks the tool or conda is missing.
     fn install_from_conda_forge(&self, step: &Step, version: &str, home: &Path) -> Result<()> {
         let name = self.name;
         ensure!(ON_CONDA_FORGE.iter().any(|tool| tool.name == name), "conda-forge lacks {name}");
-        let conda = ["micromamba", "mamba", "conda"].into_iter().find_map(|it| which(it).ok());
+        let conda =
+            ["micromamba", "mamba", "conda"].into_iter().find_map(|program| which(program).ok());
         let line = format!("create --yes --override-channels -c conda-forge {name}=={version} -p");
         let mut create = command(conda.context("conda is not installed")?, &line);
         create.arg(home);
         run_quietly(step, create)?;
-        ensure!(self.is_in(home), "the package of conda-forge has its programs elsewhere");
+        ensure!(
+            self.is_installed_in(home),
+            "the package of conda-forge has its programs elsewhere"
+        );
         Ok(())
     }
 
+    /// Installs the tool below `home` with `cargo install`.
     fn compile(
         &self,
         step: &Step,
@@ -341,17 +349,22 @@ impl Tool {
 
     /// The folder on `PATH` that has all of the programs in exactly this version.
     fn folder_on_path(&self, version: &str) -> Option<PathBuf> {
-        let folder =
-            which(self.programs.first()?).ok().filter(|it| !is_snap(it))?.parent()?.to_owned();
+        let first_program = which(self.programs.first()?).ok()?;
+        if is_snap(&first_program) {
+            // A snap can't see the temporary files of a test.
+            return None;
+        }
+
+        let folder = first_program.parent()?.to_owned();
         let is_pinned = |program: &&str| {
             capture(command(folder.join(program), "--version"))
-                .is_ok_and(|text| states(&text, version))
+                .is_ok_and(|text| names_version(&text, version))
         };
         self.programs.iter().all(is_pinned).then_some(folder)
     }
 
     /// Whether the installation of a crate below `home` is complete. Its programs are written last.
-    fn is_in(&self, home: &Path) -> bool {
+    fn is_installed_in(&self, home: &Path) -> bool {
         self.programs.iter().all(|program| which_in(program, Some(home.join("bin")), ".").is_ok())
     }
 }
@@ -373,7 +386,10 @@ impl Script {
     /// # Errors
     /// It can't be installed.
     pub fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-        Ok(Project::read(workspace, self.0)?.install(step, &cache()?)?.with_file_name(self.1))
+        let Self(project, path) = self;
+        let programs = Project::read(workspace, project)?.install(step, &cache()?)?;
+        // `programs` is `node_modules/.bin`, so the packages are beside it.
+        Ok(programs.with_file_name(path))
     }
 }
 
@@ -392,12 +408,13 @@ pub fn cache() -> Result<PathBuf> {
     Ok(std::path::absolute(cache.join("tools"))?)
 }
 
-/// Whether `text`, the answer to `--version`, names this version.
-fn states(text: &str, version: &str) -> bool {
+/// Whether `text`, the output of `--version`, names this version. wasm-opt prints only its major version.
+fn names_version(text: &str, version: &str) -> bool {
     let mut words = text.split_whitespace();
     words.any(|word| word == version || Some(word) == version.strip_suffix(".0.0"))
 }
 
+/// Downloads a crate's prebuilt programs into `home` with cargo-binstall.
 fn install_prebuilt(
     step: &Step,
     workspace: &Workspace,
@@ -433,8 +450,9 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
         let mut curl = command("curl", CURL);
         curl.arg(&file).arg(format!("{releases}/v{version}/cargo-binstall-{archive}"));
         run_quietly(step, curl)?;
+
         let mut tar = command("tar", "-xf");
-        tar.args(iter::once(file.as_path()).chain(["-C".as_ref(), home.as_path()]));
+        tar.arg(&file).arg("-C").arg(&home);
         run_quietly(step, tar)?;
     }
     Ok(program)
@@ -476,17 +494,17 @@ mod tests {
 
     #[test]
     fn a_program_must_state_exactly_the_pinned_version() {
-        assert!(states("trunk 0.21.14\n", "0.21.14"));
-        assert!(states("wasm-opt version 132 (version_132)\n", "132.0.0"));
-        assert!(states("geckodriver 0.37.1 (a1b2 2026-01-01)\n\nMPL", "0.37.1"));
-        assert!(!states("trunk 0.21.14\n", "0.21.1"));
-        assert!(!states("trunk 0.21.1\n", "0.21.14"));
+        assert!(names_version("trunk 0.21.14\n", "0.21.14"));
+        assert!(names_version("wasm-opt version 132 (version_132)\n", "132.0.0"));
+        assert!(names_version("geckodriver 0.37.1 (a1b2 2026-01-01)\n\nMPL", "0.37.1"));
+        assert!(!names_version("trunk 0.21.14\n", "0.21.1"));
+        assert!(!names_version("trunk 0.21.1\n", "0.21.14"));
     }
 
     #[test]
     fn an_interrupted_installation_does_not_count() {
         let home = tempfile::tempdir().unwrap();
         fs::create_dir_all(home.path().join("bin")).unwrap();
-        assert!(!GECKODRIVER.is_in(home.path()), "no program");
+        assert!(!GECKODRIVER.is_installed_in(home.path()), "no program");
     }
 }

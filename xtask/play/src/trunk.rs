@@ -28,21 +28,27 @@ use crate::{
 pub(crate) fn run(words: &[OsString]) -> Result<()> {
     let workspace = Workspace::load()?;
     trunk_hook::check_port(words)?;
-    let (folder, config) = match arguments::value(words, &["--config"], "TRUNK_CONFIG") {
+    let (working_folder, config) = match arguments::value(words, &["--config"], "TRUNK_CONFIG") {
         Some(config) => (env::current_dir()?, fs::canonicalize(config)?),
         None => (workspace.root().to_owned(), workspace.root().to_owned()),
     };
-    let project = config.parent().filter(|_| config.is_file()).unwrap_or(&config);
+    // `--config` names either the project's folder or a file in it.
+    let project = match config.parent() {
+        Some(parent) if config.is_file() => parent,
+        _ => &config,
+    };
+
     let mut trunk = progress::step("trunk", |step| {
-        let mut tools = tools(step, &workspace, project)?;
-        let mut show = prepare(&tools, &workspace, project)?;
+        let mut tools = obtain_tools(step, &workspace, project)?;
+        // Only a release needs wasm-opt, and the project's configuration may ask for a release too.
+        let mut show = trunk_command(&tools, &workspace, project)?;
         show.args(["config", "show", "--config"]).arg(&config);
         if is_release(words, &capture(show)?) {
             add_wasm_opt(step, &workspace, &mut tools);
         }
-        prepare(&tools, &workspace, project)
+        trunk_command(&tools, &workspace, project)
     })?;
-    trunk.args(words).current_dir(folder);
+    trunk.args(words).current_dir(working_folder);
     hand_over(trunk).context("can't run trunk")
 }
 
@@ -51,17 +57,18 @@ pub(crate) fn run(words: &[OsString]) -> Result<()> {
 /// # Errors
 /// The folder has no project that uses wasm-bindgen, or a tool can't be installed.
 pub fn command(step: &Step, workspace: &Workspace, project: &Path) -> Result<Command> {
-    let mut tools = tools(step, workspace, project)?;
+    let mut tools = obtain_tools(step, workspace, project)?;
     add_wasm_opt(step, workspace, &mut tools);
-    prepare(&tools, workspace, project)
+    trunk_command(&tools, workspace, project)
 }
 
-/// The tools that every build needs.
-fn tools(step: &Step, workspace: &Workspace, project: &Path) -> Result<Toolbox> {
+/// Finds or installs the tools that every build needs: trunk, and wasm-bindgen in the project's version.
+fn obtain_tools(step: &Step, workspace: &Workspace, project: &Path) -> Result<Toolbox> {
     rust::ensure_wasm_target(step)?;
     let version = wasm_bindgen_version(workspace, project)?;
     let trunk = TRUNK.obtain(step, workspace)?;
     let real = |compile| WASM_BINDGEN.obtain_version(step, workspace, version.clone(), compile);
+    // The stand-in saves compiling the real command, but exists only in this workspace's version.
     let wasm_bindgen = if version == WASM_BINDGEN.version(workspace)? {
         real(Compile::Never).or_else(|_| stand_in(step, workspace, &version))
     } else {
@@ -91,6 +98,7 @@ fn is_release(words: &[OsString], settings: &str) -> bool {
         || settings.contains(" release: true")
 }
 
+/// Adds wasm-opt to `tools`. A failure is only a warning, because trunk can download wasm-opt itself.
 fn add_wasm_opt(step: &Step, workspace: &Workspace, tools: &mut Toolbox) {
     match BINARYEN.obtain(step, workspace) {
         Ok(binaryen) => tools.installed.push(binaryen),
@@ -100,7 +108,8 @@ fn add_wasm_opt(step: &Step, workspace: &Workspace, tools: &mut Toolbox) {
     }
 }
 
-fn prepare(tools: &Toolbox, workspace: &Workspace, project: &Path) -> Result<Command> {
+/// The command that runs trunk in `project` with these tools, still without arguments.
+fn trunk_command(tools: &Toolbox, workspace: &Workspace, project: &Path) -> Result<Command> {
     let mut trunk = tools.command("trunk", "")?;
     workspace.prepare(&mut trunk);
     trunk.current_dir(project).env("TRUNK_SKIP_VERSION_CHECK", "true");
@@ -116,8 +125,8 @@ fn prepare(tools: &Toolbox, workspace: &Workspace, project: &Path) -> Result<Com
     Ok(trunk)
 }
 
-/// The version of the library wasm-bindgen in a project, which the command of that name must have too. A project
-/// without a lock file begins with this repository's, whose versions are tested.
+/// The version of the wasm-bindgen library in a project, which the `wasm-bindgen` command must match. A project
+/// without a lock file first gets a copy of this repository's, whose versions are tested.
 fn wasm_bindgen_version(workspace: &Workspace, project: &Path) -> Result<String> {
     let manifest = project.join("Cargo.toml");
     ensure!(manifest.is_file(), "{} has no Cargo.toml", project.display());
@@ -127,6 +136,7 @@ fn wasm_bindgen_version(workspace: &Workspace, project: &Path) -> Result<String>
     if !lock.exists() {
         fs::copy(workspace.root().join("Cargo.lock"), lock)?;
     }
+
     let packages =
         cargo.other_options([format!("--filter-platform={WASM_TARGET}")]).exec()?.packages;
     let library = packages.into_iter().find(|package| package.name == "wasm-bindgen");

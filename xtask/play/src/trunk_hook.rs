@@ -32,7 +32,7 @@ use crate::{
 pub const PORT: u16 = 8080;
 
 /// How long another program on the port may take to say whether it is our server.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What the hook tells its guard.
 #[derive(Parser)]
@@ -51,9 +51,13 @@ pub struct Options {
 /// The server can't be built or started.
 pub fn run(options: &Options) -> Result<()> {
     if let (Some(server), Some(trunk)) = (&options.server, options.trunk) {
-        return guard(serve::command(server), Pid::from_u32(trunk));
+        return run_guard(serve::command(server), Pid::from_u32(trunk));
     }
-    let Some((trunk, words)) = serving_trunk() else { return Ok(()) };
+
+    let Some((trunk, words)) = serving_trunk() else {
+        // `trunk build` and `trunk watch` need no server.
+        return Ok(());
+    };
     if let Err(error) = check_port(&words) {
         // Trunk goes on after a failed hook, and would pass each request on to itself.
         eprintln!("Error: {error}");
@@ -64,6 +68,8 @@ pub fn run(options: &Options) -> Result<()> {
     if is_served()? {
         return Ok(());
     }
+
+    // Start the guard, and wait until its server responds.
     let server = program::build(&Workspace::load()?, SERVER, Build::Played)?;
     let mut guard = Command::new(env::current_exe()?);
     guard.args(["--trunk", &trunk.to_string(), "--server"]).arg(server);
@@ -85,27 +91,38 @@ pub(crate) fn check_port(words: &[OsString]) -> Result<()> {
     Ok(())
 }
 
-fn guard(mut server: Command, trunk: Pid) -> Result<()> {
+/// Runs the server until the process `trunk` exits or the user presses Ctrl-C.
+fn run_guard(mut server: Command, trunk: Pid) -> Result<()> {
     server.args(["--port", &PORT.to_string()]);
     // A development build serves `dist` by itself, and does not warn that trunk has not filled it yet.
     let usual = Workspace::load()?.dist();
     if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != usual) {
         server.arg("--dist").arg(dist);
     }
+
     println!("Friends in other networks need a tunnel to port {PORT}: see docs/PLAYING.md.");
     let stopper = Stopper::at_ctrl_c()?;
     let server = Foreground::start(server, &stopper)?;
     thread::spawn(move || {
         let mut system = System::new();
-        poll::until(|| Ok((!is_running(&mut system, trunk)).then(|| stopper.stop())))
+        poll::until(|| {
+            if is_running(&mut system, trunk) {
+                return Ok(None);
+            }
+            stopper.stop();
+            Ok(Some(()))
+        })
     });
     server.wait(|_| {})
 }
 
 fn is_running(system: &mut System, id: Pid) -> bool {
-    let only = ProcessesToUpdate::Some(&[id]);
-    let nothing = ProcessRefreshKind::nothing();
-    system.refresh_processes_specifics(only, true, nothing);
+    let remove_if_dead = true;
+    system.refresh_processes_specifics(
+        ProcessesToUpdate::Some(&[id]),
+        remove_if_dead,
+        ProcessRefreshKind::nothing(),
+    );
     system.process(id).is_some_and(|process| process.status() != ProcessStatus::Zombie)
 }
 
@@ -114,16 +131,21 @@ fn serving_trunk() -> Option<(Pid, Vec<OsString>)> {
     let mut system = System::new();
     let commands = ProcessRefreshKind::nothing().with_cmd(UpdateKind::Always);
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, commands);
+
     let own = system.process(sysinfo::get_current_pid().ok()?);
-    // This program's own name begins with "trunk" too.
+    // Skip this process, whose name begins with "trunk" too.
     let mut ancestors = iter::successors(own, |process| system.process(process.parent()?)).skip(1);
     let trunk = ancestors.find(|process| process.name().to_string_lossy().starts_with("trunk"))?;
-    is_serve(trunk.cmd()).then(|| (trunk.pid(), trunk.cmd().to_vec()))
+    if !is_serve(trunk.cmd()) {
+        return None;
+    }
+    Some((trunk.pid(), trunk.cmd().to_vec()))
 }
 
 /// Whether trunk's command line names the command `serve`.
 fn is_serve(words: &[OsString]) -> bool {
     let is_command = |word: &&OsString| ["build", "watch", "serve"].iter().any(|name| word == name);
+    // Only the first such word counts: in `build --dist serve`, the second one is a folder.
     words.iter().find(is_command).is_some_and(|command| command == "serve")
 }
 
@@ -133,7 +155,9 @@ fn is_serve(words: &[OsString]) -> bool {
 /// Another program does.
 fn is_served() -> Result<bool> {
     let Ok(mut stream) = TcpStream::connect((Ipv4Addr::LOCALHOST, PORT)) else { return Ok(false) };
-    stream.set_read_timeout(Some(ANSWER_TIMEOUT))?;
+    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
+
+    // Our server is recognised by its response on this route.
     let mut response = String::new();
     let asked = stream.write_all(b"GET /invite.json HTTP/1.0\r\n\r\n");
     let answered = asked.and_then(|()| stream.read_to_string(&mut response));

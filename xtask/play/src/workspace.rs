@@ -71,10 +71,10 @@ impl Workspace {
         let is_about_xtask = |name: &str| {
             ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.starts_with(start))
         };
-        for (name, _) in
-            env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_about_xtask))
-        {
-            cargo.env_remove(name);
+        for (name, _) in env::vars_os() {
+            if name.to_str().is_some_and(is_about_xtask) {
+                cargo.env_remove(name);
+            }
         }
     }
 

@@ -63,6 +63,7 @@ impl Bundle<'_> {
                 Piece::Asset(asset) => html += &self.add(asset, &mut preload)?,
             }
         }
+
         // Over HTTP/1.1 only the first request after the page reuses an open connection. Give that connection to the
         // WebAssembly, which takes longest to load.
         let first_request = html.find("<style>").or(html.find("</head>"));
@@ -88,12 +89,15 @@ impl Bundle<'_> {
 
     /// Writes the files of an asset, and returns the HTML that takes the place of its element.
     fn add(&self, asset: &Asset, preload: &mut String) -> Result<String> {
-        let attributes = asset.kept_attributes();
-        let hashed = || with_hash(&self.copy(asset)?);
+        let attributes = asset.output_attributes();
+        let copy_hashed = || rename_with_hash(&self.copy(asset)?);
         Ok(match asset.kind {
-            Kind::Copy => self.copy(asset).map(|_| String::new())?,
-            Kind::Icon => format!("<link rel=\"icon\" href=\"./{}\"{attributes}>", hashed()?),
-            Kind::Script => format!("<script src=\"./{}\"{attributes}>", hashed()?),
+            Kind::Copy => {
+                self.copy(asset)?;
+                String::new()
+            }
+            Kind::Icon => format!("<link rel=\"icon\" href=\"./{}\"{attributes}>", copy_hashed()?),
+            Kind::Script => format!("<script src=\"./{}\"{attributes}>", copy_hashed()?),
             // These styles would block the first paint, so they are inlined.
             Kind::Styles if asset.attribute("media").is_none() => {
                 let file = self.copy(asset)?;
@@ -102,13 +106,16 @@ impl Bundle<'_> {
                 format!("<style>{styles}</style>")
             }
             Kind::Styles => {
-                format!("<link rel=\"stylesheet\" href=\"./{}\"{attributes}>", hashed()?)
+                format!("<link rel=\"stylesheet\" href=\"./{}\"{attributes}>", copy_hashed()?)
             }
             Kind::InlineScript => {
                 let file = self.workspace.root().join(asset.source());
                 format!("<script>\n{}</script>", fs::read_to_string(file)?)
             }
-            Kind::Module => self.add_module(asset.program()?).map(|()| String::new())?,
+            Kind::Module => {
+                self.add_module(asset.program()?)?;
+                String::new()
+            }
             Kind::App => self.add_app(asset.program()?, preload)?,
         })
     }
@@ -123,6 +130,7 @@ impl Bundle<'_> {
         Ok(copy)
     }
 
+    /// Writes a WebAssembly module and its JavaScript. The app loads them by name, so their names get no hash.
     fn add_module(&self, name: &str) -> Result<()> {
         self.step.note(&format!("bundling {name}"));
         bindgen(&self.profile.module(self.workspace, name), name).generate(self.folder)?;
@@ -131,7 +139,8 @@ impl Bundle<'_> {
         shrink::minify(self.step, self.tools, &script)
     }
 
-    /// Returns the HTML that starts the app, and sets `preload` to the HTML that fetches it early.
+    /// Writes the app's WebAssembly, in two parts if the tools allow it, and its JavaScript. Returns the HTML that
+    /// starts the app, and sets `preload` to the HTML that fetches it early.
     fn add_app(&self, name: &str, preload: &mut String) -> Result<String> {
         self.step.note(&format!("bundling {name}"));
         let compiled = self.profile.module(self.workspace, name);
@@ -143,25 +152,27 @@ impl Bundle<'_> {
             // The loader and the service worker find the file by this element, which a browser does not load.
             html = format!(
                 "<script type=\"text/plain\" id=\"second-part\" src=\"./{}\"></script>\n",
-                with_hash(&second)?
+                rename_with_hash(&second)?
             );
         } else {
             bindgen(&compiled, name).omit_default_module_path(true).generate(self.folder)?;
         }
+
         shrink::module(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)?;
-        let wasm = with_hash(&wasm)?;
-        let script = with_hash(&script)?;
+        let wasm_name = rename_with_hash(&wasm)?;
+        let script_name = rename_with_hash(&script)?;
+
         *preload = format!(
-            "<link rel=\"preload\" href=\"./{wasm}\" crossorigin=\"anonymous\" as=\"fetch\" \
+            "<link rel=\"preload\" href=\"./{wasm_name}\" crossorigin=\"anonymous\" as=\"fetch\" \
              type=\"application/wasm\">"
         );
         // The event is the one that trunk's own script sends.
         Ok(format!(
-            "{html}<link rel=\"modulepreload\" href=\"./{script}\" crossorigin=\"anonymous\">
+            "{html}<link rel=\"modulepreload\" href=\"./{script_name}\" crossorigin=\"anonymous\">
             <script type=\"module\">
-            import init from './{script}';
-            const wasm = await init({{ module_or_path: './{wasm}' }});
+            import init from './{script_name}';
+            const wasm = await init({{ module_or_path: './{wasm_name}' }});
             dispatchEvent(new CustomEvent('TrunkApplicationStarted', {{ detail: {{ wasm }} }}));
             </script>"
         ))
@@ -174,7 +185,7 @@ impl Bundle<'_> {
 }
 
 /// Renames `NAME.EXT` to `NAME-HASH.EXT`, and `NAME_bg.wasm` to `NAME-HASH_bg.wasm`. Returns the new name.
-fn with_hash(file: &Path) -> Result<String> {
+fn rename_with_hash(file: &Path) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     fs::read(file)?.hash(&mut hasher);
     let mut name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -193,7 +204,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let hashed = |name: &str, contents: &str| {
             fs::write(folder.path().join(name), contents).unwrap();
-            with_hash(&folder.path().join(name)).unwrap()
+            rename_with_hash(&folder.path().join(name)).unwrap()
         };
         let script = hashed("app.js", "one");
         let hash = script.strip_prefix("app-").unwrap().strip_suffix(".js").unwrap();

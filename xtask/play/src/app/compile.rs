@@ -21,8 +21,8 @@ const WITHOUT_REFERENCE_TYPES: [&str; 3] = [
     "-Clink-arg=--features=bulk-memory,multivalue,mutable-globals,nontrapping-fptoint,sign-ext",
 ];
 
-/// The compiler's flags for the plain app, which phones must run smoothly. They are no profile of cargo, because a profile
-/// has a folder of its own, for which all macros are compiled again.
+/// The compiler's flags for the plain app, which phones must run smoothly. A cargo profile would have its own target
+/// folder, for which all macros would be compiled again.
 const PLAIN: [&str; 3] = ["-Copt-level=z", "-Cdebug-assertions=off", "-Cstrip=debuginfo"];
 
 /// Cargo's variable for flags that are meant for the browser's target.
@@ -40,9 +40,12 @@ pub enum Profile {
 impl Profile {
     /// Cargo for the browser in this profile, with a `command` such as `build`.
     pub fn cargo(self, workspace: &Workspace, command: &str) -> Command {
-        let users = env::var(USERS_FLAGS).unwrap_or_default();
-        let flags = users.split_whitespace().chain(WITHOUT_REFERENCE_TYPES);
-        let mut flags: Vec<_> = flags.map(str::to_owned).collect();
+        let user_flags = env::var(USERS_FLAGS).unwrap_or_default();
+        let mut flags: Vec<_> = user_flags
+            .split_whitespace()
+            .chain(WITHOUT_REFERENCE_TYPES)
+            .map(str::to_owned)
+            .collect();
         let profile = match self {
             Self::Plain => {
                 flags.extend(PLAIN.map(str::to_owned));
@@ -53,6 +56,7 @@ impl Profile {
                 "wasm"
             }
         };
+
         let line = format!("{command} --profile {profile} --target {WASM_TARGET}");
         let mut cargo = workspace.cargo(&line);
         // This replaces `RUSTFLAGS` and the flags in cargo's configuration. Those are meant for this machine's
@@ -107,8 +111,11 @@ pub fn bindgen(wasm: &Path, name: &str) -> Bindgen {
 /// The compiler's flags that keep the path of cargo's registry on this machine out of the app's panic messages.
 /// Cargo's own `trim-paths` is not stable yet.
 fn without_local_paths() -> impl Iterator<Item = String> {
-    let home = env::var_os("CARGO_HOME").map(PathBuf::from);
-    let home = home.or_else(|| Some(env::home_dir()?.join(".cargo"))).unwrap_or_default();
-    let registries = fs::read_dir(home.join("registry/src")).into_iter().flatten().flatten();
+    let cargo_home = match env::var_os("CARGO_HOME") {
+        Some(folder) => PathBuf::from(folder),
+        None => env::home_dir().map(|home| home.join(".cargo")).unwrap_or_default(),
+    };
+    // A folder or entry that can't be read is ignored.
+    let registries = fs::read_dir(cargo_home.join("registry/src")).into_iter().flatten().flatten();
     registries.map(|registry| format!("--remap-path-prefix={}=", registry.path().display()))
 }

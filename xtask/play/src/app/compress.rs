@@ -15,7 +15,7 @@ use fs_err as fs;
 use crate::files::{files_below, has_extension};
 
 /// The extensions of files that shrink; pictures are compressed already.
-const SHRINKING: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
+const COMPRESSIBLE: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
 
 /// Writes `<file>.gz` beside each file below `folder`, and also `<file>.br` if `with_brotli` is set. A copy that is not
 /// smaller than its file is skipped. Brotli takes a hundred times as long as gzip.
@@ -24,14 +24,18 @@ const SHRINKING: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm",
 /// A file can't be read or written.
 pub fn compress_below(folder: &Path, with_brotli: bool) -> Result<()> {
     for file in files_below(folder)? {
-        if !has_extension(&file, &SHRINKING) {
+        if !has_extension(&file, &COMPRESSIBLE) {
             continue;
         }
         let bytes = fs::read(&file)?;
-        let brotli = if with_brotli { Some(("br", brotli(&bytes)?)) } else { None };
-        for (extension, smaller) in brotli.into_iter().chain([("gz", gzip(&bytes)?)]) {
-            if smaller.len() < bytes.len() {
-                fs::write(with_extension_added(&file, extension), smaller)?;
+        let mut copies = Vec::new();
+        if with_brotli {
+            copies.push(("br", brotli(&bytes)?));
+        }
+        copies.push(("gz", gzip(&bytes)?));
+        for (extension, compressed) in copies {
+            if compressed.len() < bytes.len() {
+                fs::write(with_extension_added(&file, extension), compressed)?;
             }
         }
     }
@@ -46,7 +50,7 @@ pub fn with_extension_added(file: &Path, extension: &str) -> PathBuf {
     name.into()
 }
 
-/// The encoder's default is its highest quality.
+/// Compresses at the highest quality, which is the encoder's default.
 fn brotli(mut bytes: &[u8]) -> Result<Vec<u8>> {
     let mut compressed = Vec::new();
     brotli::BrotliCompress(&mut bytes, &mut compressed, &BrotliEncoderParams::default())?;

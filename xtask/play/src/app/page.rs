@@ -59,6 +59,7 @@ impl Page {
         })
     }
 
+    /// Splits the page into its `data-trunk` tags and the HTML between them.
     fn parse(html: &str) -> Result<Self> {
         let html = without_comments(html);
         let mut pieces = Vec::new();
@@ -95,7 +96,7 @@ impl Asset {
     }
 
     /// The attributes that stay on the element in the bundled page, each after a space.
-    pub(super) fn kept_attributes(&self) -> String {
+    pub(super) fn output_attributes(&self) -> String {
         let is_for_trunk =
             |name: &str| name.starts_with("data-") || ["rel", "href", "src"].contains(&name);
         let kept = self.attributes.iter().filter(|(name, _)| !is_for_trunk(name));
@@ -108,15 +109,20 @@ impl Asset {
         let mut attributes = Vec::new();
         while let Some(end) = rest.trim().find(['=', ' ', '\n']) {
             let (name, after) = rest.trim().split_at(end);
-            let value = after.strip_prefix("=\"").and_then(|after| after.split_once('"'));
-            let (value, after) = match value {
+            let quoted = after.strip_prefix("=\"").and_then(|text| text.split_once('"'));
+            let (value, remainder) = match quoted {
+                Some(parts) => parts,
                 None if after.starts_with('=') => bail!("{name} needs double quotes in <{tag}>"),
-                value => value.unwrap_or(("", after)),
+                // An attribute without a value, such as `defer`.
+                None => ("", after),
             };
             attributes.push((name.trim().to_owned(), value.to_owned()));
-            rest = after;
+            rest = remainder;
         }
+        // The loop misses a last attribute without a value, because no delimiter follows it.
         attributes.extend(rest.split_whitespace().map(|name| (name.to_owned(), String::new())));
+
+        // This kind is a placeholder until the attributes have been looked up.
         let asset = Self { kind: Kind::Script, attributes };
         let kind = match (element, asset.attribute("rel"), asset.attribute("data-type")) {
             ("script", ..) => Kind::Script,
@@ -136,8 +142,13 @@ impl Asset {
 
 fn without_comments(html: &str) -> String {
     let mut parts = html.split("<!--");
-    let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |kept, part| kept + part.split_once("-->").map_or("", |(_, after)| after))
+    let mut output = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        if let Some((_comment, after)) = part.split_once("-->") {
+            output += after;
+        }
+    }
+    output
 }
 
 #[cfg(test)]
@@ -149,7 +160,7 @@ mod tests {
         let html = "<p><!-- <link data-trunk> --><link\n data-trunk\n rel=\"css\" href=\"a b.css\" \
                     media=\"not all\" data-integrity=\"none\" /><script data-trunk src=\"b.js\" defer></script>";
         let page = Page::parse(html).unwrap();
-        let assets = page.assets().map(|it| (it.kind, it.source(), it.kept_attributes()));
+        let assets = page.assets().map(|it| (it.kind, it.source(), it.output_attributes()));
         let expected = [
             (Kind::Styles, Path::new("a b.css"), " media=\"not all\"".to_owned()),
             (Kind::Script, Path::new("b.js"), " defer=\"\"".to_owned()),

@@ -1,4 +1,4 @@
-//! Makes the files of the app smaller, with wasm-opt and esbuild. A step whose tool is missing is left out.
+//! Makes the files of the app smaller, with wasm-opt and esbuild. A step whose tool is missing is skipped.
 
 use std::{ffi::OsStr, path::Path};
 
@@ -56,7 +56,7 @@ pub(super) fn minify(step: &Step, tools: &Toolbox, file: &Path) -> Result<()> {
 /// Strips a page of indentation, empty lines, and whole-line comments in its scripts.
 pub(super) fn compact(html: &str) -> String {
     let is_comment =
-        |line: &str| line.starts_with("//") || line.starts_with("/**") && line.ends_with("*/");
+        |line: &str| line.starts_with("//") || (line.starts_with("/**") && line.ends_with("*/"));
     let lines = html.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line));
     lines.fold(String::new(), |page, line| page + line + "\n")
 }

@@ -49,7 +49,8 @@ pub(super) fn split(
 
     let first = scratch.path().join(format!("{name}.wasm"));
     bindgen(&first, name).keep_lld_exports(true).omit_default_module_path(true).generate(folder)?;
-    // As a file of its own, the loader would cost the first page a round trip.
+
+    // Bundle the loader into the script. As a separate file, it would cost the first page a round trip.
     fs::write(folder.join(LOADER_NAME), LOADER)?;
     let line = format!("{name}.js --bundle --format=esm --allow-overwrite --outfile={name}.js");
     let mut esbuild = tools.command("esbuild", &line)?;

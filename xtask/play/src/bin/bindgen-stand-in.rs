@@ -1,4 +1,4 @@
-//! Answers trunk in place of the command `wasm-bindgen`, with the library that xtask has compiled anyway. It writes the
+//! Replaces the command `wasm-bindgen` for trunk, using the library that xtask has compiled anyway. It writes the
 //! same files as that command, but is not optimised, and knows only the options that trunk 0.21 passes.
 
 use std::path::PathBuf;
@@ -48,8 +48,11 @@ fn main() -> Result<()> {
                 "this is only a stand-in, and `cargo xtask setup` installs the real wasm-bindgen\n{error}"
             )
         }
-        parsed => parsed.unwrap_or_else(|version| version.exit()),
+        // Clap returns the output of `--version` and `--help` as an error too.
+        Err(output) => output.exit(),
+        Ok(options) => options,
     };
+
     let mut bindgen = Bindgen::new();
     match options.target {
         Target::Bundler => bindgen.bundler(true),
