@@ -10,11 +10,11 @@
 // | --- | --- |
 // | `value.rs` | the state, its encoding and its size |
 // | `readings.rs` | the application's clock |
-// | `keeping.rs` | the state's way to the device and to the server |
-// | `stream.rs` | the state's way over one link, in parts |
+// | `keeping.rs` | storing the state on the device and on the server |
+// | `stream.rs` | replicating the state over one link, in parts |
 // | `directory.rs` | the `RoomState`, and which members it forgets |
-// | `roster.rs` | the way of the `RoomState` over one link |
-// | `passing.rs` | the ephemeral messages that wait for one link |
+// | `roster.rs` | replicating the `RoomState` over one link |
+// | `ephemeral.rs` | the ephemeral messages that wait for one link |
 // | `people.rs` | which members are tabs of one person |
 // | `pace.rs` | how often one link may carry a frame |
 // | `frame.rs` | the wire format |
@@ -23,12 +23,12 @@
 
 mod compat;
 mod directory;
+mod ephemeral;
 mod error;
 mod frame;
 mod keeping;
 pub mod limits;
 mod pace;
-mod passing;
 mod people;
 mod readings;
 mod roster;
@@ -41,7 +41,6 @@ mod value;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
-use core::mem::take;
 
 use litemap::LiteMap;
 use protocol::delta::Delta;
@@ -60,14 +59,14 @@ use crate::state::RoomState;
 use crate::status::Ending;
 pub use compat::PassingMessage;
 use directory::Directory;
+use ephemeral::Queue;
 pub use error::Error;
 use error::Reports;
-use frame::{Frame, Passing};
+use frame::{Ephemeral, Frame};
 use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, StoreRequest as Errand};
-use passing::Queue;
 use people::People;
 use readings::Readings;
 use roster::Roster;
@@ -88,13 +87,13 @@ pub trait EphemeralMessage: Serialize + DeserializeOwned {}
 
 impl<M: Serialize + DeserializeOwned> EphemeralMessage for M {}
 
-/// Replicates a lattice of the type `T`, and carries ephemeral messages of the type `M`. [`Session::shared`] starts one.
-/// Only `seesaw-yew` needs the parameter `V`, with which it shows the lattice as a struct that is edited in place.
+/// Replicates a lattice of the type `T`, and carries ephemeral messages of the type `M`. [`Session::shared`] starts
+/// one. Only `seesaw-yew` needs the parameter `V`, with which it shows the lattice as a struct that is edited in place.
 ///
 /// [`Session::shared`]: crate::Session::shared
 #[derive(Debug)]
 pub struct Shared<T, M = (), V = Plain<T>> {
-    room: Directory,
+    directory: Directory,
     value: V,
     /// How often the state has changed.
     version: u64,
@@ -104,7 +103,7 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     /// An instant, and the wall clock then, in milliseconds since 1970.
     wall_clock: (Instant, u64),
     people: People,
-    /// It is never `Missing`, which depends on the connection.
+    /// Never `Missing`: `Session::origin` derives that from the page's role and the stores' responses.
     origin: Origin,
     readings: Readings,
     keeping: Keeping<T>,
@@ -114,14 +113,14 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     inbox: VecDeque<(PlayerId, M)>,
 }
 
-/// What waits for the peer of one link, and what has arrived from it in part.
+/// The replication state of one link: what waits to be sent, and what has arrived in part.
 #[derive(Debug)]
 struct Link<T> {
     roster: Roster,
     stream: Stream<T>,
-    passing: Queue,
+    ephemeral: Queue,
     /// The last report that the peer was sent.
-    people: People,
+    sent_people: People,
 }
 
 /// Where a delta comes from.
@@ -134,14 +133,16 @@ enum Source {
 }
 
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
-    /// A delta has raised the state. Queues it for every link and store but its source.
+    /// Records that `delta` has changed the state, and queues it for every link and store except its source.
     fn spread(&mut self, now: Instant, delta: &T, from: Source) {
         self.version += 1;
         self.is_unsaved = true;
         self.queue_for_links(delta, from);
+
+        // No other page can be expected to store a change that comes from this tab or this device.
         let is_own = matches!(from, Source::Tab | Source::Store(Store::Device));
-        let store = if let Source::Store(store) = from { Some(store) } else { None };
-        self.keeping.queue(now, delta, is_own, store);
+        let from_store = if let Source::Store(store) = from { Some(store) } else { None };
+        self.keeping.queue(now, delta, is_own, from_store);
     }
 
     fn queue_for_links(&mut self, delta: &T, from: Source) {
@@ -150,50 +151,59 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Merges a delta that was not made now and here, and whose encoding has so many `bytes`.
-    fn take_in(
+    /// Merges a delta from a peer, a store or a saved session, and spreads the part that is new. `bytes` is the length
+    /// of the encoded delta. Fails, and changes nothing, if the state would become too large.
+    fn merge_incoming(
         &mut self,
         now: Instant,
         delta: &T,
         bytes: usize,
         from: Source,
     ) -> Result<(), Error> {
-        // What a store has must open, so that a user can remove some of it.
+        // A store has a higher limit: an oversized room must still load, so that a user can remove data from it.
         let is_stored = matches!(from, Source::Store(_));
         let limit = if is_stored { protocol::kept::ROOM_BYTES } else { limits::MERGED_BYTES };
         let news = self.value.merge(delta, bytes, limit)?;
-        if self.origin == Origin::Searching && (news.is_some() || from != Source::Tab) {
+
+        // Even an empty delta from a peer or a store shows that the room exists. An empty saved session does not.
+        let proves_room = news.is_some() || from != Source::Tab;
+        if self.origin == Origin::Searching && proves_room {
             self.origin = Origin::Found;
         }
+
         let Some(news) = news else { return Ok(()) };
         self.spread(now, &news, from);
-        let (then, then_ms) = self.wall_clock;
-        let now_ms = then_ms + now.saturating_since(then).as_secs() * 1_000;
-        if let Some(note) =
-            self.value.review(self.author, now_ms, &mut |it| self.reports.report(it))
-        {
+
+        // The delta may come from another version of the application.
+        let (measured_at, measured_ms) = self.wall_clock;
+        let now_ms = measured_ms + now.saturating_since(measured_at).as_secs() * 1_000;
+        let note = self.value.review(self.author, now_ms, &mut |error| self.reports.report(error));
+        if let Some(note) = note {
             self.spread(now, &note, Source::Tab);
         }
         Ok(())
     }
 
-    /// Follows the reading that came with a delta. After a jump, an empty delta carries the time to the other peers.
+    /// Advances the application's clock to the `reading` that came with a delta, if that is ahead.
     fn observe(&mut self, now: Instant, reading: RoomTime, from: Source) {
-        if self.readings.observe(now, reading) > limits::CLOCK_LEAD {
+        let jump = self.readings.observe(now, reading);
+        if jump > limits::CLOCK_LEAD {
             self.is_unsaved = true;
+            // Readings travel only with deltas, so an empty delta tells the other peers of the jump.
             self.queue_for_links(&T::default(), from);
         }
     }
 
     /// Queues an ephemeral message for the host, or as the host for all guests but its sender.
-    fn pass(&mut self, room: &Room, message: &Passing<'_>, from: Option<LinkId>) {
+    fn queue_ephemeral(&mut self, room: &Room, message: &Ephemeral<'_>, from: Option<LinkId>) {
         for (&id, link) in self.links.iter_mut() {
             if Some(id) != from && room.role().relation_to(id) != Relation::Other {
-                link.passing.push(message);
+                link.ephemeral.push(message);
             }
         }
     }
 
+    /// Handles a frame from the peer of link `id`. An error is the reason to refuse the frame.
     fn receive_frame(
         &mut self,
         room: &mut Room,
@@ -202,70 +212,79 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         frame: Frame<'_>,
     ) -> Result<(), RefusalReason> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
+        if frame.channel() != channel {
+            return Err(RefusalReason::OutOfPlace);
+        }
         match frame {
-            _ if frame.channel() != channel => Err(RefusalReason::OutOfPlace),
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
-            Frame::Part { bytes, is_last } => self.receive_part(room, id, (bytes, is_last)),
+            Frame::Part { bytes, is_last } => self.receive_part(room, id, bytes, is_last),
             Frame::TimedPart { reading, bytes } => {
                 self.observe(room.view().now, reading, Source::Link(id));
-                self.receive_part(room, id, (bytes, true))
+                self.receive_part(room, id, bytes, true)
             }
             Frame::People(_) if !link.stream.has_subscribed() => Err(RefusalReason::OutOfPlace),
             Frame::People(pairs) => self.people.receive(pairs, &room.view()),
-            Frame::Passing(messages) => self.receive_passing(room, id, messages),
+            Frame::Ephemeral(messages) => self.receive_ephemeral(room, id, messages),
         }
     }
 
-    /// Of two pages whose states are too large together, the guest has to go.
+    /// Collects one part of a delta, and merges the delta once it is complete.
     fn receive_part(
         &mut self,
         room: &mut Room,
         id: LinkId,
-        part: (&[u8], bool),
+        part: &[u8],
+        is_last: bool,
     ) -> Result<(), RefusalReason> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
-        let Some(bytes) = link.stream.receive_part(id, part, &self.value, room.outbox())? else {
-            return Ok(());
-        };
-        match self.take_in(room.view().now, &frame::decode(&bytes)?, bytes.len(), Source::Link(id))
-        {
+        let complete = link.stream.receive_part(id, part, is_last, &self.value, room.outbox())?;
+        let Some(bytes) = complete else { return Ok(()) };
+
+        let delta = frame::decode(&bytes)?;
+        match self.merge_incoming(room.view().now, &delta, bytes.len(), Source::Link(id)) {
             Ok(()) => {}
+            // The two states are too large together, so the guest has to go: either this page or the peer.
             Err(_) if room.role().host_link() == Some(id) => room.end(self, Ending::Full),
             Err(_) => return Err(RefusalReason::Full),
         }
         Ok(())
     }
 
-    fn receive_passing(
+    /// Puts a peer's ephemeral messages into the inbox. A host also forwards them to its other guests.
+    fn receive_ephemeral(
         &mut self,
         room: &Room,
         link: LinkId,
-        messages: Vec<Passing<'_>>,
+        messages: Vec<Ephemeral<'_>>,
     ) -> Result<(), RefusalReason> {
         let Some(peer) = room.view().peers.get(link) else { return Ok(()) };
         let relation = room.role().relation_to(link);
-        // Only a host speaks for others. This peer may have been one a moment ago. A host that has two links to this
-        // page for a moment sends this page's own messages back.
-        let is_believed = |it: &Passing<'_>| match relation {
-            Relation::Host => it.sender != room.view().identity.me.player,
-            Relation::Guest => it.sender == peer.player(),
+        // A message with an unexpected sender is dropped, not refused: the peer may have been the host a moment ago.
+        let is_believed = |message: &Ephemeral<'_>| match relation {
+            // A host that briefly has two links to this page echoes this page's own messages.
+            Relation::Host => message.sender != room.view().identity.me.player,
+            // Only a host may forward the messages of others.
+            Relation::Guest => message.sender == peer.player(),
             Relation::Other => false,
         };
+
         for (index, message) in messages.into_iter().filter(is_believed).enumerate() {
             let is_too_many = relation == Relation::Guest && index >= limits::WAITING_MESSAGES;
             if is_too_many || message.bytes.len() > limits::MESSAGE_BYTES {
                 return Err(RefusalReason::Flood);
             }
-            self.inbox.push_back((message.sender, frame::decode(message.bytes)?));
+            let decoded = frame::decode(message.bytes)?;
+            self.inbox.push_back((message.sender, decoded));
             if self.inbox.len() > limits::INBOX {
                 self.inbox.pop_front();
             }
-            self.pass(room, &message, Some(link));
+            self.queue_ephemeral(room, &message, Some(link));
         }
         Ok(())
     }
 
+    /// Merges the credible part of a peer's delta of the [`RoomState`].
     fn receive_roster(
         &mut self,
         room: &mut Room,
@@ -273,7 +292,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         delta: &mut Delta,
     ) -> Result<(), RefusalReason> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
-        if link.roster.screen(&self.room, room, id, delta) {
+        let should_merge = link.roster.screen(&self.directory, room, id, delta);
+        if should_merge {
             room.merge_received(self, id, delta)?;
         }
         Ok(())
@@ -281,33 +301,39 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
 
     fn flush_rosters(&mut self, room: &mut Room) {
         for (&id, link) in self.links.iter_mut() {
-            link.roster.flush(&self.room, room, id);
+            link.roster.flush(&self.directory, room, id);
         }
     }
 
+    /// Sends what waits for each link, and starts the store requests that are due.
     fn flush(&mut self, room: &mut Room) {
         self.flush_rosters(room);
         let (view, out) = room.split();
-        if take(&mut self.is_unsaved) {
+        if self.is_unsaved {
+            self.is_unsaved = false;
             out.mark_unsaved();
         }
+
+        // The application's clock must never be behind the room's clock.
         self.readings.observe(view.now, view.clock.shared(view.now));
         let reading = self.readings.bound(view.now);
+
         let people = self.people.report(&view);
         for (&id, link) in self.links.iter_mut() {
-            link.stream.flush(id, &mut self.value, reading, (&view, out));
-            link.passing.flush(id, &view, out);
+            link.stream.flush(id, &mut self.value, reading, &view, out);
+            link.ephemeral.flush(id, &view, out);
             if link.stream.has_subscribed() {
-                people.tell(&mut link.people, id, &view, out);
+                people.tell(&mut link.sent_people, id, &view, out);
             }
         }
+
         self.keeping.advance(view.now, reading, self.value.size(), out);
     }
 }
 
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<T, M, V> {
     fn state(&self) -> &RoomState {
-        &self.room
+        &self.directory
     }
 
     fn conditions(&self) -> Conditions {
@@ -320,7 +346,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         delta: &Delta,
         from: Option<LinkId>,
     ) -> Result<(), RefusalReason> {
-        let changes = self.room.merge(delta, room.view().identity.me.player);
+        let changes = self.directory.merge(delta, room.view().identity.me.player);
         if !changes.is_empty() {
             room.outbox().mark_unsaved();
             for (_, link) in self.links.iter_mut().filter(|(id, _)| Some(**id) != from) {
@@ -341,7 +367,9 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                 self.receive_frame(room, link, channel, frame::decode(bytes)?)
             }
             Received::Message(Message::Delta(delta)) => self.receive_roster(room, link, delta),
-            Received::Message(Message::Pull { .. }) => roster::answer(&self.room, room, link),
+            Received::Message(Message::Pull { .. }) => {
+                roster::answer_pull(&self.directory, room, link)
+            }
             // The guest may have followed another host for a while, and ignored this host's reports.
             Received::Message(Message::Digest(_)) if room.role().is_host() => {
                 room.send_presence(self, link);
@@ -354,32 +382,36 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
         match change {
             Change::Linked(id) => {
-                let roster = Roster::new(&self.room);
-                let (passing, people) = Default::default();
-                self.links.insert(id, Link { roster, stream: Stream::default(), passing, people });
+                let link = Link {
+                    roster: Roster::new(&self.directory),
+                    stream: Stream::default(),
+                    ephemeral: Queue::default(),
+                    sent_people: People::default(),
+                };
+                self.links.insert(id, link);
             }
             Change::Unlinked(id) => drop(self.links.remove(&id)),
             Change::Congestion { link, is_congested } => {
                 if let Some(link) = self.links.get_mut(&link) {
-                    link.passing.set_congested(is_congested);
+                    link.ephemeral.set_congested(is_congested);
                 }
             }
             Change::BecameGuest(link) | Change::GuestArrived { link, .. } => {
-                roster::send_term(&self.room, room, link);
+                roster::send_term(&self.directory, room, link);
             }
             Change::BecameHost(_) | Change::Enrolled(_) => {
-                if let Some(delta) = self.room.renumbering() {
+                if let Some(delta) = self.directory.renumbering() {
                     room.merge(self, &delta);
                 }
             }
             Change::Presence { came, left } => {
                 let view = room.view();
                 let seen = left.iter().chain(view.presence().players()).copied();
-                self.room.meet(seen, view.identity.me.player);
-                for (_, link) in
-                    self.links.iter_mut().filter(|it| Some(*it.0) != view.role.host_link())
-                {
-                    link.roster.queue_players(came);
+                self.directory.meet(seen, view.identity.me.player);
+                for (&id, link) in self.links.iter_mut() {
+                    if Some(id) != view.role.host_link() {
+                        link.roster.queue_players(came);
+                    }
                 }
                 // The names of those who came must arrive before the report that lists them.
                 self.flush_rosters(room);
@@ -387,7 +419,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     let (view, out) = room.split();
-                    link.stream.flush_at_once(id, self.readings.bound(view.now), (&view, out));
+                    link.stream.flush_at_once(id, self.readings.bound(view.now), &view, out);
                 }
             }
             Change::Stopping => self.keeping.stop(self.readings.bound(room.view().now)),
@@ -399,7 +431,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         match step {
             Step::Link(id) if room.role().host_link() == Some(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
-                    link.roster.remind_host(&self.room, room, id);
+                    link.roster.remind_host(&self.directory, room, id);
                 }
             }
             Step::Flush => self.flush(room),
@@ -408,9 +440,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
     }
 
     fn save(&mut self) -> (Delta, Vec<u8>) {
+        // A state that the device's store holds need not be in the saved session too.
         let is_kept = self.keeping.is_on_device();
         let state = if is_kept { Vec::new() } else { self.value.encoded().to_vec() };
-        (self.room.delta(&self.room.keys()), state)
+        (self.directory.delta(&self.directory.keys()), state)
     }
 
     fn latest_time(&self, now: Instant) -> RoomTime {
@@ -421,7 +454,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         self.links.get(&host).is_some_and(|link| link.stream.has_peers_state())
     }
 
-    /// The room can't see the incarnations in a state of any type, so it must allow all.
+    /// The room can't find the incarnations in a state of an arbitrary type, so it must allow every incarnation.
     fn last_incarnation(&self, _: PlayerId) -> u16 {
         u16::MAX
     }

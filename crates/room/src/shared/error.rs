@@ -7,8 +7,8 @@ use protocol::kept::Refusal;
 
 use super::limits;
 
-/// Why a change or an ephemeral message was refused, or what else the application must know. A refused change has changed
-/// nothing. The room goes on after every error but [`Ended`](Self::Ended).
+/// Why a change or an ephemeral message was refused, or what else the application must know. A refused change has
+/// changed nothing. The room goes on after every error but [`Ended`](Self::Ended).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
@@ -65,28 +65,31 @@ impl From<crdt::Error> for Error {
     }
 }
 
-/// The errors that no call could return. Each is reported once, until its cause has gone.
+/// The errors that arise outside of any call by the application. Each is reported only once while its cause lasts.
 #[derive(Debug, Default)]
 pub(super) struct Reports {
+    /// The errors that the shell has not taken yet.
     waiting: VecDeque<Error>,
-    standing: Vec<Error>,
+    /// The errors whose cause still exists.
+    active: Vec<Error>,
     /// The errors whose cause has gone, until the shell takes them.
     withdrawn: Vec<Error>,
 }
 
 impl Reports {
+    /// Queues an error for the shell, unless the error is active already.
     pub(super) fn report(&mut self, error: Error) {
-        if !self.standing.contains(&error) {
-            self.standing.push(error);
-            self.withdrawn.retain(|it| *it != error);
-            self.waiting.retain(|it| *it != error);
+        if !self.active.contains(&error) {
+            self.active.push(error);
+            self.withdrawn.retain(|other| *other != error);
+            self.waiting.retain(|other| *other != error);
             self.waiting.push_back(error);
         }
     }
 
-    /// The cause of these errors has gone, so they are news if they come again.
+    /// Marks the errors that match `is_over` as resolved, so that they are reported again if they recur.
     pub(super) fn withdraw(&mut self, is_over: impl Fn(&Error) -> bool) {
-        self.withdrawn.extend(self.standing.extract_if(.., |error| is_over(error)));
+        self.withdrawn.extend(self.active.extract_if(.., |error| is_over(error)));
     }
 
     pub(super) fn poll_withdrawn(&mut self) -> Option<Error> {

@@ -29,9 +29,10 @@ pub(super) enum Frame<'a> {
     },
     /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
     Acknowledge,
-    Passing(Vec<Passing<'a>>),
-    /// The last [`Part`](Self::Part) of a delta, for a peer that has [announced](protocol::extension::Feature::Readings)
-    /// that it can decode this. No reading of the application's clock that went into the delta is above `reading`.
+    Ephemeral(Vec<Ephemeral<'a>>),
+    /// The last [`Part`](Self::Part) of a delta, for a peer that has
+    /// [announced](protocol::extension::Feature::Readings) that it can decode this. No reading of the application's
+    /// clock that went into the delta is above `reading`.
     TimedPart {
         reading: RoomTime,
         #[serde(with = "serde_bytes")]
@@ -44,7 +45,7 @@ pub(super) enum Frame<'a> {
 
 /// An encoded ephemeral message.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Passing<'a> {
+pub(super) struct Ephemeral<'a> {
     pub(super) sender: PlayerId,
     #[serde(with = "serde_bytes")]
     pub(super) bytes: &'a [u8],
@@ -52,7 +53,7 @@ pub(super) struct Passing<'a> {
 
 impl Frame<'_> {
     pub(super) const fn channel(&self) -> Channel {
-        if matches!(self, Self::Passing(_)) { Channel::Live } else { Channel::Control }
+        if matches!(self, Self::Ephemeral(_)) { Channel::Live } else { Channel::Control }
     }
 
     pub(super) fn send(&self, link: LinkId, out: &mut Outbox) {
@@ -73,7 +74,7 @@ pub(super) fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_allocvec(value).unwrap_or_default()
 }
 
-/// Encodes a value, unless it could not be decoded. Such bytes would cost this page its link.
+/// Encodes a value. Returns `None` if the bytes don't decode again, because a peer that got them would close the link.
 pub(super) fn encode_checked<V: Serialize + DeserializeOwned>(value: &V) -> Option<Vec<u8>> {
     let bytes = encode(value);
     decode::<V>(&bytes).is_ok().then_some(bytes)
@@ -85,18 +86,18 @@ mod tests {
 
     #[test]
     fn the_frames_keep_their_bytes() {
-        let passing = Passing { sender: PlayerId::from_random(1), bytes: &[9] };
-        let sender = encode(&passing.sender);
+        let ephemeral = Ephemeral { sender: PlayerId::from_random(1), bytes: &[9] };
+        let sender = encode(&ephemeral.sender);
         for (frame, bytes) in [
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
             (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
             (Frame::TimedPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
             (
-                Frame::People([(passing.sender, passing.sender)].into()),
+                Frame::People([(ephemeral.sender, ephemeral.sender)].into()),
                 &[&[5, 1], &sender[..], &sender].concat(),
             ),
-            (Frame::Passing([passing].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
+            (Frame::Ephemeral([ephemeral].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
         ] {
             assert_eq!(encode(&frame), bytes);
             assert_eq!(decode(bytes), Ok(frame));

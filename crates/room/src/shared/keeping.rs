@@ -26,6 +26,7 @@ use piece::Sealer;
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
+#[doc(alias = "persisted")]
 pub enum Kept {
     /// Some change is not stored yet, or the room is not kept.
     Nowhere,
@@ -73,12 +74,15 @@ pub struct StoreRequest {
     pub store: Store,
     /// The request.
     pub request: Request,
-    /// Whether the shell must hand in the answer or its absence. The next such request for the store waits for that.
+    /// Whether the shell must report the response, or that none came. A store has at most one awaited request at a
+    /// time.
     pub is_awaited: bool,
 }
 
+/// The clients of a room's stores, and their requests that wait for the shell.
 #[derive(Debug)]
 pub(super) struct Keeping<D> {
+    /// The device comes before the server. Empty if the room is not kept.
     clients: Vec<(Store, StoreClient<D>)>,
     requests: VecDeque<StoreRequest>,
     /// Whether the device has failed, or the page has stopped before the device confirmed its last change.
@@ -99,6 +103,7 @@ impl<D: State> Keeping<D> {
         Self { clients, requests: VecDeque::new(), is_device_behind: false }
     }
 
+    /// Which store has confirmed the whole state. The server takes precedence.
     pub(super) fn kept(&self) -> Kept {
         match self.clients.iter().rev().find(|(_, client)| client.has_all()) {
             Some((Store::Server, _)) => Kept::OnServer,
@@ -107,9 +112,11 @@ impl<D: State> Keeping<D> {
         }
     }
 
-    /// Whether the first answer of a store is still to come.
+    /// Whether the first response of a store is still to come.
     pub(super) fn awaits(&self, store: Store) -> bool {
-        self.clients.iter().any(|(it, client)| *it == store && client.contact == Contact::Awaited)
+        self.clients
+            .iter()
+            .any(|(other, client)| *other == store && client.contact == Contact::Awaited)
     }
 
     pub(super) fn have_all_answered(&self) -> bool {
@@ -129,32 +136,40 @@ impl<D: State> Keeping<D> {
         }
     }
 
-    pub(super) fn look(&mut self, now: Instant, store: Store) {
-        self.client(store).into_iter().for_each(|client| client.look(now));
-    }
-
-    /// Starts the requests that are due. The state has so many bytes.
-    pub(super) fn advance(&mut self, now: Instant, at: RoomTime, bytes: usize, out: &mut Outbox) {
-        for (store, client) in &mut self.clients {
-            match client.next_request() {
-                Some(due) if due > now => out.wake_at(due),
-                Some(_) => {
-                    self.requests.push_back(StoreRequest {
-                        store: *store,
-                        request: client.request(now, at, bytes),
-                        is_awaited: true,
-                    });
-                }
-                None => {}
-            }
+    /// Schedules a request soon, because the store may have changed or become reachable again.
+    pub(super) fn refresh(&mut self, now: Instant, store: Store) {
+        if let Some(client) = self.client(store) {
+            client.refresh(now);
         }
     }
 
-    /// The page stops or is hidden, and may never see another answer.
+    /// Starts the requests that are due, and asks to be woken for the others.
+    pub(super) fn advance(
+        &mut self,
+        now: Instant,
+        reading: RoomTime,
+        state_bytes: usize,
+        out: &mut Outbox,
+    ) {
+        for (store, client) in &mut self.clients {
+            let Some(due) = client.next_request() else { continue };
+            if due > now {
+                out.wake_at(due);
+                continue;
+            }
+            let request = client.request(now, reading, state_bytes);
+            self.requests.push_back(StoreRequest { store: *store, request, is_awaited: true });
+        }
+    }
+
+    /// Sends all unconfirmed changes at once, because the page stops or is hidden and may never see another response.
     pub(super) fn stop(&mut self, reading: RoomTime) {
         for (store, client) in &mut self.clients {
             let Some(request) = client.last_request(reading) else { continue };
-            self.is_device_behind |= *store == Store::Device;
+            if *store == Store::Device {
+                // This write is never confirmed, so the saved session must hold the state too.
+                self.is_device_behind = true;
+            }
             self.requests.push_back(StoreRequest { store: *store, request, is_awaited: false });
         }
     }
@@ -163,7 +178,8 @@ impl<D: State> Keeping<D> {
         self.requests.pop_front()
     }
 
-    /// Takes the answer of a store, and reports what was wrong with it. A server that does not answer is no error.
+    /// Handles a store's response, which is `None` if the request failed, and returns the data in it. Reports the
+    /// store's errors, and withdraws them once it works again. An unreachable server is not an error.
     pub(super) fn receive<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
@@ -172,21 +188,25 @@ impl<D: State> Keeping<D> {
         reports: &mut Reports,
     ) -> Arrival<D> {
         let has_failed = response.is_none();
-        let is_done = response.as_ref().is_some_and(|it| it.refusal.is_none());
+        let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
         let Some(client) = self.client(store) else { return Arrival::default() };
         let arrival = client.receive::<V>(now, response);
-        let is_mended = arrival.has_written || is_done && client.has_all();
-        arrival.errors.iter().for_each(|&error| reports.report(error));
+        for &error in &arrival.errors {
+            reports.report(error);
+        }
+
+        // A successful read is not enough while changes wait, because the store may still refuse writes.
+        let has_recovered = arrival.has_written || (has_succeeded && client.has_all());
         match store {
             Store::Device if has_failed || arrival.has_lost => {
                 self.is_device_behind = true;
                 reports.report(Error::Storage);
             }
-            Store::Device if is_mended => {
+            Store::Device if has_recovered => {
                 self.is_device_behind = false;
                 reports.withdraw(|error| *error == Error::Storage);
             }
-            Store::Server if is_mended => {
+            Store::Server if has_recovered => {
                 reports.withdraw(|error| matches!(error, Error::NotKept(_)));
             }
             _ => {}
@@ -194,12 +214,14 @@ impl<D: State> Keeping<D> {
         arrival
     }
 
-    /// The state could not take in what has arrived from a store.
-    pub(super) fn disown(&mut self, store: Store) {
-        self.client(store).into_iter().for_each(StoreClient::disown);
+    /// Protects a store's pieces from compaction, after their content could not be merged into the state.
+    pub(super) fn mark_unreadable(&mut self, store: Store) {
+        if let Some(client) = self.client(store) {
+            client.mark_unreadable();
+        }
     }
 
     fn client(&mut self, store: Store) -> Option<&mut StoreClient<D>> {
-        self.clients.iter_mut().find(|(it, _)| *it == store).map(|(_, client)| client)
+        self.clients.iter_mut().find(|(other, _)| *other == store).map(|(_, client)| client)
     }
 }

@@ -18,7 +18,7 @@ pub const WAITING_MESSAGES: usize = 4;
 /// How many ephemeral messages wait until the shell takes them. A further one replaces the oldest.
 pub const INBOX: usize = 1_024;
 
-/// The bytes of the state in one frame. The receiver acknowledges each time that it has got so many.
+/// The bytes of the state in one frame. The receiver acknowledges each time that it has received this many.
 pub(super) const PART_BYTES: usize = 16_000;
 
 /// The bytes of the state that may be on their way over one link. More would delay the room's own messages, and
@@ -32,7 +32,7 @@ pub(super) const STATE_INTERVAL: Duration = Duration::from_millis(10);
 /// The mean time between two frames with ephemeral messages on one link.
 pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
 
-/// In a crowded room, both intervals are this long for each connected player. A host so sends at most 1,000 frames of
+/// In a crowded room, both intervals are this long for each connected player. So a host sends at most 1,000 frames of
 /// each kind a second.
 pub(super) const INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 
@@ -42,7 +42,7 @@ pub(super) const TERM_INTERVAL: Duration = Duration::from_secs(2);
 /// How far frames may run ahead of their intervals.
 pub(super) const BURST: Duration = Duration::from_millis(250);
 
-/// A peer that has not been heard for this long gets only one frame of each kind in such a span, until it is heard again.
+/// A peer that has been silent for this long gets only one frame of each kind per such period, until it is heard again.
 /// Its page may be frozen, and a relayed link outlasts a freeze of ten seconds. At the full pace, thousands of frames
 /// would meanwhile pile up in its browser. A healthy peer is heard every second.
 pub(super) const QUIET: Duration = Duration::from_millis(1_500);
@@ -59,19 +59,19 @@ pub(super) const CLOCK_SKEW_MS: u64 = 60_000;
 /// How often a store may be written to.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pacing {
-    /// The least time from one write to the next.
+    /// The minimum time from one write to the next.
     pub(super) gap: Duration,
     /// How long the change of another page waits. That page usually stores it meanwhile, which a read then shows.
-    pub(super) patience: Duration,
+    pub(super) peer_timeout: Duration,
 }
 
 /// A crash may lose at most the last second. The gap joins the changes of a stroke of the pen into one piece.
 pub(super) const DEVICE_PACING: Pacing =
-    Pacing { gap: Duration::from_millis(100), patience: Duration::ZERO };
+    Pacing { gap: Duration::from_millis(100), peer_timeout: Duration::ZERO };
 
 /// A busy page sends two requests a second, and a page that only watches sends a few a minute.
 pub(super) const SERVER_PACING: Pacing =
-    Pacing { gap: Duration::from_millis(500), patience: Duration::from_secs(5) };
+    Pacing { gap: Duration::from_millis(500), peer_timeout: Duration::from_secs(5) };
 
 /// The wait after a failed request. It doubles with each further failure, up to [`IDLE_INTERVAL`].
 pub(super) const FIRST_RETRY: Duration = Duration::from_secs(1);
@@ -79,7 +79,7 @@ pub(super) const FIRST_RETRY: Duration = Duration::from_secs(1);
 /// How often an idle page reads a store. That finds a store that has lost its data, and keeps a room from expiring.
 pub(super) const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// With so many pieces in a store, the next write joins the small ones. Each request names all pieces, in 16 bytes each.
+/// With this many pieces in a store, the next write joins the small ones. Each request lists every piece's 16-byte id.
 pub(super) const LOOSE_PIECES: usize = 32;
 
 /// By how much the pieces may exceed twice the state before they are all replaced, so that a small state is not

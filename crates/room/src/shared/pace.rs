@@ -21,7 +21,7 @@ pub(super) struct Pace {
 
 impl Pace {
     /// Returns whether a frame may leave now, and counts it if so. Otherwise asks to be woken when it may.
-    pub(super) fn take(
+    pub(super) fn try_acquire(
         &mut self,
         link: LinkId,
         interval: Duration,
@@ -34,10 +34,14 @@ impl Pace {
         if is_quiet && self.due + limits::QUIET > view.now {
             out.wake_at(self.due + limits::QUIET);
             return false;
-        } else if self.due > view.now + limits::BURST {
+        }
+        if self.due > view.now + limits::BURST {
+            // The burst is used up.
             out.wake_at(self.due - limits::BURST);
             return false;
         }
+
+        // The interval grows in a crowded room, which bounds the host's total rate.
         let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
         self.due = self.due.max(view.now) + interval.max(limits::INTERVAL_PER_PLAYER * players);
         true

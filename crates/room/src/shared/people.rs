@@ -14,20 +14,23 @@ use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::room::View;
 
-/// Members with their persons. Any other member is a person of its own.
+/// Pairs of a member and its person. A member that is not listed is a person of its own.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct People(Vec<(PlayerId, PlayerId)>);
 
 impl People {
     pub(super) fn new(me: PlayerId, person: Option<PlayerId>) -> Self {
-        Self(Vec::from_iter(person.filter(|&it| it != me).map(|person| (me, person))))
+        match person {
+            Some(person) if person != me => Self(Vec::from([(me, person)])),
+            _ => Self::default(),
+        }
     }
 
     pub(super) fn person_of(&self, member: PlayerId) -> PlayerId {
-        self.0.iter().find(|(it, _)| *it == member).map_or(member, |(_, person)| *person)
+        self.0.iter().find(|(other, _)| *other == member).map_or(member, |(_, person)| *person)
     }
 
-    /// Forgets the members who have left. The first word about a member counts, so no peer can keep a host sending.
+    /// Forgets the members who have left, and adds the new members in a peer's report.
     pub(super) fn receive(
         &mut self,
         pairs: Vec<(PlayerId, PlayerId)>,
@@ -36,30 +39,47 @@ impl People {
         if pairs.len() > PLAYERS {
             return Err(RefusalReason::Flood);
         }
+
         let me = view.identity.me.player;
         let is_linked = |member| view.peers.iter().any(|(_, peer)| peer.player() == member);
-        self.0.retain(|&(it, _)| it == me || view.presence().contains(it) || is_linked(it));
+        self.0.retain(|&(member, _)| {
+            member == me || view.presence().contains(member) || is_linked(member)
+        });
+
+        // Only the first report about a member counts. Otherwise a peer could make a host send updates without end.
         for (member, person) in pairs {
-            if member != me && self.0.iter().all(|(it, _)| *it != member) {
+            if member != me && self.0.iter().all(|(other, _)| *other != member) {
                 self.0.push((member, person));
             }
         }
         Ok(())
     }
 
-    /// What this page has to tell its peers.
+    /// The pairs that this page sends to its peers: all connected members as the host, and otherwise only its own.
     pub(super) fn report(&self, view: &View<'_>) -> Self {
-        let is_told = |member| match view.role.is_host() {
-            true => view.presence().contains(member),
-            false => member == view.identity.me.player,
+        let is_reported = |member| {
+            if view.role.is_host() {
+                view.presence().contains(member)
+            } else {
+                member == view.identity.me.player
+            }
         };
-        Self(self.0.iter().copied().filter(|&(member, _)| is_told(member)).take(PLAYERS).collect())
+        let pairs = self.0.iter().copied().filter(|&(member, _)| is_reported(member));
+        Self(pairs.take(PLAYERS).collect())
     }
 
-    /// Sends a report, unless the peer was `told` the same before.
-    pub(super) fn tell(&self, told: &mut Self, link: LinkId, view: &View<'_>, out: &mut Outbox) {
-        if told != self && view.peers.get(link).is_some_and(|it| it.understands(Feature::People)) {
-            told.0.clone_from(&self.0);
+    /// Sends this report if the peer can decode it, and if it differs from the one that was `last_sent` on the link.
+    pub(super) fn tell(
+        &self,
+        last_sent: &mut Self,
+        link: LinkId,
+        view: &View<'_>,
+        out: &mut Outbox,
+    ) {
+        if last_sent != self
+            && view.peers.get(link).is_some_and(|peer| peer.understands(Feature::People))
+        {
+            last_sent.0.clone_from(&self.0);
             Frame::People(self.0.clone()).send(link, out);
         }
     }

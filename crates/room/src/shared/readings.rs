@@ -19,19 +19,19 @@ pub(super) struct Readings {
 }
 
 impl Readings {
-    /// A reading above all earlier ones.
+    /// Returns a new reading, which is above all earlier ones even if no time has passed.
     pub(super) fn read(&self, now: Instant) -> RoomTime {
         let reading = self.offset.to_game(now).as_micros().max(self.highest.load(Relaxed) + 1);
         self.highest.store(reading, Relaxed);
         RoomTime::from_micros(reading)
     }
 
-    /// A time that no earlier reading exceeds.
+    /// An upper bound of all readings so far. Unlike [`read`](Self::read), this does not advance the clock.
     pub(super) fn bound(&self, now: Instant) -> RoomTime {
         self.offset.to_game(now).max(RoomTime::from_micros(self.highest.load(Relaxed)))
     }
 
-    /// Lets the clock run on from a reading of another clock, if that is ahead. Returns by how much it was ahead.
+    /// Advances the clock to a reading of another clock, if that is ahead. Returns the size of the jump.
     pub(super) fn observe(&mut self, now: Instant, reading: RoomTime) -> Duration {
         let reading = reading.min(LATEST_TIME);
         let lead = reading.saturating_since(self.offset.to_game(now));

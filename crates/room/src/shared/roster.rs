@@ -22,7 +22,7 @@ use crate::state::{RoomKeys, RoomState};
 pub(super) struct Roster {
     /// The entries that were not sent yet.
     unsent: RoomKeys,
-    /// Whether the peer has sent entries before this player took it for its host or its guest.
+    /// Whether entries of the peer were ignored, because it was neither this player's host nor its guest at the time.
     has_missed: bool,
     /// Whether the peer has sent entries while this player took it for a guest. If the peer was a host too, its reports
     /// of who is connected were ignored, so the directory may have forgotten those members again.
@@ -45,7 +45,7 @@ impl Roster {
         self.unsent.extend(changes);
     }
 
-    /// Queues the entries of players who have come, even if they are no news here: the peer may have forgotten them.
+    /// Queues the entries of players who have connected, even unchanged ones, because the peer may have forgotten them.
     pub(super) fn queue_players(&mut self, players: &[PlayerId]) {
         for &player in players {
             self.unsent.members.insert(player);
@@ -56,7 +56,7 @@ impl Roster {
     /// If the peer is this player's host or guest: sends it the unsent entries, and asks for those that were missed.
     pub(super) fn flush(&mut self, state: &Directory, room: &mut Room, link: LinkId) {
         if room.role().relation_to(link) == Relation::Other {
-            // A standby link may outlast any number of members.
+            // No entries are sent on a standby link, so drop the forgotten members to keep its queue bounded.
             for keys in [&mut self.unsent.members, &mut self.unsent.profiles] {
                 if keys.len() > 2 * MEMBERS {
                     keys.retain(&mut |&player| state.has(player));
@@ -64,16 +64,24 @@ impl Roster {
             }
             return;
         }
+
         if !self.unsent.is_empty() {
-            room.outbox().send_delta(link, state.delta(&take(&mut self.unsent)));
+            let unsent = take(&mut self.unsent);
+            room.outbox().send_delta(link, state.delta(&unsent));
         }
-        self.has_missed |= room.role().host_link() == Some(link) && take(&mut self.was_guest);
-        if take(&mut self.has_missed) {
+
+        if self.was_guest && room.role().host_link() == Some(link) {
+            // The roles have reversed, and the members that the peer sent before may have been forgotten.
+            self.was_guest = false;
+            self.has_missed = true;
+        }
+        if self.has_missed {
+            self.has_missed = false;
             room.outbox().send(link, Message::Pull { sections: Vec::new(), everything: true });
         }
     }
 
-    /// As the guest of this link: repeats its term from time to time.
+    /// As a guest: sends its term to the host every [`TERM_INTERVAL`], in order to find out if that term is outdated.
     pub(super) fn remind_host(&mut self, state: &RoomState, room: &mut Room, link: LinkId) {
         let now = room.view().now;
         if self.term_due <= now {
@@ -83,7 +91,7 @@ impl Roster {
         room.outbox().wake_at(self.term_due);
     }
 
-    /// Leaves out of the peer's delta what can't be believed. Returns whether to merge the rest.
+    /// Removes the entries that can't be believed from the peer's delta. Returns whether to merge the rest.
     pub(super) fn screen(
         &mut self,
         state: &RoomState,
@@ -92,16 +100,19 @@ impl Roster {
         delta: &mut Delta,
     ) -> bool {
         let view = room.view();
-        match (view.role.relation_to(link), state.host_term().zip(view.peers.get(link))) {
-            (Relation::Host, _) => _ = room.screen_from_host(state, delta),
-            (Relation::Guest, Some((term, guest))) => {
+        match (view.role.relation_to(link), state.host_term(), view.peers.get(link)) {
+            (Relation::Host, ..) => _ = room.screen_from_host(state, delta),
+            (Relation::Guest, Some(term), Some(guest)) => {
                 self.was_guest = true;
-                // The directory makes room for any number of members.
+                // New members need no limit here, because the directory forgets others to make space.
                 state.screen_with_places(delta, term, guest.player(), usize::MAX);
-                // Any member can sign a removal in a term that it has made up.
-                delta.removals.retain(|it| view.membership.has_followed(it.term.host.player));
+                // Any member can sign a removal in a term that it has made up, so only this page's hosts are believed.
+                delta
+                    .removals
+                    .retain(|removal| view.membership.has_followed(removal.term.host.player));
             }
             _ => {
+                // `flush` asks for the entries again once the peer is this player's host or guest.
                 self.has_missed = true;
                 return false;
             }
@@ -110,13 +121,14 @@ impl Roster {
     }
 }
 
-/// Sends all entries to a member that has missed some.
-pub(super) fn answer(
+/// Answers a member's pull with all entries. A pull from any other peer is ignored.
+pub(super) fn answer_pull(
     state: &Directory,
     room: &mut Room,
     link: LinkId,
 ) -> Result<(), RefusalReason> {
-    if !room.view().peers.get(link).is_some_and(|peer| state.is_member(peer.player())) {
+    let is_member = room.view().peers.get(link).is_some_and(|peer| state.is_member(peer.player()));
+    if !is_member {
         return Ok(());
     }
     let parts = state.delta(&state.keys()).into_parts(ENTRIES_PER_MESSAGE);

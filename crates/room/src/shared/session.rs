@@ -8,7 +8,7 @@ use protocol::kept::Response;
 use protocol::time::Instant;
 
 use super::error::Error;
-use super::frame::{self, Passing};
+use super::frame::{self, Ephemeral};
 use super::keeping::{Arrival, Kept, Store, StoreRequest};
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{EphemeralMessage, Shared, Source, limits};
@@ -86,6 +86,7 @@ impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
     ///
     /// The state would be too large, the delta can't be encoded, or the session is over.
     pub fn merge(&mut self, now: Instant, delta: &T) -> Result<(), Error> {
+        // For a plain lattice, an edit fills in an empty delta.
         self.edit(now, &mut |empty| {
             empty.clone_from(delta);
             Ok(())
@@ -118,18 +119,24 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         if bytes.len() > limits::MESSAGE_BYTES {
             return Err(Error::MessageTooLarge);
         }
-        let message = Passing { sender: self.room().view().identity.me.player, bytes };
-        self.act(now, |shared, room| shared.pass(room, &message, None)).ok_or(Error::Ended)
+        let message = Ephemeral { sender: self.room().view().identity.me.player, bytes };
+        self.act(now, |shared, room| shared.queue_ephemeral(room, &message, None))
+            .ok_or(Error::Ended)
     }
 
     /// Takes the oldest ephemeral message that has arrived, with its sender.
     pub fn poll_message(&mut self) -> Option<(PlayerId, M)> {
-        self.parts_mut().0.inbox.pop_front()
+        self.shared_mut().inbox.pop_front()
     }
 
     /// Takes the oldest error that no call could return, such as [`Error::Unreadable`].
     pub fn poll_error(&mut self) -> Option<Error> {
-        self.parts_mut().0.reports.poll()
+        self.shared_mut().reports.poll()
+    }
+
+    const fn shared_mut(&mut self) -> &mut Shared<T, M, V> {
+        let (shared, _room) = self.parts_mut();
+        shared
     }
 }
 
@@ -160,10 +167,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// The state would be too large, or the session is over.
     pub fn revert(&mut self, now: Instant, direction: Direction) -> Result<bool, Error> {
         let reverted = self.act(now, |shared, _| {
-            // Edits that others have replaced leave the history, even if the state stays as it is.
+            // The version rises even without a delta: edits that others have overwritten still leave the history.
             shared.version += 1;
             let delta = shared.value.revert(shared.author, direction)?;
-            Ok(delta.inspect(|delta| shared.spread(now, delta, Source::Tab)).is_some())
+            let Some(delta) = delta else { return Ok(false) };
+            shared.spread(now, &delta, Source::Tab);
+            Ok(true)
         });
         reverted.unwrap_or(Err(Error::Ended))
     }
@@ -176,18 +185,18 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Makes the edits so far final.
     pub fn clear_history(&mut self) {
-        self.parts_mut().0.value.clear_history();
+        self.shared_mut().value.clear_history();
     }
 
-    /// The person whose tab a connected member is.
+    /// The person to whom a connected member belongs.
     #[must_use]
     pub fn person_of(&self, member: PlayerId) -> PlayerId {
         self.application().people.person_of(member)
     }
 
-    /// Tells the milliseconds since 1970. Unlike `now`, they go on while the device sleeps.
+    /// Sets the wall clock, in milliseconds since 1970. Unlike `now`, that clock keeps running while the device sleeps.
     pub fn set_wall_clock(&mut self, now: Instant, wall_ms: u64) {
-        self.parts_mut().0.wall_clock = (now, wall_ms);
+        self.shared_mut().wall_clock = (now, wall_ms);
     }
 
     /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change
@@ -197,10 +206,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     ///
     /// The session is over.
     pub fn lend(&mut self) -> Result<Draft<V>, Error> {
-        match self.parts_mut() {
-            (_, room) if room.ending().is_some() => Err(Error::Ended),
-            (shared, _) => Ok(Draft { value: take(&mut shared.value), author: shared.author }),
+        let (shared, room) = self.parts_mut();
+        if room.ending().is_some() {
+            return Err(Error::Ended);
         }
+        let value = take(&mut shared.value);
+        Ok(Draft { value, author: shared.author })
     }
 
     /// Ends an edit with the result of [`Draft::edit`].
@@ -214,7 +225,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         draft: Draft<V>,
         delta: Result<Option<T>, Error>,
     ) -> Result<(), Error> {
-        self.parts_mut().0.value = draft.value;
+        // The state must come back even if the edit has failed.
+        self.shared_mut().value = draft.value;
         if let Some(delta) = delta? {
             self.act(now, |shared, _| shared.spread(now, &delta, Source::Tab));
         }
@@ -239,7 +251,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// The next request for a store. The shell calls this whenever it has polled the outputs.
     pub fn poll_request(&mut self) -> Option<StoreRequest> {
-        self.parts_mut().0.keeping.poll()
+        self.shared_mut().keeping.poll()
     }
 
     /// The name of [`poll_request`](Self::poll_request) in version 0.1.5.
@@ -247,17 +259,22 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.poll_request()
     }
 
-    /// Takes the answer to an awaited request; `None` if the store has failed or can't be reached.
+    /// Handles the response to an awaited request. `response` is `None` if the store has failed or can't be reached.
     pub fn handle_response(&mut self, now: Instant, store: Store, response: Option<Response>) {
         self.act(now, |shared, _| {
             let was_on_device = shared.keeping.is_on_device();
             let Arrival { delta, bytes, reading, .. } =
                 shared.keeping.receive::<V>(now, store, response, &mut shared.reports);
-            shared.is_unsaved |= was_on_device && !shared.keeping.is_on_device();
+            if was_on_device && !shared.keeping.is_on_device() {
+                // The last saved session relied on the device, so it must be saved again with the state in it.
+                shared.is_unsaved = true;
+            }
+
             let from = Source::Store(store);
             shared.observe(now, reading, from);
-            if let Some(Err(error)) = delta.map(|it| shared.take_in(now, &it, bytes, from)) {
-                shared.keeping.disown(store);
+            let Some(delta) = delta else { return };
+            if let Err(error) = shared.merge_incoming(now, &delta, bytes, from) {
+                shared.keeping.mark_unreadable(store);
                 shared.reports.report(error);
             }
         });
@@ -265,7 +282,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Takes an error of [`poll_error`](Self::poll_error) whose cause has gone.
     pub fn poll_recovery(&mut self) -> Option<Error> {
-        self.parts_mut().0.reports.poll_withdrawn()
+        self.shared_mut().reports.poll_withdrawn()
     }
 
     /// The page is hidden, and may be ended without a warning. Hands the stores all that they have not confirmed.
@@ -273,8 +290,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.act(now, |shared, _| shared.keeping.stop(shared.readings.bound(now)));
     }
 
-    /// A store may have changed, or may be within reach again.
+    /// Schedules a request to a store soon, because the store may have changed or become reachable again.
     pub fn look_at(&mut self, now: Instant, store: Store) {
-        self.act(now, |shared, _| shared.keeping.look(now, store));
+        self.act(now, |shared, _| shared.keeping.refresh(now, store));
     }
 }

@@ -23,7 +23,8 @@ use crate::config::{Config, Opening};
 use crate::persistence::Saved;
 use crate::session::Session;
 
-/// Where this page's state has come from. An empty state alone does not tell a new room from one whose members are away.
+/// Where this page's state has come from. An empty state alone does not tell a new room from one whose members are
+/// away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Origin {
@@ -69,10 +70,16 @@ pub fn is_readable<T: State>(saved: &[u8], room: RoomId) -> bool {
     read::<T>(saved, room).is_some()
 }
 
-/// The time and the state of a saved session, whoever its player was. A kept room's session has no state.
+/// Decodes the time and the state of a saved session, whoever its player was. The state is absent if it was left to
+/// the device's store. Returns `None` if the bytes are unreadable or belong to another room.
 fn read<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
-    let Saved { now, data, .. } = Saved::decode(bytes, room, Saved::owner(bytes)?.1)?;
-    Some((now, if data.is_empty() { None } else { Some(frame::decode(&data).ok()?) }))
+    let (_, player) = Saved::owner(bytes)?;
+    let Saved { now, data, .. } = Saved::decode(bytes, room, player)?;
+    if data.is_empty() {
+        return Some((now, None));
+    }
+    let state = frame::decode(&data).ok()?;
+    Some((now, Some(state)))
 }
 
 impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
@@ -104,35 +111,44 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         setup: (&Setup, &Extras),
         now: Instant,
     ) -> Self {
-        // The two kinds can't decode each other's frames.
+        // The two kinds of state can't decode each other's frames, so they count as different applications.
         let kind = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
         Self::open_as(config, ApplicationId::named(&format!("{application}{kind}")), setup, now)
     }
 
+    /// Starts a session of the application `id`, with the merged states of all saved sessions of the room.
     pub(super) fn open_as(
         mut config: Config,
         id: ApplicationId,
         (setup, extras): (&Setup, &Extras),
         now: Instant,
     ) -> Self {
-        let room = config.invitation.game;
+        let room_id = config.invitation.game;
         let mut shared = Shared::new(&config, setup, extras, now);
+
         let owner = config.saved.as_deref().and_then(Saved::owner);
-        if owner.is_some_and(|(of, player)| of == room && player != config.player()) {
-            // The room has gone on without this player, whose key is new.
+        let has_new_key = owner
+            .is_some_and(|(saved_room, player)| saved_room == room_id && player != config.player());
+        if has_new_key {
+            // The tab was in this room under another key. So the room exists, and the new player must join it.
             config.opening = Opening::Join;
         }
-        let saved = config.saved.iter().filter(|_| owner.is_none_or(|(of, _)| of == room));
-        for bytes in saved.chain(&setup.also_saved).filter(|it| !it.is_empty()) {
-            if let Err(error) = shared.restore(now, bytes, room, config.saved_age) {
+
+        // A session of another room is ignored, while an unreadable one is reported.
+        let is_other_room = owner.is_some_and(|(saved_room, _)| saved_room != room_id);
+        let saved = if is_other_room { None } else { config.saved.as_ref() };
+        for bytes in saved.into_iter().chain(&setup.also_saved).filter(|bytes| !bytes.is_empty()) {
+            if let Err(error) = shared.restore(now, bytes, room_id, config.saved_age) {
                 shared.reports.report(error);
             }
         }
+
         let mut session = Self::new(config, id, now, |saved| {
-            shared.room = Directory::new(saved);
+            shared.directory = Directory::new(saved);
             shared
         });
-        session.parts_mut().1.set_link_secret(extras.link_secret.clone());
+        let (_, room) = session.parts_mut();
+        room.set_link_secret(extras.link_secret.clone());
         session
     }
 
@@ -141,6 +157,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     pub fn origin(&self) -> Origin {
         let Shared { origin, keeping, .. } = self.application();
         match origin {
+            // This page hosts, and neither a peer nor a store has supplied a state.
             Origin::Searching if self.room().role().is_host() && keeping.have_all_answered() => {
                 Origin::Missing
             }
@@ -152,7 +169,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn new(config: &Config, setup: &Setup, extras: &Extras, now: Instant) -> Self {
         Self {
-            room: Directory::default(),
+            directory: Directory::default(),
             value: V::default(),
             version: 0,
             is_unsaved: false,
@@ -165,6 +182,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             people: People::new(config.player(), extras.person),
             origin: match (config.opening, config.incarnation) {
                 (Opening::Create, 0) => Origin::Created,
+                // The creator has reloaded its page.
                 (Opening::Create, _) => Origin::Found,
                 (Opening::Join, _) if setup.was_creator => Origin::Found,
                 (Opening::Join, _) => Origin::Searching,
@@ -177,7 +195,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Merges the state of a session that was saved so long ago.
+    /// Merges the state of a session that was saved `age` ago, and lets the application's clock continue from it.
     fn restore(
         &mut self,
         now: Instant,
@@ -187,12 +205,15 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     ) -> Result<(), Error> {
         let (saved_at, state) = read(saved, room).ok_or(Error::Unreadable)?;
         self.observe(now, saved_at + age, Source::Tab);
-        state.map_or(Ok(()), |state| self.take_in(now, &state, saved.len(), Source::Tab))
+        let Some(state) = state else { return Ok(()) };
+        self.merge_incoming(now, &state, saved.len(), Source::Tab)
     }
 }
 
-/// The state lists every writer for ever, and writers that differ little take little room. So a writer is half of the
-/// player's id, the incarnation, and random bits for a tab that a browser has restored with an old incarnation.
+/// The id under which this page writes: 32 bits of the player's id, the incarnation, and 16 random bits.
+///
+/// The state lists every writer for ever, and ids that differ little take little space. The random bits keep the id
+/// unique when a browser restores a tab with an old incarnation.
 fn writer(config: &Config) -> u64 {
     let random =
         u16::from_be_bytes(truncated(hash(Purpose::Nonce, &[b"writer", &config.secret.0])));

@@ -27,6 +27,7 @@ use crate::room::View;
 /// The state of both directions.
 #[derive(Debug, Default)]
 pub(super) struct Stream<T> {
+    /// Whether this page has subscribed to the peer's state.
     has_subscribed: bool,
     peer: Subscriber,
     /// Whether all that the peer lacked is sent or waits, so that it needs only the deltas from now on.
@@ -59,9 +60,13 @@ enum Subscriber {
 
 /// Sending.
 impl<T: State> Stream<T> {
+    /// Joins a delta into the one that waits to be sent.
     pub(super) fn queue(&mut self, delta: &T) {
+        if !self.is_served {
+            // The peer's first delta is still to be computed, and will include this change.
+            return;
+        }
         match &mut self.waiting {
-            _ if !self.is_served => {}
             Some(waiting) => _ = waiting.merge(delta),
             None => self.waiting = Some(delta.clone()),
         }
@@ -73,22 +78,33 @@ impl<T: State> Stream<T> {
         link: LinkId,
         value: &mut V,
         reading: RoomTime,
-        (view, out): (&View<'_>, &mut Outbox),
+        view: &View<'_>,
+        out: &mut Outbox,
     ) {
         if !self.has_subscribed && view.role.relation_to(link) != Relation::Other {
             self.has_subscribed = true;
-            // So the peer knows the features before it sends its first part.
+            // The features go first, so that the peer knows them before it sends its first part.
             view.peers.notify(link, &Notice::Understands(Feature::Readings), out);
             view.peers.notify(link, &Notice::Understands(Feature::People), out);
             Frame::Subscribe { hash: value.hash() }.send(link, out);
         }
-        if let (true, Subscriber::Waiting(hash)) = (self.has_subscribed, self.peer) {
+
+        if self.has_subscribed
+            && let Subscriber::Waiting(hash) = self.peer
+        {
             self.peer = Subscriber::Opened;
-            self.is_served |= !V::HAS_SUMMARIES;
+            if !V::HAS_SUMMARIES {
+                // This opening holds all that the peer lacks. With summaries, `receive_part` serves the peer.
+                self.is_served = true;
+            }
             self.sending = Some((value.opening(hash), 0));
         }
-        while self.can_send() && self.pace.take(link, STATE_INTERVAL, view, out) {
-            self.send_part(link, reading, (view, out));
+
+        while self.can_send() {
+            if !self.pace.try_acquire(link, STATE_INTERVAL, view, out) {
+                break;
+            }
+            self.send_part(link, reading, view, out);
         }
     }
 
@@ -97,10 +113,11 @@ impl<T: State> Stream<T> {
         &mut self,
         link: LinkId,
         reading: RoomTime,
-        (view, out): (&View<'_>, &mut Outbox),
+        view: &View<'_>,
+        out: &mut Outbox,
     ) {
         while self.can_send() {
-            self.send_part(link, reading, (view, out));
+            self.send_part(link, reading, view, out);
         }
     }
 
@@ -109,24 +126,29 @@ impl<T: State> Stream<T> {
         has_bytes && self.peer == Subscriber::Opened && self.in_flight < WINDOW_BYTES
     }
 
-    fn send_part(
-        &mut self,
-        link: LinkId,
-        reading: RoomTime,
-        (view, out): (&View<'_>, &mut Outbox),
-    ) {
-        let next = || Some((frame::encode(&self.waiting.take()?).into(), 0));
-        let Some((whole, start)) = self.sending.take().or_else(next) else { return };
+    /// Sends the next part of the delta in progress, or else the first part of the waiting delta.
+    fn send_part(&mut self, link: LinkId, reading: RoomTime, view: &View<'_>, out: &mut Outbox) {
+        let (whole, start) = match self.sending.take() {
+            Some(in_progress) => in_progress,
+            None => {
+                let Some(delta) = self.waiting.take() else { return };
+                (frame::encode(&delta).into(), 0)
+            }
+        };
+
         let end = whole.len().min(start + PART_BYTES);
         let is_last = end == whole.len();
         let bytes = &whole[start..end];
-        if is_last && view.peers.get(link).is_some_and(|it| it.understands(Feature::Readings)) {
+        if is_last && view.peers.get(link).is_some_and(|peer| peer.understands(Feature::Readings)) {
             Frame::TimedPart { reading, bytes }.send(link, out);
         } else {
             Frame::Part { is_last, bytes }.send(link, out);
         }
+
         self.in_flight += end - start;
-        self.sending = (!is_last).then_some((whole, end));
+        if !is_last {
+            self.sending = Some((whole, end));
+        }
     }
 }
 
@@ -140,6 +162,7 @@ impl<T> Stream<T> {
         self.has_peers_state
     }
 
+    /// Records the peer's subscription, which the next flush can answer. A peer may subscribe only once.
     pub(super) fn receive_subscription(&mut self, hash: u64) -> Result<(), RefusalReason> {
         if self.peer != Subscriber::Absent {
             return Err(RefusalReason::OutOfPlace);
@@ -148,24 +171,28 @@ impl<T> Stream<T> {
         Ok(())
     }
 
+    /// Frees [`PART_BYTES`] of the window. Fails if the peer acknowledges more than was sent.
     pub(super) fn receive_acknowledgement(&mut self) -> Result<(), RefusalReason> {
         self.in_flight = self.in_flight.checked_sub(PART_BYTES).ok_or(RefusalReason::OutOfPlace)?;
         Ok(())
     }
 
-    /// Returns the encoded delta if this part completes one. Answers a summary.
+    /// Buffers and acknowledges a part. Returns the encoded delta if this part completes one.
     pub(super) fn receive_part<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
-        (bytes, is_last): (&[u8], bool),
+        bytes: &[u8],
+        is_last: bool,
         value: &V,
         out: &mut Outbox,
     ) -> Result<Option<Vec<u8>>, RefusalReason> {
         if !self.has_subscribed {
             return Err(RefusalReason::OutOfPlace);
-        } else if self.arriving.len() + bytes.len() > MERGED_BYTES {
+        }
+        if self.arriving.len() + bytes.len() > MERGED_BYTES {
             return Err(RefusalReason::Flood);
         }
+
         self.arriving.extend_from_slice(bytes);
         self.unacknowledged += bytes.len();
         while self.unacknowledged >= PART_BYTES {
@@ -175,8 +202,10 @@ impl<T> Stream<T> {
         if !is_last {
             return Ok(None);
         }
+
         let whole = take(&mut self.arriving);
         if V::HAS_SUMMARIES && !self.is_served {
+            // The peer's opening is a summary, not a delta. Answer it with what the peer lacks.
             self.waiting = Some(value.lacking(&whole)?);
             self.is_served = true;
             return Ok(None);

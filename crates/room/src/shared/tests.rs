@@ -241,8 +241,8 @@ fn of_two_pages_whose_states_are_too_large_together_the_guest_goes() {
 
 #[test]
 fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
-    let passing = |bytes, times| {
-        Frame::Passing((0..times).map(|_| Passing { sender: player(1), bytes }).collect())
+    let ephemeral = |bytes, times| {
+        Frame::Ephemeral((0..times).map(|_| Ephemeral { sender: player(1), bytes }).collect())
     };
     let long = frame::encode(&"x".repeat(MESSAGE_BYTES));
     let endless = Frame::Part { is_last: false, bytes: &[0; PART_BYTES] };
@@ -252,10 +252,10 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
         (Frame::Part { is_last: true, bytes: &[0, 0] }, 2_000),
         (Frame::Subscribe { hash: 0 }, 1),
         (Frame::Acknowledge, 1),
-        (passing(&[1, 0xff], 1), 1),
-        (passing(&long, 1), 1),
-        (passing(&[0], limits::WAITING_MESSAGES + 1), 1),
-        (passing(&[0], 1), 2_000),
+        (ephemeral(&[1, 0xff], 1), 1),
+        (ephemeral(&long, 1), 1),
+        (ephemeral(&[0], limits::WAITING_MESSAGES + 1), 1),
+        (ephemeral(&[0], 1), 2_000),
     ] {
         let mut script = Script::room_of(3);
         let ben = script.link(1);
@@ -340,7 +340,7 @@ fn a_reloaded_page_has_the_state_and_the_members_that_it_saved() {
     let saved = script.unload();
     let reloaded = Script::new(Config { saved, incarnation: 1, ..config(0, Opening::Join) }, true);
     assert_eq!(reloaded.session.state(), &note(0, 3));
-    assert!(reloaded.session.application().room.is_member(player(1)));
+    assert!(reloaded.session.application().directory.is_member(player(1)));
 }
 
 #[test]
@@ -367,7 +367,7 @@ fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
     let ben = script.link(1);
     let cat = script.link(2);
     let bytes = &frame::encode(&"hello");
-    let from = |index| Frame::Passing(vec![Passing { sender: player(index), bytes }]);
+    let from = |index| Frame::Ephemeral(vec![Ephemeral { sender: player(index), bytes }]);
     script.frame(ben, &from(2));
     script.frame(ben, &from(1));
     assert_eq!((script.frames(ben), script.frames(cat)), (vec![], vec![from(1)]));
@@ -379,8 +379,8 @@ fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
 fn a_guest_does_not_get_its_own_message_back() {
     let mut script = Script::guest(1, 3);
     let bytes = &frame::encode(&"hello");
-    let messages = [1, 2].map(|index| Passing { sender: player(index), bytes });
-    script.frame(script.link(0), &Frame::Passing(messages.into()));
+    let messages = [1, 2].map(|index| Ephemeral { sender: player(index), bytes });
+    script.frame(script.link(0), &Frame::Ephemeral(messages.into()));
     assert_eq!(script.session.poll_message(), Some((player(2), "hello".into())));
 }
 
@@ -389,14 +389,14 @@ fn a_congested_link_gets_the_newest_messages_once_it_is_free() {
     let mut script = Script::room_of(2);
     let link = script.link(1);
     script.input(Input::Congested { link });
-    let texts = ["1", "2", "3", "4", "5", "6"].map(String::from);
-    texts.iter().for_each(|text| script.session.send(script.now, text).unwrap());
+    let strings = ["1", "2", "3", "4", "5", "6"].map(String::from);
+    strings.iter().for_each(|text| script.session.send(script.now, text).unwrap());
     let too_long = script.session.send(script.now, &"x".repeat(MESSAGE_BYTES));
     assert_eq!(too_long, Err(Error::MessageTooLarge));
     script.input(Input::Drained { link });
-    let encoded = texts.map(|text| frame::encode(&text));
-    let newest = encoded[2..].iter().map(|bytes| Passing { sender: player(0), bytes });
-    assert_eq!(script.frames(link), [Frame::Passing(newest.collect())]);
+    let encoded = strings.map(|text| frame::encode(&text));
+    let newest = encoded[2..].iter().map(|bytes| Ephemeral { sender: player(0), bytes });
+    assert_eq!(script.frames(link), [Frame::Ephemeral(newest.collect())]);
 }
 
 #[test]
@@ -409,12 +409,12 @@ fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
     script.input(Input::Congested { link });
     script.session.send(script.now, &text).unwrap();
     for index in 2..6 {
-        let messages = [(); 4].map(|()| Passing { sender: player(index), bytes });
-        script.frame(script.link(index), &Frame::Passing(messages.into()));
+        let messages = [(); 4].map(|()| Ephemeral { sender: player(index), bytes });
+        script.frame(script.link(index), &Frame::Ephemeral(messages.into()));
     }
     script.input(Input::Drained { link });
     let lengths = script.frames(link).into_iter().map(|frame| match frame {
-        Frame::Passing(messages) => messages.len(),
+        Frame::Ephemeral(messages) => messages.len(),
         _ => 0,
     });
     assert_eq!(Vec::from_iter(lengths), [15, 2]);
@@ -423,14 +423,14 @@ fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
 #[test]
 fn a_page_that_takes_no_messages_keeps_only_the_newest() {
     let mut script = Script::guest(1, 2);
-    let texts = Vec::from_iter((0..limits::INBOX + 6).map(|number| alloc::format!("{number}")));
-    for texts in texts.chunks(100) {
-        let encoded = Vec::from_iter(texts.iter().map(frame::encode));
-        let messages = encoded.iter().map(|bytes| Passing { sender: player(0), bytes });
-        script.frame(script.link(0), &Frame::Passing(messages.collect()));
+    let strings = Vec::from_iter((0..limits::INBOX + 6).map(|number| alloc::format!("{number}")));
+    for strings in strings.chunks(100) {
+        let encoded = Vec::from_iter(strings.iter().map(frame::encode));
+        let messages = encoded.iter().map(|bytes| Ephemeral { sender: player(0), bytes });
+        script.frame(script.link(0), &Frame::Ephemeral(messages.collect()));
     }
     let kept = core::iter::from_fn(|| script.session.poll_message()).map(|(_, text)| text);
-    assert_eq!(Vec::from_iter(kept), texts[6..]);
+    assert_eq!(Vec::from_iter(kept), strings[6..]);
 }
 
 #[test]

@@ -107,10 +107,10 @@ pub trait Value: Default {
     ///
     /// # Errors
     ///
-    /// The bytes are no summary.
+    /// The bytes are not a summary.
     fn lacking(&self, summary: &[u8]) -> Result<Self::Delta, DecodeError>;
 
-    /// Merges a delta whose encoding has so many `bytes`. Returns what was news in it, if anything.
+    /// Merges a delta whose encoding is `bytes` long. If the state has changed, returns a delta with what was new.
     ///
     /// # Errors
     ///

@@ -45,33 +45,37 @@ impl PieceIndex {
         }
     }
 
-    /// The pieces that the next piece should replace, while the state has so many bytes.
-    ///
-    /// If the pieces are much larger than the state, these are all of them, so that removed data leaves the store. If
-    /// there are only too many, a piece stays that is larger than all smaller ones together. A byte is so written
-    /// again only a few times, and saving a change costs about as much as the change.
+    /// Chooses the pieces that the next write joins into its new piece. `state_bytes` is the size of the state, and
+    /// `is_full` says that the store has refused a write for lack of space.
     pub(super) fn to_compact(&self, state_bytes: usize, is_full: bool) -> Vec<PieceId> {
-        let size = |(id, content): &(PieceId, Content)| match content {
+        let sort_key = |(id, content): &(PieceId, Content)| match content {
             Content::Merged(bytes) => Some((Reverse(bytes.len()), *id)),
             Content::Forged => Some((Reverse(0), *id)),
             Content::Unreadable => None,
         };
+        // The pieces that may be replaced, largest first.
         let mut pieces = Vec::new();
-        for piece in self.0.iter().filter_map(size) {
+        for piece in self.0.iter().filter_map(sort_key) {
             pieces.insert(pieces.partition_point(|other| *other < piece), piece);
         }
-        let mut rest: usize = pieces.iter().map(|(bytes, _)| bytes.0).sum();
+        let total_bytes: usize = pieces.iter().map(|(Reverse(bytes), _)| bytes).sum();
+
+        // How many of the largest pieces stay as they are.
         let staying = if state_bytes > MERGED_BYTES {
             // No store would take a piece with everything.
             pieces.len()
-        } else if is_full || rest > 2 * state_bytes + SLACK_BYTES {
+        } else if is_full || total_bytes > 2 * state_bytes + SLACK_BYTES {
+            // Replace all pieces, so that removed data leaves the store.
             0
         } else if pieces.len() < LOOSE_PIECES {
             pieces.len()
         } else {
+            // A piece stays if it is larger than all smaller pieces together. Each byte is then rewritten only a few
+            // times, so the cost of saving a change stays close to the size of the change.
+            let mut smaller_bytes = total_bytes;
             let large = pieces.iter().take_while(|(Reverse(bytes), _)| {
-                rest -= bytes;
-                *bytes > rest
+                smaller_bytes -= bytes;
+                *bytes > smaller_bytes
             });
             large.count()
         };

@@ -18,6 +18,9 @@ use crate::shared::value::State;
 
 const FORMAT: u8 = 1;
 
+/// The length of an XChaCha20 nonce.
+const NONCE_BYTES: usize = 24;
+
 pub(super) fn encode<D: State>(reading: RoomTime, delta: &D) -> Vec<u8> {
     frame::encode(&(FORMAT, reading, delta))
 }
@@ -31,8 +34,9 @@ pub(super) fn decode<D: State>(bytes: &[u8]) -> Option<(RoomTime, D)> {
 #[derive(Debug)]
 pub(super) struct Sealer {
     key: Option<Secret>,
-    /// Random bytes that no other page has, of which ids and nonces are derived.
+    /// Random bytes that no other page has, from which ids and nonces are derived.
     seed: Secret,
+    /// How many pieces were sealed.
     sealed: u64,
 }
 
@@ -41,23 +45,26 @@ impl Sealer {
         Self { key, seed, sealed: 0 }
     }
 
+    /// Makes a piece with a new id. Its bytes are encrypted if there is a key.
     pub(super) fn seal(&mut self, plain: &[u8]) -> Piece {
         self.sealed += 1;
         let number = self.sealed.to_be_bytes();
-        let place = [u8::from(self.key.is_some())];
-        let random = |what| hash(Purpose::Nonce, &[what, &self.seed.0, &place, &number]);
+        // The sealers of the device and the server share their seed, so this byte keeps their ids apart.
+        let store = [u8::from(self.key.is_some())];
+        let random = |label| hash(Purpose::Nonce, &[label, &self.seed.0, &store, &number]);
         let id = truncated(random(b"piece id"));
         let Some(key) = &self.key else { return Piece { id, bytes: plain.to_vec() } };
-        let nonce: [u8; 24] = truncated(random(b"piece iv"));
+
+        let nonce: [u8; NONCE_BYTES] = truncated(random(b"piece iv"));
         let sealed = cipher(key).encrypt(&nonce.into(), Payload { msg: plain, aad: &id });
         let sealed = sealed.expect("a piece is far shorter than the cipher's limit of 256 GB");
         Piece { id, bytes: [&nonce, &sealed[..]].concat() }
     }
 
-    /// `None` if no holder of the key has made the piece.
+    /// Returns the plain bytes of a piece, or `None` if it was not encrypted with this sealer's key.
     pub(super) fn open(&self, Piece { id, bytes }: Piece) -> Option<Vec<u8>> {
         let Some(key) = &self.key else { return Some(bytes) };
-        let (nonce, msg) = bytes.split_first_chunk::<24>()?;
+        let (nonce, msg) = bytes.split_first_chunk::<NONCE_BYTES>()?;
         cipher(key).decrypt(&(*nonce).into(), Payload { msg, aad: &id }).ok()
     }
 }

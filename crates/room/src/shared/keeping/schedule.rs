@@ -34,52 +34,67 @@ impl Schedule {
         Self { pacing, due: now, not_before: now, retry: FIRST_RETRY, may: May::OnlyRead }
     }
 
+    /// When the next request may start.
     pub(super) fn next(&self) -> Instant {
         self.due.max(self.not_before)
     }
 
-    /// A change waits to be stored.
+    /// Schedules a request for a change. Another page's change waits, because that page will probably store it.
     pub(super) fn record_change(&mut self, now: Instant, is_own: bool) {
-        self.due = self.due.min(if is_own { now } else { now + self.pacing.patience });
+        let store_at = if is_own { now } else { now + self.pacing.peer_timeout };
+        self.due = self.due.min(store_at);
     }
 
-    /// The store may have changed, or may be within reach again.
-    pub(super) fn look(&mut self, now: Instant) {
-        (self.due, self.not_before) = (now, self.not_before.min(now + self.pacing.gap));
-        // A request that is under way may still fail for the old reason.
+    /// Makes a request due and cuts any backoff short, because the store may have changed or become reachable again.
+    pub(super) fn refresh(&mut self, now: Instant) {
+        self.due = now;
+        self.not_before = self.not_before.min(now + self.pacing.gap);
+        // A request that is under way may still fail for the old reason, so its retry must come soon too.
         self.retry = self.pacing.gap;
     }
 
+    /// Whether the next request may write the unsent changes. `is_own` says that some of them are this page's own.
     pub(super) const fn may_write(&self, is_own: bool) -> bool {
         match self.may {
             May::OnlyRead => false,
-            May::WriteOwn => is_own || self.pacing.patience.is_zero(),
+            May::WriteOwn => is_own || self.pacing.peer_timeout.is_zero(),
             May::WriteAll => true,
         }
     }
 
-    pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_more: bool) {
-        (self.due, self.may) =
-            if has_more { (now, May::WriteAll) } else { (now + IDLE_INTERVAL, May::WriteOwn) };
+    /// Records that a request has started. `has_unsent` says that it leaves changes behind, which the next request
+    /// then writes.
+    pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_unsent: bool) {
+        if has_unsent {
+            self.due = now;
+            self.may = May::WriteAll;
+        } else {
+            self.due = now + IDLE_INTERVAL;
+            self.may = May::WriteOwn;
+        }
         if is_write {
             self.not_before = now + self.pacing.gap;
         }
     }
 
-    /// The store has answered. If it lacks nothing, there is nothing to do for a while.
-    pub(super) fn record_answer(&mut self, now: Instant, has_more: bool, was_write: bool) {
-        if was_write || !has_more {
+    /// Records that a request has succeeded. `has_unsent` says that the store still lacks changes.
+    pub(super) fn record_success(&mut self, now: Instant, has_unsent: bool, was_write: bool) {
+        // A read between two failing writes must not reset the backoff.
+        if was_write || !has_unsent {
             self.retry = FIRST_RETRY;
         }
-        if self.may == May::WriteAll && !has_more {
+        if self.may == May::WriteAll && !has_unsent {
+            // The read has shown that the store has the waiting changes, so the planned write is not needed.
             self.due = now + IDLE_INTERVAL;
             self.may = May::WriteOwn;
         }
     }
 
-    /// The request may or may not have been carried out, so the next one is a read.
+    /// Backs off after a failed request. The store may have carried it out anyway, so the next request only reads.
     pub(super) fn record_failure(&mut self, now: Instant) {
-        (self.due, self.not_before, self.may) = (now, now + self.retry, May::OnlyRead);
+        self.due = now;
+        self.not_before = now + self.retry;
+        self.may = May::OnlyRead;
         self.retry = IDLE_INTERVAL.min(self.retry * 2);
     }
 }

@@ -45,6 +45,6 @@ fn the_invite_code_admits_a_peer_only_together_with_the_secret() {
         let signature = proof::ideal::sign(hello(1, None).key, statement);
         let invitation = script.room().membership.codes().prove(statement);
         script.receive(link, Message::Proof { signature, invitation });
-        assert_eq!(script.session.application().room.is_member(player(1)), is_admitted);
+        assert_eq!(script.session.application().directory.is_member(player(1)), is_admitted);
     }
 }

@@ -28,7 +28,7 @@ fn frames_do_not_pile_up_for_a_frozen_page_and_it_gets_all_changes_when_it_is_he
 
     script.receive(link, Message::Ping { nonce: 1, round_trip_ms: None });
     assert_eq!(script.stream(link), frame::encode(&count(0, 290)));
-    assert_eq!(crate::count!(script.frames(link), Frame::Passing(_)), 1);
+    assert_eq!(crate::count!(script.frames(link), Frame::Ephemeral(_)), 1);
 }
 
 #[test]

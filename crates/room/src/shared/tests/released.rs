@@ -55,7 +55,7 @@ fn a_released_session_opens_with_its_state_and_its_members() {
     let mut script =
         Script::new(Config { saved, incarnation: 1, ..config(1, Opening::Join) }, true);
     assert_eq!((script.session.poll_error(), script.session.state()), (None, &note_and_count()));
-    assert!([0, 1].iter().all(|&it| script.session.application().room.is_member(player(it))));
+    assert!([0, 1].iter().all(|&it| script.session.application().directory.is_member(player(it))));
 }
 
 #[test]

@@ -69,7 +69,7 @@ fn a_player_is_let_in_however_often_it_has_reloaded() {
 }
 
 #[test]
-fn a_newcomer_that_finds_nobody_begins_the_room_anew() {
+fn a_newcomer_that_finds_nobody_begins_the_room_again() {
     let mut script = Script::new(config(1, Opening::Join), true);
     script.pass(SECOND * 120);
     assert!(script.room().role().is_host());
@@ -96,5 +96,5 @@ fn a_guest_cannot_remove_anybody() {
     let signed_by = sign(player(1), Removal::statement(player(2), term));
     let removals = vec![Removal { player: player(2), term, signed_by }];
     script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
-    assert!(script.session.application().room.is_member(player(2)));
+    assert!(script.session.application().directory.is_member(player(2)));
 }

@@ -148,7 +148,7 @@ fn the_wait_after_a_failure_doubles_until_the_server_works_again() {
     for _ in 0..2 {
         ana.server.is_down = true;
         let failed = ana.pass(62);
-        assert_eq!(failed[1].0 - failed[0].0, 1_000, "an idle page starts anew too");
+        assert_eq!(failed[1].0 - failed[0].0, 1_000, "an idle page starts again too");
         ana.server.is_down = false;
         ana.pass(10);
     }

@@ -167,7 +167,7 @@ fn a_member_that_has_missed_many_terms_follows_the_present_host() {
     }
 }
 
-/// The host has begun the empty room anew, so its term is low.
+/// The host has begun the empty room again, so its term is low.
 #[test]
 fn a_host_outbids_a_member_that_returns_from_a_much_later_term() {
     for ahead in [TERMS.burst / 2, 300, 1_000_000] {

@@ -2,14 +2,13 @@
 //!
 //! Pages with different versions of the type can share a room, because each carries along the fields that it does not
 //! know. The fields don't show which version is newer, since a field may have been added or removed. So the state has a
-//! [`Note`] of the newest page. That is the page with the highest version number. Among equal numbers it is the page that
-//! was loaded last, because a page usually gets the newest code when it is loaded.
+//! [`Note`] of the newest page. That is the page with the highest version number. Among equal numbers it is the page
+//! that was loaded last, because a page usually gets the newest code when it is loaded.
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
-use core::mem::replace;
 
 use crdt::document::{Document, Tree};
 use crdt::{Lattice, Shared};
@@ -22,6 +21,7 @@ use crate::shared::{frame, limits};
 /// A document, and what its page knows about other versions of the type.
 pub struct Edited<T: Shared> {
     document: Document<T>,
+    /// The cached fingerprint of the type `T`.
     fingerprint: Option<u64>,
     /// A page replaces a note of its own version only once, so two pages with wrong clocks can't take turns for ever.
     has_replaced_note: bool,
@@ -38,9 +38,10 @@ struct Note {
 impl Note {
     /// The version comes last, because pages of 0.1.5 neither write nor read it.
     fn encode(&self) -> Vec<u8> {
-        let known = [self.loaded_ms, self.fingerprint].map(u64::to_be_bytes);
+        let head = [self.loaded_ms, self.fingerprint].map(u64::to_be_bytes);
         let version = self.version.to_be_bytes();
-        [known.as_flattened(), if self.version == 0 { &[] } else { &version }].concat()
+        let tail: &[u8] = if self.version == 0 { &[] } else { &version };
+        [head.as_flattened(), tail].concat()
     }
 
     fn decode(bytes: &[u8]) -> Option<Self> {
@@ -71,11 +72,13 @@ impl<T: Shared> Edited<T> {
         *self.fingerprint.get_or_insert_with(Document::<T>::fingerprint)
     }
 
+    /// Records this page as the newest one, and returns the delta of that change.
     fn write_note(&mut self, Author { writer, loaded_ms, version }: Author) -> Tree {
         let note = Note { version, loaded_ms, fingerprint: self.fingerprint() };
         self.document.set_note(writer, &note.encode())
     }
 
+    /// The note of the newest page, if any page has written one.
     fn note(&self) -> Option<Note> {
         self.document.notes().filter_map(Note::decode).max()
     }
@@ -126,12 +129,16 @@ impl<T: Shared> Value for Edited<T> {
     }
 
     fn edit(&mut self, by: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
+        // The upper half of a writer identifies the member across reloads.
         self.document.set_author(by.writer >> 32);
         let ((), mut delta) = self.document.edit(by.writer, limits::STATE_BYTES, edit)?;
         if delta.is_empty() {
             return Ok(None);
-        } else if self.note().is_none() {
-            delta.merge(&self.write_note(by));
+        }
+        if self.note().is_none() {
+            // The room's first edit records which version has made it.
+            let note = self.write_note(by);
+            delta.merge(&note);
         }
         Ok(Some(delta))
     }
@@ -154,20 +161,30 @@ impl<T: Shared> Value for Edited<T> {
         self.document.clear_history();
     }
 
+    /// Compares this page with the note in the state. An older page reports that it is outdated. A newer page
+    /// replaces the note, and returns that delta.
     fn review(&mut self, by: Author, now_ms: u64, report: &mut dyn FnMut(Error)) -> Option<Tree> {
         if self.document.has_unreadable() {
             report(Error::Unreadable);
         }
+
         let note = self.note()?;
         let is_outdated = if note.version != by.version {
             note.version > by.version
         } else if note.fingerprint == self.fingerprint() {
+            // Both pages have the same version and the same type.
             return None;
         } else {
-            // A note from the future shows only that its page's clock was wrong.
-            (by.loaded_ms..now_ms + limits::CLOCK_SKEW_MS).contains(&note.loaded_ms)
-                || replace(&mut self.has_replaced_note, true)
+            // Only the types differ, so the page that was loaded later is the newer one. A note from the future does
+            // not count, because it shows only that its page's clock was wrong.
+            let since_this_load = by.loaded_ms..now_ms + limits::CLOCK_SKEW_MS;
+            let must_yield = since_this_load.contains(&note.loaded_ms) || self.has_replaced_note;
+            if !must_yield {
+                self.has_replaced_note = true;
+            }
+            must_yield
         };
+
         if is_outdated {
             self.document.mark_outdated();
             report(Error::Outdated);

@@ -15,15 +15,17 @@ use crate::shared::{frame, limits};
 #[derive(Debug)]
 pub struct Plain<T> {
     state: T,
-    /// The encoding of the present state, once somebody has needed it. The links that send it share it.
+    /// The cached encoding of the present state, shared by the links that send it.
     encoded: Option<Arc<[u8]>>,
-    /// The length of the last encoding plus that of all deltas since. A join is no larger than its parts together.
-    most_bytes: usize,
+    /// An upper bound of the encoded size: the length of the last encoding plus that of all deltas since. A join is no
+    /// larger than its parts together.
+    max_bytes: usize,
 }
 
 impl<T: State> Default for Plain<T> {
     fn default() -> Self {
-        let mut value = Self { state: T::default(), encoded: None, most_bytes: 0 };
+        let mut value = Self { state: T::default(), encoded: None, max_bytes: 0 };
+        // Encoding the empty state initialises `max_bytes`.
         value.encoded();
         value
     }
@@ -47,12 +49,12 @@ impl<T: State> Value for Plain<T> {
 
     fn encoded(&mut self) -> Arc<[u8]> {
         let encoded = self.encoded.get_or_insert_with(|| frame::encode(&self.state).into());
-        self.most_bytes = encoded.len();
+        self.max_bytes = encoded.len();
         Arc::clone(encoded)
     }
 
     fn size(&self) -> usize {
-        self.most_bytes
+        self.max_bytes
     }
 
     fn hash(&mut self) -> u64 {
@@ -61,6 +63,7 @@ impl<T: State> Value for Plain<T> {
         hasher.finish()
     }
 
+    /// The whole state, or an empty delta if the peer has the same state.
     fn opening(&mut self, peers_hash: u64) -> Arc<[u8]> {
         if peers_hash == self.hash() { frame::encode(&T::default()).into() } else { self.encoded() }
     }
@@ -69,36 +72,43 @@ impl<T: State> Value for Plain<T> {
         Ok(self.state.clone())
     }
 
-    /// Only near the limit does this need a copy and an encoding.
     fn merge<'a>(
         &mut self,
         delta: &'a T,
         bytes: usize,
         limit: usize,
     ) -> Result<Option<Cow<'a, T>>, Error> {
-        if self.most_bytes + bytes <= limit {
-            if !self.state.merge(delta) {
+        if self.max_bytes + bytes <= limit {
+            // The result is certain to fit, so merge in place.
+            let has_changed = self.state.merge(delta);
+            if !has_changed {
                 return Ok(None);
             }
-            (self.encoded, self.most_bytes) = (None, self.most_bytes + bytes);
+            self.encoded = None;
+            self.max_bytes += bytes;
         } else {
+            // The result may be too large, so merge into a copy and measure that.
             let mut state = self.state.clone();
-            if !state.merge(delta) {
+            let has_changed = state.merge(delta);
+            if !has_changed {
                 return Ok(None);
             }
             let encoded = frame::encode(&state);
-            if encoded.len() > limit.max(self.encoded().len()) {
+            // A state that is over the limit already may still change, as long as it does not grow.
+            let allowed_bytes = limit.max(self.encoded().len());
+            if encoded.len() > allowed_bytes {
                 return Err(Error::StateTooLarge);
             }
             self.state = state;
-            self.most_bytes = encoded.len();
+            self.max_bytes = encoded.len();
             self.encoded = Some(encoded.into());
         }
         Ok(Some(Cow::Borrowed(delta)))
     }
 
     fn absorb(known: &mut T, delta: T) -> Option<T> {
-        known.merge(&delta).then_some(delta)
+        let is_news = known.merge(&delta);
+        is_news.then_some(delta)
     }
 
     fn edit(&mut self, _: Author, edit: Edit<'_, T>) -> Result<Option<T>, Error> {

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use protocol::id::PlayerId;
 
-use super::frame::{Frame, Passing};
+use super::frame::{Ephemeral, Frame};
 use super::limits;
 use super::pace::Pace;
 use crate::input::LinkId;
@@ -23,10 +23,12 @@ pub(super) struct Queue {
 }
 
 impl Queue {
-    pub(super) fn push(&mut self, &Passing { sender, bytes }: &Passing<'_>) {
-        let is_senders = |(other, _): &(PlayerId, Vec<u8>)| *other == sender;
-        if self.waiting.iter().filter(|it| is_senders(it)).count() >= limits::WAITING_MESSAGES
-            && let Some(oldest) = self.waiting.iter().position(is_senders)
+    /// Queues a message. If its sender has reached the limit, that sender's oldest message is dropped.
+    pub(super) fn push(&mut self, &Ephemeral { sender, bytes }: &Ephemeral<'_>) {
+        let has_same_sender = |(other, _): &(PlayerId, Vec<u8>)| *other == sender;
+        let queued = self.waiting.iter().filter(|message| has_same_sender(message)).count();
+        if queued >= limits::WAITING_MESSAGES
+            && let Some(oldest) = self.waiting.iter().position(has_same_sender)
         {
             self.waiting.remove(oldest);
         }
@@ -39,19 +41,20 @@ impl Queue {
 
     /// Sends the messages in as few frames as they need, as far as the pace allows.
     pub(super) fn flush(&mut self, link: LinkId, view: &View<'_>, out: &mut Outbox) {
-        while !self.waiting.is_empty()
-            && !self.is_congested
-            && self.pace.take(link, limits::MESSAGE_INTERVAL, view, out)
-        {
+        while !self.waiting.is_empty() && !self.is_congested {
+            if !self.pace.try_acquire(link, limits::MESSAGE_INTERVAL, view, out) {
+                break;
+            }
+
             let mut size = 0;
             let fitting = self.waiting.iter().take_while(|(_, bytes)| {
                 size += bytes.len() + OVERHEAD_BYTES;
                 size <= limits::PART_BYTES
             });
             let messages: Vec<_> =
-                fitting.map(|(sender, bytes)| Passing { sender: *sender, bytes }).collect();
+                fitting.map(|(sender, bytes)| Ephemeral { sender: *sender, bytes }).collect();
             let sent = messages.len();
-            Frame::Passing(messages).send(link, out);
+            Frame::Ephemeral(messages).send(link, out);
             self.waiting.drain(..sent);
         }
     }
