@@ -1,7 +1,7 @@
-//! What only programs need that were written against an earlier release.
+//! Compatibility with programs that were written against an earlier release.
 //!
-//! Their shells pass nothing but an [`Input`] from a transport to a session, and that type can't get another variant.
-//! So for them, a change of path has the form of a live message.
+//! Their shells pass only [`Input`]s from a transport to a session, and a new variant of that enum would break them.
+//! So for these shells, a change of path is encoded as a live message.
 
 use alloc::vec::Vec;
 

@@ -29,6 +29,7 @@ pub trait Driven {
     fn poll_task(&mut self) -> Option<Task<Self::Event>>;
 
     /// See [`Session::next_wake`].
+    #[doc(alias = "poll_timeout")]
     fn next_wake(&self) -> Option<Instant>;
 }
 
@@ -36,7 +37,7 @@ pub trait Driven {
 #[derive(Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved into the queue, and out of it")]
 pub enum Queued<A> {
-    /// It is for the transport.
+    /// An input for the transport.
     Incoming(Incoming),
     /// The page's user has done something that only the application understands.
     Action(A),
@@ -107,6 +108,7 @@ impl<S: Driven> Engine<S> {
         match (&mut self.transport, incoming) {
             (Some(transport), incoming) => transport.handle_input(now, incoming),
             (None, Incoming::Input(input)) => self.session.handle_input(now, input),
+            // Only a transport uses the relay's frames.
             (None, Incoming::Frame { .. }) => {}
         }
     }
@@ -114,6 +116,7 @@ impl<S: Driven> Engine<S> {
     /// Lets the page's user act on the session at `now`.
     pub fn act<T>(&mut self, now: Instant, act: impl FnOnce(&mut S) -> T) -> T {
         if let Some(transport) = &mut self.transport {
+            // The action bypasses the transport, which still needs its time in order to detect a stalled page.
             transport.record_action(now);
         }
         act(&mut self.session)
@@ -133,11 +136,14 @@ impl<S: Driven> Engine<S> {
     /// session gets its next input only when the transport has all the commands that followed from the last one.
     #[inline]
     pub fn poll_transfer(&mut self) -> Option<Transfer<S::Event>> {
-        Some(match self.session.poll_task() {
-            Some(Task::Command(command)) => Transfer::Command(command),
-            Some(task) => Transfer::Task(task),
-            None => self.transport.as_mut()?.poll_report()?.into(),
-        })
+        match self.session.poll_task() {
+            Some(Task::Command(command)) => Some(Transfer::Command(command)),
+            Some(task) => Some(Transfer::Task(task)),
+            None => {
+                let transport = self.transport.as_mut()?;
+                transport.poll_report().map(Transfer::from)
+            }
+        }
     }
 
     /// Hands a transfer to the session or the transport, or returns it if it is a task for the shell.
@@ -163,6 +169,7 @@ impl<S: Driven> Engine<S> {
 
     /// When the session or the transport next wants an [`Input::Tick`].
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         let transport = self.transport.as_ref().and_then(Transport::next_wake);
         self.session.next_wake().into_iter().chain(transport).min()

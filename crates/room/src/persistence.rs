@@ -38,7 +38,10 @@ impl SaveTimer {
 
     /// When the session is to be saved, or `None` if nothing changed.
     pub(crate) fn next_save(&self, now: Instant) -> Option<Instant> {
-        self.is_unsaved.then(|| self.saved_at.map_or(now, |at| at + limits::SAVE_INTERVAL))
+        if !self.is_unsaved {
+            return None;
+        }
+        Some(self.saved_at.map_or(now, |at| at + limits::SAVE_INTERVAL))
     }
 
     pub(crate) fn record_save(&mut self, now: Instant) {
@@ -62,7 +65,7 @@ impl Start {
         let player = config.player();
         let bytes = config.saved.as_deref().unwrap_or_default();
         let saved = Saved::decode(bytes, room, player);
-        let time = saved.as_ref().map_or(limits::FIRST_TIME, |it| it.now + config.saved_age);
+        let time = saved.as_ref().map_or(limits::FIRST_TIME, |saved| saved.now + config.saved_age);
         Self { saved, time, has_old_state: Saved::is_of_unknown_format(bytes, room, player) }
     }
 }
@@ -97,7 +100,7 @@ impl Saved {
         bytes
     }
 
-    /// Decodes a saved session. Returns `None`, so that the player starts anew, if the bytes belong to another player
+    /// Decodes a saved session. Returns `None`, so that the player starts again, if the bytes belong to another player
     /// or room or can't be read.
     #[must_use]
     pub fn decode(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<Self> {
@@ -106,7 +109,7 @@ impl Saved {
                 let (saved, data) = postcard::take_from_bytes(bytes).ok()?;
                 Some(Self { data: data.to_vec(), ..saved })
             }
-            // A zero is an empty list.
+            // This format lacks the last field, `followed`. An appended zero byte decodes as an empty list.
             FIRST_FORMAT => postcard::from_bytes(&[bytes, &[0]].concat()).ok(),
             _ => None,
         }
@@ -120,14 +123,19 @@ impl Saved {
 
     /// Whether these bytes were saved for this player of this room by a page whose format this one can't read.
     fn is_of_unknown_format(bytes: &[u8], room: RoomId, player: PlayerId) -> bool {
-        Self::format(bytes, room, player).is_some_and(|it| !(FIRST_FORMAT..=FORMAT).contains(&it))
+        Self::format(bytes, room, player)
+            .is_some_and(|format| !(FIRST_FORMAT..=FORMAT).contains(&format))
     }
 
     /// The format of bytes that were saved for this player of this room. All formats begin with the same three
     /// fields.
     fn format(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<u32> {
-        let (format, of, by) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).ok()?;
-        ((of, by) == (room, player)).then_some(format)
+        let (format, saved_room, saved_player) =
+            postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).ok()?;
+        if saved_room != room || saved_player != player {
+            return None;
+        }
+        Some(format)
     }
 }
 

@@ -55,17 +55,26 @@ impl KeyPair {
     /// Derives the cipher for `side` from the peer's public key. `None` if that key would make the shared secret
     /// predictable (RFC 7748 section 6.1).
     #[must_use]
-    pub fn agree(&self, side: Side, peers: [u8; 32]) -> Option<Cipher> {
-        let shared = Some(x25519(self.private.0, peers)).filter(|shared| *shared != [0; 32])?;
-        let (offerers, answerers) =
-            if side == Side::Offerer { (self.public, peers) } else { (peers, self.public) };
+    pub fn agree(&self, side: Side, peer_key: [u8; 32]) -> Option<Cipher> {
+        let shared = x25519(self.private.0, peer_key);
+        if shared == [0; 32] {
+            return None;
+        }
+
+        // Both ends must hash the two public keys in the same order.
+        let offerer_key = if side == Side::Offerer { self.public } else { peer_key };
+        let answerer_key = if side == Side::Offerer { peer_key } else { self.public };
         let key = |sender: Side| {
             let sender = [u8::from(sender == Side::Offerer)];
-            Secret(hash(Purpose::Relay, &[b"keys", &sender, &shared, &offerers, &answerers]))
+            Secret(hash(Purpose::Relay, &[b"keys", &sender, &shared, &offerer_key, &answerer_key]))
         };
-        let sending = key(side);
-        let receiving = key(side.other());
-        Some(Cipher { route: truncated(offerers), sending, receiving, sent: 0, received: 0 })
+        Some(Cipher {
+            route: truncated(offerer_key),
+            sending: key(side),
+            receiving: key(side.other()),
+            sent: 0,
+            received: 0,
+        })
     }
 }
 
@@ -99,6 +108,7 @@ impl Cipher {
             return None;
         }
         let packet = aead(&self.receiving).decrypt(&nonce(record.number), record.sealed).ok()?;
+        // Only an authentic record advances the counter, so a forged number can't block later records.
         self.received = record.number;
         Some(packet)
     }
@@ -108,6 +118,7 @@ fn aead(key: &Secret) -> ChaCha20Poly1305 {
     ChaCha20Poly1305::new(&key.0.into())
 }
 
+/// A record's nonce: its number, padded with leading zeros.
 fn nonce(number: u32) -> Nonce {
     let mut nonce = [0; 12];
     nonce[8..].copy_from_slice(&number.to_be_bytes());

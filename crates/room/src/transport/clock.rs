@@ -1,5 +1,5 @@
-//! The clock of a transport's time-outs. It stands still while the page is [stalled](StallDetector), so that a slow page does
-//! not take its paths and its socket for dead.
+//! The clock of a transport's timeouts. It stands still while the page is [stalled](StallDetector), so that a slow
+//! page does not mistake its paths and its socket for dead.
 
 use core::time::Duration;
 
@@ -10,15 +10,20 @@ use protocol::time::Instant;
 #[derive(Debug, Default)]
 pub(super) struct Clock {
     stall_detector: StallDetector,
+    /// The total time for which the page was stalled.
     behind: Duration,
+    /// The shell's time of the last input.
     called_at: Instant,
 }
 
 impl Clock {
-    /// Records an input. The transport had asked for a tick at `wake`; both times are the shell's.
+    /// Records an input, and holds the clock back by any stall that it reveals. The transport had asked for a tick at
+    /// `wake`; both times are the shell's. `listens` says that the input is of a kind that a stalled page does not get.
     pub(super) fn record(&mut self, now: Instant, wake: Option<Instant>, listens: bool) {
-        self.behind +=
-            self.stall_detector.record(now, wake.map(|at| at.max(self.called_at)), listens);
+        // A deadline that had passed before the previous input counts only from that input.
+        let wake = wake.map(|at| at.max(self.called_at));
+        let stalled_for = self.stall_detector.record(now, wake, listens);
+        self.behind += stalled_for;
         self.called_at = now;
     }
 

@@ -54,7 +54,9 @@ struct Connection {
 enum Candidates {
     /// Buffered until the description is sent.
     Held(Vec<Candidate>),
+    /// Sent through the signalling server.
     Signalled,
+    /// Sent as notes on the link.
     Noted,
 }
 
@@ -81,7 +83,7 @@ impl Direct {
         }
     }
 
-    /// The peer's description of an attempt arrived.
+    /// Handles the peer's description of an attempt: an offer if this end is the answerer, and otherwise an answer.
     pub(super) fn take_description(
         &mut self,
         now: Instant,
@@ -90,8 +92,10 @@ impl Direct {
         shell: &mut Shell,
     ) {
         if self.side == Side::Answerer {
-            return self.answer(now, attempt, sdp, shell);
+            self.answer(now, attempt, sdp, shell);
+            return;
         }
+        // Only the first answer to the current attempt counts.
         if let Some(connection) = self.connection_of(attempt)
             && connection.peers_candidates.is_none()
         {
@@ -101,13 +105,19 @@ impl Direct {
         }
     }
 
+    /// As the answerer: begins the attempt that the peer offers. Declines it if it follows the previous attempt too
+    /// closely, or if the shell has no WebRTC.
     fn answer(&mut self, now: Instant, attempt: u32, sdp: String, shell: &mut Shell) {
         if attempt <= self.attempt {
+            // The offer is repeated or outdated.
             return;
         }
         let is_too_soon = self.attempt > 0 && now < self.began_at + limits::ATTEMPT_INTERVAL;
         let begun = if is_too_soon { None } else { self.begin(now, attempt, shell) };
-        let Some(link) = begun else { return self.notes.push(Note::GivenUp { attempt }) };
+        let Some(link) = begun else {
+            self.notes.push(Note::GivenUp { attempt });
+            return;
+        };
         shell.command(Command::MakeAnswer {
             link,
             offer: Description { kind: "offer".into(), sdp },
@@ -128,6 +138,7 @@ impl Direct {
             id,
             is_open: false,
             candidates: Candidates::Held(Vec::new()),
+            // An answerer has the peer's description from the start.
             peers_candidates: (self.side == Side::Answerer).then_some(0),
         });
         Some(id)
@@ -143,30 +154,39 @@ impl Direct {
 
     /// Ends `attempt` if it is the current one, and schedules the next.
     pub(super) fn end(&mut self, now: Instant, attempt: u32, shell: &mut Shell) {
-        let Some(was_open) = self.connection_of(attempt).map(|it| it.is_open) else { return };
+        let Some(connection) = self.connection_of(attempt) else { return };
+        let was_open = connection.is_open;
         self.close(shell);
         if was_open {
-            return self.retry_soon(now);
+            // A direct path was possible a moment ago, so there is no reason to back off.
+            self.retry_soon(now);
+            return;
         }
+
         let pause = limits::ATTEMPT_PAUSES[self.failures.min(limits::ATTEMPT_PAUSES.len() - 1)];
         self.failures += 1;
-        self.plan(now + pause);
+        self.schedule_retry(now + pause);
     }
 
     /// Resets the backoff. The network may have changed, so earlier failures prove nothing.
     pub(super) fn retry_soon(&mut self, now: Instant) {
         self.failures = 0;
         if self.connection.is_none() {
-            self.plan(now);
+            self.schedule_retry(now);
         }
     }
 
-    fn plan(&mut self, at: Instant) {
+    /// Schedules the next attempt for `at` or later. Only the offerer starts attempts.
+    fn schedule_retry(&mut self, at: Instant) {
+        // Stay well clear of the interval within which the answerer declines offers.
         let earliest = self.began_at + 2 * limits::ATTEMPT_INTERVAL;
-        self.retry_at = (self.side == Side::Offerer).then(|| at.max(earliest));
+        self.retry_at = match self.side {
+            Side::Offerer => Some(at.max(earliest)),
+            Side::Answerer => None,
+        };
     }
 
-    /// This end's network may have changed.
+    /// Retries soon, because this end's network may have changed. An answerer has to ask the offerer to do so.
     pub(super) fn change_network(&mut self, now: Instant) {
         match self.side {
             Side::Offerer => self.retry_soon(now),
@@ -195,6 +215,7 @@ impl Direct {
         if self.connection.is_some() { self.give_up(now, shell) } else { self.offer(now, shell) }
     }
 
+    /// When the pending attempt times out, or when the next attempt begins.
     pub(super) fn next_wake(&self) -> Option<Instant> {
         match &self.connection {
             Some(connection) if connection.is_open => None,
@@ -211,7 +232,10 @@ impl Direct {
     }
 
     pub(super) fn open_connection(&self) -> Option<LinkId> {
-        self.connection.as_ref().filter(|it| it.is_open).map(|connection| connection.id)
+        self.connection
+            .as_ref()
+            .filter(|connection| connection.is_open)
+            .map(|connection| connection.id)
     }
 
     pub(super) fn is_open(&self) -> bool {
@@ -220,7 +244,9 @@ impl Direct {
 
     /// Whether the connection's description is in the link's offer or answer.
     pub(super) fn is_signalled(&self) -> bool {
-        self.connection.as_ref().is_some_and(|it| matches!(it.candidates, Candidates::Signalled))
+        self.connection
+            .as_ref()
+            .is_some_and(|connection| matches!(connection.candidates, Candidates::Signalled))
     }
 
     /// Records that both channels are open.
@@ -241,14 +267,18 @@ impl Direct {
         self.release_candidates(Candidates::Noted, shell);
     }
 
+    /// Sets the `way` by which candidates reach the peer from now on, and sends those that were buffered.
     fn release_candidates(&mut self, way: Candidates, shell: &mut Shell) {
         let Some(connection) = &mut self.connection else { return };
-        if let Candidates::Held(held) = core::mem::replace(&mut connection.candidates, way) {
-            held.into_iter().for_each(|candidate| self.pass_candidate(candidate, shell));
+        let previous = core::mem::replace(&mut connection.candidates, way);
+        if let Candidates::Held(held) = previous {
+            for candidate in held {
+                self.pass_candidate(candidate, shell);
+            }
         }
     }
 
-    /// A candidate of this end is ready.
+    /// Sends a candidate of this end to the peer, or buffers it until the description is sent.
     pub(super) fn pass_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
         let link = self.link;
         let attempt = self.attempt;
@@ -260,7 +290,8 @@ impl Direct {
         }
     }
 
-    /// A candidate of the peer arrived. Those beyond [`CANDIDATES`] are ignored.
+    /// Gives a candidate of the peer to WebRTC. It is ignored if it belongs to another attempt, precedes the peer's
+    /// description, or exceeds the limit of [`CANDIDATES`].
     pub(super) fn take_candidate(&mut self, attempt: u32, candidate: Candidate, shell: &mut Shell) {
         if let Some(Connection { id, peers_candidates: Some(count), .. }) =
             self.connection_of(attempt)
@@ -275,6 +306,7 @@ impl Direct {
         core::mem::take(&mut self.notes)
     }
 
+    /// The connection of `attempt`, if that attempt is still the current one.
     fn connection_of(&mut self, attempt: u32) -> Option<&mut Connection> {
         if attempt == self.attempt { self.connection.as_mut() } else { None }
     }

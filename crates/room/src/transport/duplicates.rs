@@ -18,16 +18,19 @@ pub(super) enum Path {
 pub(super) struct Duplicates(VecDeque<(u64, Path)>);
 
 impl Duplicates {
-    /// Whether the same message has already arrived by the other path. Each arrival cancels at most one copy, so a
-    /// message that the peer really sends twice is delivered twice.
+    /// Records an arrival, and returns whether the same message has already arrived by the other path. Each arrival
+    /// cancels at most one copy, so a message that the peer really sends twice is delivered twice.
     pub(super) fn is_duplicate(&mut self, path: Path, message: &[u8]) -> bool {
         let mut hasher = fnv::FnvHasher::default();
         hasher.write(message);
         let hash = hasher.finish();
-        if let Some(at) = self.0.iter().position(|&(it, by)| it == hash && by != path) {
-            self.0.remove(at);
+
+        let first_copy = self.0.iter().position(|&(seen, seen_on)| seen == hash && seen_on != path);
+        if let Some(index) = first_copy {
+            self.0.remove(index);
             return true;
         }
+
         if self.0.len() == limits::AWAITED_DUPLICATES {
             self.0.pop_front();
         }

@@ -15,7 +15,7 @@ enum DirectPath {
     /// The answer is overdue.
     Doubted,
     /// The answer is overdue, but the peer was heard through the relay at this time.
-    Outdone(Instant),
+    RelayOnly(Instant),
 }
 
 /// What one end hears of the other.
@@ -37,15 +37,18 @@ impl Hearing {
         }
     }
 
+    /// Records a message on the direct path, which ends any doubt about that path.
     pub(super) const fn hear_directly(&mut self) {
         self.asked_at = None;
         self.direct = DirectPath::Heard;
     }
 
+    /// Records a packet from the relay. `peer_needs_relay` says that the peer doubts the direct path.
     pub(super) fn hear_relayed(&mut self, now: Instant, peer_needs_relay: bool) {
         self.asked_at = None;
         if self.direct == DirectPath::Doubted {
-            self.direct = DirectPath::Outdone(now);
+            // The peer is alive, so the silence is the direct path's. This starts the timeout for giving it up.
+            self.direct = DirectPath::RelayOnly(now);
         }
         if peer_needs_relay {
             self.peer_needs_relay_until = now + limits::BOTH_PATHS;
@@ -60,21 +63,30 @@ impl Hearing {
     /// Applies the timeouts that are due. Returns whether the direct path is dead.
     pub(super) fn advance(&mut self, now: Instant) -> bool {
         let is_due = self.direct_due().is_some_and(|at| at <= now);
-        if is_due && matches!(self.direct, DirectPath::Asked(_)) {
+        if !is_due {
+            return false;
+        }
+        if matches!(self.direct, DirectPath::Asked(_)) {
+            // Silence alone only raises doubt, because the peer itself may be stalled.
             self.direct = DirectPath::Doubted;
             return false;
         }
-        is_due
+        // The peer has been heard only through the relay for too long.
+        true
     }
 
     /// Whether an answer is overdue on all paths. Returns `true` at most once for each ping.
     pub(super) fn take_silence(&mut self, now: Instant) -> bool {
-        self.asked_at.take_if(|at| *at + limits::PROBE_AFTER <= now).is_some()
+        let is_overdue = self.asked_at.is_some_and(|at| at + limits::PROBE_AFTER <= now);
+        if is_overdue {
+            self.asked_at = None;
+        }
+        is_overdue
     }
 
     /// Whether this end doubts the direct path.
     pub(super) const fn doubts(&self) -> bool {
-        matches!(self.direct, DirectPath::Doubted | DirectPath::Outdone(_))
+        matches!(self.direct, DirectPath::Doubted | DirectPath::RelayOnly(_))
     }
 
     /// Whether either end doubts the direct path.
@@ -83,14 +95,16 @@ impl Hearing {
     }
 
     pub(super) fn next_wake(&self) -> Option<Instant> {
-        self.asked_at.map(|at| at + limits::PROBE_AFTER).into_iter().chain(self.direct_due()).min()
+        let silence_due = self.asked_at.map(|at| at + limits::PROBE_AFTER);
+        silence_due.into_iter().chain(self.direct_due()).min()
     }
 
+    /// When the present state of the direct path times out.
     fn direct_due(&self) -> Option<Instant> {
         match self.direct {
             DirectPath::Heard | DirectPath::Doubted => None,
             DirectPath::Asked(at) => Some(at + limits::DOUBT_AFTER),
-            DirectPath::Outdone(at) => Some(at + limits::GIVE_UP_AFTER),
+            DirectPath::RelayOnly(at) => Some(at + limits::GIVE_UP_AFTER),
         }
     }
 }

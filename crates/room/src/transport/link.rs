@@ -59,8 +59,11 @@ pub(super) struct Link {
 /// Rate limits for retransmissions through the relay, and for requests for them.
 #[derive(Debug, Default)]
 struct Resends {
+    /// Whether the unacknowledged items are to be sent again.
     is_wanted: bool,
+    /// The earliest time of the next retransmission.
     send_from: Instant,
+    /// The earliest time at which a gap leads to another request.
     ask_from: Instant,
 }
 
@@ -97,23 +100,30 @@ impl Link {
         }
     }
 
+    /// Sends a message of the session on the paths in use. Only a control message is retransmitted if it is lost.
     pub(super) fn send(&mut self, channel: Channel, bytes: peer::Bytes, cx: &mut Context<'_>) {
         self.choose_paths(cx);
         if channel == Channel::Control {
-            return self.send_item(Content::Control, &bytes, cx);
+            self.send_item(Content::Control, &bytes, cx);
+            return;
         }
-        if bytes.len() <= PING_BYTES && matches!(peer::decode(&bytes), Ok(Message::Ping { .. })) {
+
+        // The peer answers each ping, so the session's pings show whether a path works.
+        let is_ping =
+            bytes.len() <= PING_BYTES && matches!(peer::decode(&bytes), Ok(Message::Ping { .. }));
+        if is_ping {
             self.hearing.record_ping(cx.now, self.direct.is_open());
         }
         if self.is_relaying {
             self.relay(&Packet { header: self.header(Content::Live), body: &bytes }, cx);
         }
         if let Some(link) = self.direct.open_connection() {
+            // On the direct path, a live message has no packet header.
             cx.shell.command(Command::Send { link, channel, bytes });
         }
     }
 
-    /// A candidate of the peer came through the signalling server.
+    /// Handles a candidate that came through the signalling server. Only the first attempt sends them that way.
     pub(super) fn take_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
         self.direct.take_candidate(direct::FIRST, candidate, shell);
     }
@@ -129,7 +139,7 @@ impl Link {
 
 /// What arrives.
 impl Link {
-    /// The shell reports something about the present peer connection.
+    /// Handles the shell's input about the present peer connection.
     pub(super) fn handle_connection(&mut self, input: Input, cx: &mut Context<'_>) {
         match input {
             Input::Described { description, .. } => {
@@ -138,13 +148,17 @@ impl Link {
             Input::Gathered { candidate, .. } => self.direct.pass_candidate(candidate, cx.shell),
             Input::LinkUp { link } => {
                 self.direct.open();
+                // The peer accepts items only in order, so the new path must first repeat those that it may lack.
                 for item in self.stream.unacknowledged() {
                     let header = Header { sent: item.number, ..self.header(item.content) };
                     send_directly(link, &Packet { header, body: &item.body }, cx.shell);
                 }
             }
             Input::LinkDown { .. } => {
-                self.is_over |= self.direct.is_open() && cx.relay.is_none();
+                if self.direct.is_open() && cx.relay.is_none() {
+                    // The link has lost its only path.
+                    self.is_over = true;
+                }
                 self.direct.give_up(cx.now, cx.shell);
             }
             Input::Received { channel, bytes, .. } => {
@@ -164,13 +178,18 @@ impl Link {
 
     /// Handles a record from the relay. A forged, repeated or outdated record is ignored.
     pub(super) fn handle_record(&mut self, record: &Record<'_>, cx: &mut Context<'_>) {
-        let packet = self.cipher.open(record);
-        let Some(header) = packet.and_then(|packet| self.receive(&packet, cx)) else { return };
+        let Some(packet) = self.cipher.open(record) else { return };
+        let Some(header) = self.receive(&packet, cx) else { return };
+
         self.hearing.hear_relayed(cx.now, header.needs_relay);
+        // While the direct path works, a relayed packet does not count as a change of path.
         if !self.direct.is_open() || self.hearing.doubts() {
             self.report_path(true, cx.shell);
         }
-        self.resends.is_wanted |= header.wants_resend;
+
+        if header.wants_resend {
+            self.resends.is_wanted = true;
+        }
         // The relay preserves order, so any earlier item that is still missing has been lost.
         if header.sent > self.stream.received() && self.resends.ask_from <= cx.now {
             self.ask_for_resend(cx);
@@ -188,26 +207,43 @@ impl Link {
 
     /// Tells the session on which path the peer is heard, if that has changed.
     fn report_path(&mut self, is_relayed: bool, shell: &mut Shell) {
-        if core::mem::replace(&mut self.is_heard_relayed, is_relayed) != is_relayed {
+        if self.is_heard_relayed != is_relayed {
+            self.is_heard_relayed = is_relayed;
             shell.report_path(self.id, is_relayed);
         }
     }
 
     /// Handles a packet from either path, and returns its header. A malformed packet ends the link.
     fn receive(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
-        let packet = Packet::decode(bytes);
-        self.is_over |= packet.is_none();
-        let Packet { header, body } = packet?;
+        let Some(Packet { header, body }) = Packet::decode(bytes) else {
+            self.is_over = true;
+            return None;
+        };
         self.stream.acknowledge(header.received);
+
         let link = self.id;
         let received = |channel| Input::Received { link, channel, bytes: body.to_vec() };
         match header.content {
             Content::Nothing => {}
-            Content::Live if self.duplicates.is_duplicate(Path::Relay, body) => {}
-            Content::Live => cx.shell.report(received(Channel::Live)),
-            Content::Control | Content::Note if !self.stream.accept(header.sent, body) => {}
-            Content::Control => cx.shell.report(received(Channel::Control)),
-            Content::Note => self.receive_note(body, cx),
+            Content::Live => {
+                // Live messages are wrapped in packets only on the relay.
+                let is_duplicate = self.duplicates.is_duplicate(Path::Relay, body);
+                if !is_duplicate {
+                    cx.shell.report(received(Channel::Live));
+                }
+            }
+            Content::Control => {
+                let is_next = self.stream.accept(header.sent, body);
+                if is_next {
+                    cx.shell.report(received(Channel::Control));
+                }
+            }
+            Content::Note => {
+                let is_next = self.stream.accept(header.sent, body);
+                if is_next {
+                    self.receive_note(body, cx);
+                }
+            }
         }
         Some(header)
     }
@@ -231,24 +267,31 @@ impl Link {
 
 /// What is due.
 impl Link {
-    /// To be called after anything happened to the link, and at [`Self::next_wake`].
+    /// Applies the timeouts, sends pending notes and acknowledgements, and reports changes of congestion. To be called
+    /// after anything happened to the link, and at [`Self::next_wake`].
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) {
         if self.is_over {
             return;
         }
-        if self.hearing.advance(cx.now) {
+
+        let is_direct_dead = self.hearing.advance(cx.now);
+        if is_direct_dead {
             self.direct.give_up(cx.now, cx.shell);
         }
         self.direct.advance(cx.now, cx.shell);
         self.choose_paths(cx);
+
         for note in self.direct.take_notes() {
             self.send_item(Content::Note, &note.encode(), cx);
         }
-        if self.stream.owes_report() {
+        if self.stream.owes_acknowledgement() {
             self.send_packet(Content::Nothing, &[], cx);
         }
+
+        // The session need not hold back while the relay carries its messages too.
         let is_congested = self.congestion.of_direct && !self.is_relaying;
-        if core::mem::replace(&mut self.congestion.reported, is_congested) != is_congested {
+        if self.congestion.reported != is_congested {
+            self.congestion.reported = is_congested;
             let link = self.id;
             let input =
                 if is_congested { Input::Congested { link } } else { Input::Drained { link } };
@@ -269,25 +312,32 @@ impl Link {
     /// Decides whether messages take the relay. On a switch to the relay, unacknowledged items are resent first.
     fn choose_paths(&mut self, cx: &mut Context<'_>) {
         if !self.direct.is_open() {
+            // The next direct path must not inherit the doubt or the congestion of a closed one.
             self.hearing.forget_direct();
             self.congestion.of_direct = false;
         }
+
         let is_relaying = !self.direct.is_open() || self.hearing.wants_both_paths(cx.now);
-        self.resends.is_wanted |= is_relaying && !self.is_relaying;
+        if is_relaying && !self.is_relaying {
+            self.resends.is_wanted = true;
+        }
         self.is_relaying = is_relaying;
+
         if self.resends.is_wanted && self.resends.send_from <= cx.now {
             self.resend(cx);
         }
     }
 
+    /// Sends all unacknowledged items through the relay. The larger they are, the longer the next resend must wait.
     fn resend(&mut self, cx: &mut Context<'_>) {
         let bytes = self.stream.unacknowledged_bytes() as u64;
-        let time = Duration::from_millis(bytes * 1_000 / limits::RESEND_BYTES_PER_SECOND);
+        let transfer_time = Duration::from_millis(bytes * 1_000 / limits::RESEND_BYTES_PER_SECOND);
         self.resends.is_wanted = false;
-        self.resends.send_from = cx.now + limits::RESEND_INTERVAL + time;
-        // With nothing to send again, the peer still learns that this end needs the relay.
+        self.resends.send_from = cx.now + limits::RESEND_INTERVAL + transfer_time;
+
         let bare = self.header(Content::Nothing);
         if bytes == 0 {
+            // Even with nothing to resend, the header tells the peer whether this end needs the relay.
             self.relay(&Packet { header: bare, body: &[] }, cx);
         }
         for item in self.stream.unacknowledged() {
@@ -305,16 +355,20 @@ impl Link {
 
 /// Packets.
 impl Link {
+    /// Sends a control message or a note, and holds it until it is acknowledged. Too large a backlog ends the link.
     fn send_item(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
         self.stream.push(content, body);
-        self.is_over |= self.stream.unacknowledged_bytes() > limits::UNACKNOWLEDGED_BYTES;
+        if self.stream.unacknowledged_bytes() > limits::UNACKNOWLEDGED_BYTES {
+            self.is_over = true;
+        }
         self.send_packet(content, body, cx);
     }
 
     /// Sends a packet on the paths that are in use.
     fn send_packet(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
         let packet = Packet { header: self.header(content), body };
-        self.stream.record_report();
+        // Every header acknowledges the items received so far.
+        self.stream.record_acknowledgement();
         if self.is_relaying {
             self.relay(&packet, cx);
         }
@@ -338,7 +392,7 @@ impl Link {
     }
 }
 
-/// Questions, which change nothing.
+/// Accessors.
 impl Link {
     pub(super) const fn peer(&self) -> PlayerId {
         self.peer

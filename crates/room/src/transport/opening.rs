@@ -36,10 +36,11 @@ impl Opening {
     pub(super) fn offer(
         now: Instant,
         id: LinkId,
-        (me, keys): (PlayerId, KeyPair),
+        me: PlayerId,
+        keys: KeyPair,
         shell: &mut Shell,
     ) -> Self {
-        let mut opening = Self::new(now, id, Side::Offerer, (me, keys));
+        let mut opening = Self::new(now, id, Side::Offerer, me, keys);
         opening.direct.offer(now, shell);
         opening.describe_at = Some(now + limits::OFFER_PATIENCE);
         opening.describe_unless_awaited(shell);
@@ -50,18 +51,20 @@ impl Opening {
     pub(super) fn answer(
         now: Instant,
         id: LinkId,
-        (me, keys): (PlayerId, KeyPair),
-        (peer, sdp): (Introduction, &str),
+        me: PlayerId,
+        keys: KeyPair,
+        peer: Introduction,
+        sdp: &str,
         shell: &mut Shell,
     ) -> Self {
-        let mut opening = Self::new(now, id, Side::Answerer, (me, keys));
-        opening.take_introduction(now, (peer, sdp), shell);
+        let mut opening = Self::new(now, id, Side::Answerer, me, keys);
+        opening.take_introduction(now, peer, sdp, shell);
         opening.describe_at = Some(now + limits::ANSWER_PATIENCE);
         opening.describe_unless_awaited(shell);
         opening
     }
 
-    fn new(now: Instant, id: LinkId, side: Side, (me, keys): (PlayerId, KeyPair)) -> Self {
+    fn new(now: Instant, id: LinkId, side: Side, me: PlayerId, keys: KeyPair) -> Self {
         let direct = Direct::new(id, side, now);
         Self { id, side, me, keys, peer: None, describe_at: None, direct, early: Vec::new() }
     }
@@ -70,7 +73,8 @@ impl Opening {
     pub(super) fn take_introduction(
         &mut self,
         now: Instant,
-        (peer, sdp): (Introduction, &str),
+        peer: Introduction,
+        sdp: &str,
         shell: &mut Shell,
     ) {
         self.peer = Some(peer);
@@ -83,13 +87,15 @@ impl Opening {
         self.direct.take_candidate(direct::FIRST, candidate, shell);
     }
 
-    /// The shell reports something about the peer connection.
+    /// Handles the shell's input about the peer connection.
     pub(super) fn handle_connection(&mut self, now: Instant, input: Input, shell: &mut Shell) {
         match input {
+            // The description is in time to travel with this end's introduction.
             Input::Described { description, .. } if self.describe_at.is_some() => {
                 self.describe(&description.sdp, shell);
                 self.direct.signal_description(shell);
             }
+            // The introduction has left without the description, which follows once the link is open.
             Input::Described { description, .. } => {
                 self.direct.note_description(description.sdp, shell);
             }
@@ -102,8 +108,9 @@ impl Opening {
         }
     }
 
-    /// Returns whether a record belongs to this link, and if so buffers it while there is room.
-    pub(super) fn keep(&mut self, route: Route, record: &[u8]) -> bool {
+    /// Buffers a record that has overtaken the peer's answer, if there is space. Returns whether the record belongs to
+    /// this link.
+    pub(super) fn buffer_early(&mut self, route: Route, record: &[u8]) -> bool {
         let is_ours = self.side == Side::Offerer && route == self.keys.route();
         if is_ours && self.early.len() < limits::EARLY_RECORDS {
             self.early.push(record.to_vec());
@@ -111,8 +118,10 @@ impl Opening {
         is_ours
     }
 
+    /// Introduces this end without WebRTC's description, once that is overdue.
     pub(super) fn advance(&mut self, now: Instant, shell: &mut Shell) {
         if self.describe_at.is_some_and(|at| at <= now) {
+            // An answerer waits too briefly to conclude anything about WebRTC.
             if self.side == Side::Offerer {
                 shell.webrtc = WebRtc::Silent;
             }
@@ -157,6 +166,7 @@ impl Opening {
         Some((Link::new(now, self.id, peer.player, cipher, self.direct), self.early))
     }
 
+    /// Introduces this end at once if no description can be expected from WebRTC.
     fn describe_unless_awaited(&mut self, shell: &mut Shell) {
         let is_awaited = self.direct.connection().is_some() && shell.webrtc == WebRtc::Available;
         if self.describe_at.is_some() && !is_awaited {
@@ -164,6 +174,7 @@ impl Opening {
         }
     }
 
+    /// Gives the session the offer or answer to signal: WebRTC's `sdp`, which may be empty, plus the introduction.
     fn describe(&mut self, sdp: &str, shell: &mut Shell) {
         self.describe_at = None;
         let sdp = Introduction { player: self.me, key: self.keys.public() }.append_to(sdp);

@@ -23,7 +23,7 @@ use super::opening::Opening;
 use super::shell::Shell;
 use super::socket::{Change, Socket};
 
-/// The transport of one session. See the [module](super)'s example.
+/// The transport of one session. See the [module](super)'s documentation.
 #[derive(Debug)]
 pub struct Transport {
     me: PlayerId,
@@ -65,21 +65,24 @@ impl Transport {
     }
 
     /// Takes a command of the session. Those that do not concern the network pass through.
+    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, now: Instant, command: Command) {
         let now = self.clock.read(now);
         match command {
+            // Only the socket under the player's own address carries the relay's frames. Other sockets pass through.
             Command::OpenSocket { socket, address, ref token }
                 if address.player() == Some(self.me) =>
             {
                 self.socket = Some(Socket::new(now, socket, address, token.clone()));
                 self.shell.command(command);
             }
-            Command::CloseSocket { socket } => {
-                match self.socket.take_if(|it| it.name() == socket) {
-                    Some(own) => own.close(&mut self.shell),
-                    None => self.shell.command(command),
+            Command::CloseSocket { socket } => match &self.socket {
+                Some(own) if own.name() == socket => {
+                    own.close(&mut self.shell);
+                    self.socket = None;
                 }
-            }
+                _ => self.shell.command(command),
+            },
             Command::Signal { socket, envelope } => match &self.socket {
                 Some(own) if own.name() == socket => own.signal(envelope, &mut self.shell),
                 _ => self.shell.command(Command::Signal { socket, envelope }),
@@ -124,6 +127,7 @@ impl Transport {
                 self.shell.report(input);
             }
             Input::Resumed => {
+                // The socket may have died while the page was hidden, asleep or offline.
                 self.doubt_socket(now);
                 self.shell.report(input);
             }
@@ -132,7 +136,7 @@ impl Transport {
     }
 
     /// Records that the page's user did something which goes straight to the session. An overloaded page still gets
-    /// such calls while its timers wait, and the transport then extends its time-outs.
+    /// such calls while its timers wait, and the transport then extends its timeouts.
     pub fn record_action(&mut self, now: Instant) {
         self.clock.record(now, self.next_wake(), false);
     }
@@ -143,9 +147,11 @@ impl Transport {
 
     /// When the transport next wants an [`Input::Tick`].
     #[must_use]
+    #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
         let links = self.links.values().filter_map(Carrier::next_wake);
-        self.clock.next_wake(links.chain(self.socket.as_ref().and_then(Socket::next_wake)).min())
+        let socket = self.socket.as_ref().and_then(Socket::next_wake);
+        self.clock.next_wake(links.chain(socket).min())
     }
 
     /// Whether a link has had time for a direct path, and leads through the server's relay.
@@ -190,19 +196,27 @@ impl Transport {
 
 /// Links.
 impl Transport {
-    /// The session offers a new link, or answers an offer.
+    /// Begins a link for the session's `MakeOffer` or `MakeAnswer`. Without the relay, the link is plain WebRTC, or
+    /// fails at once if the shell has no WebRTC either.
     fn begin(&mut self, now: Instant, id: LinkId, command: Command) {
         let has_relay = self.has_relay == Some(true);
-        let end = || (self.me, KeyPair::new(&self.secret, id));
+        let keys = || KeyPair::new(&self.secret, id);
         let shell = &mut self.shell;
         let opening = match &command {
-            Command::MakeAnswer { offer, .. } if has_relay => Introduction::split_from(&offer.sdp)
-                .map(|offer| Opening::answer(now, id, end(), offer, shell)),
-            _ => has_relay.then(|| Opening::offer(now, id, end(), shell)),
+            _ if !has_relay => None,
+            Command::MakeAnswer { offer, .. } => match Introduction::split_from(&offer.sdp) {
+                Some((peer, sdp)) => {
+                    Some(Opening::answer(now, id, self.me, keys(), peer, sdp, shell))
+                }
+                // The peer does not support the relay.
+                None => None,
+            },
+            _ => Some(Opening::offer(now, id, self.me, keys(), shell)),
         };
+
         if let Some(opening) = opening {
             self.links.insert(id, Carrier::Opening(Box::new(opening)));
-            self.settle(now, id);
+            self.advance_link(now, id);
         } else if shell.webrtc == WebRtc::Missing {
             shell.report(Input::LinkDown { link: id });
         } else {
@@ -212,13 +226,16 @@ impl Transport {
         }
     }
 
+    /// Carries out a command of the session for an existing link.
     fn command_link(&mut self, now: Instant, id: LinkId, command: Command) {
         let relay = self.socket.as_ref().and_then(Socket::relay);
-        let (Some(carrier), shell) = (self.links.get_mut(&id), &mut self.shell) else { return };
+        let Some(carrier) = self.links.get_mut(&id) else { return };
+        let shell = &mut self.shell;
         match (carrier, command) {
             (Carrier::Plain { .. }, command) => return shell.command(command),
             (Carrier::Opening(_), Command::TakeAnswer { answer, .. }) => {
-                return self.take_answer(now, id, answer);
+                self.take_answer(now, id, answer);
+                return;
             }
             (Carrier::Opening(opening), Command::TakeCandidate { candidate, .. }) => {
                 opening.take_candidate(candidate, shell);
@@ -232,18 +249,20 @@ impl Transport {
             // Ignore the session's ICE restarts on a silent link: a link with the relay finds new paths by itself.
             _ => {}
         }
-        self.settle(now, id);
+        self.advance_link(now, id);
     }
 
+    /// Handles the peer's answer to this end's offer. An introduction in it shows that the peer supports the relay.
     fn take_answer(&mut self, now: Instant, id: LinkId, answer: Description) {
         let Some(Carrier::Opening(opening)) = self.links.get_mut(&id) else { return };
-        if let Some(introduced) = Introduction::split_from(&answer.sdp) {
-            opening.take_introduction(now, introduced, &mut self.shell);
-            self.settle(now, id);
+        if let Some((peer, sdp)) = Introduction::split_from(&answer.sdp) {
+            opening.take_introduction(now, peer, sdp, &mut self.shell);
+            self.advance_link(now, id);
         } else if opening.can_be_plain() {
             self.links.insert(id, Carrier::Plain { awaited_until: None });
             self.shell.command(Command::TakeAnswer { link: id, answer });
         } else {
+            // The peer needs plain WebRTC, but this end has no connection that its offer described.
             self.lose(now, id);
         }
     }
@@ -253,9 +272,8 @@ impl Transport {
         if matches!(input, Input::Described { .. }) {
             self.shell.webrtc = WebRtc::Available;
         }
-        let has_it = |id: &LinkId| self.connection(*id) == Some(connection);
-        let first = Some(connection).filter(has_it);
-        let Some(id) = first.or_else(|| self.links.keys().copied().find(has_it)) else { return };
+        let Some(id) = self.link_of(connection) else { return };
+
         let relay = self.socket.as_ref().and_then(Socket::relay);
         let shell = &mut self.shell;
         match self.links.get_mut(&id) {
@@ -273,28 +291,47 @@ impl Transport {
             }
             None => {}
         }
-        self.settle(now, id);
+        self.advance_link(now, id);
     }
 
+    /// The link that currently uses a peer connection.
+    fn link_of(&self, connection: LinkId) -> Option<LinkId> {
+        let uses_connection = |link: &LinkId| self.connection(*link) == Some(connection);
+        // A link's first connection has the link's own id, which usually saves the search.
+        if uses_connection(&connection) {
+            return Some(connection);
+        }
+        self.links.keys().copied().find(uses_connection)
+    }
+
+    /// Routes a record from the relay to its link. A record that belongs to no link is ignored.
     fn handle_record(&mut self, now: Instant, sender: PlayerId, bytes: &[u8]) {
         let Some(record) = Record::decode(bytes) else { return };
         let relay = self.socket.as_ref().and_then(Socket::relay);
         let shell = &mut self.shell;
-        let taker = self.links.iter_mut().find_map(|(&id, carrier)| match carrier {
-            Carrier::Open(link) if link.peer() == sender && link.route() == record.route => {
-                link.handle_record(&record, &mut Context { now, relay, shell });
-                Some(id)
+
+        let mut receiver = None;
+        for (&id, carrier) in self.links.iter_mut() {
+            let is_taken = match carrier {
+                Carrier::Open(link) if link.peer() == sender && link.route() == record.route => {
+                    link.handle_record(&record, &mut Context { now, relay, shell });
+                    true
+                }
+                Carrier::Opening(opening) => opening.buffer_early(record.route, bytes),
+                Carrier::Open(_) | Carrier::Plain { .. } => false,
+            };
+            if is_taken {
+                receiver = Some(id);
+                break;
             }
-            Carrier::Opening(opening) => opening.keep(record.route, bytes).then_some(id),
-            Carrier::Open(_) | Carrier::Plain { .. } => None,
-        });
-        if let Some(id) = taker {
-            self.settle(now, id);
+        }
+        if let Some(id) = receiver {
+            self.advance_link(now, id);
         }
     }
 
     /// Lets a link do what is due after something happened to it.
-    fn settle(&mut self, now: Instant, id: LinkId) {
+    fn advance_link(&mut self, now: Instant, id: LinkId) {
         let relay = self.socket.as_ref().and_then(Socket::relay);
         match self.links.get_mut(&id) {
             Some(Carrier::Opening(opening)) => {
@@ -308,12 +345,14 @@ impl Transport {
                 if link.is_over() {
                     self.lose(now, id);
                 } else if link.take_silence(now) {
+                    // The peer is silent on every path, so this page's own network may be the cause.
                     self.doubt_socket(now);
                 }
             }
             Some(Carrier::Plain { awaited_until }) => {
-                let overdue = awaited_until.take_if(|at| *at <= now);
-                if overdue.is_some() {
+                let is_overdue = awaited_until.is_some_and(|at| at <= now);
+                if is_overdue {
+                    *awaited_until = None;
                     self.shell.webrtc = WebRtc::Silent;
                 }
             }
@@ -325,15 +364,20 @@ impl Transport {
     fn open(&mut self, now: Instant, id: LinkId) {
         let Some(Carrier::Opening(opening)) = self.links.remove(&id) else { return };
         let Some((link, early)) = opening.finish(now, &mut self.shell) else {
-            return self.shell.report(Input::LinkDown { link: id });
+            self.shell.report(Input::LinkDown { link: id });
+            return;
         };
         let peer = link.peer();
         self.links.insert(id, Carrier::Open(Box::new(link)));
         self.shell.report(Input::LinkUp { link: id });
-        early.iter().for_each(|record| self.handle_record(now, peer, record));
-        self.settle(now, id);
+        // The session must learn of the link before it gets the messages that arrived early.
+        for record in &early {
+            self.handle_record(now, peer, record);
+        }
+        self.advance_link(now, id);
     }
 
+    /// Closes a link that the session has not asked to close, and tells the session.
     fn lose(&mut self, now: Instant, id: LinkId) {
         self.close(now, id);
         self.shell.report(Input::LinkDown { link: id });
@@ -350,43 +394,53 @@ impl Transport {
         }
     }
 
+    /// Does the work that is due on the links and on the socket.
     fn advance(&mut self, now: Instant) {
         let is_due = |carrier: &Carrier| carrier.next_wake().is_some_and(|at| at <= now);
         let due = self.links.iter().filter(|(_, carrier)| is_due(carrier));
-        for id in due.map(|(&id, _)| id).collect::<Vec<_>>() {
-            self.settle(now, id);
+        let due_ids: Vec<_> = due.map(|(&id, _)| id).collect();
+        for id in due_ids {
+            self.advance_link(now, id);
         }
-        let change = self.socket.as_mut().map(|socket| socket.advance(now, &mut self.shell));
-        self.apply(now, change);
+
+        if let Some(socket) = &mut self.socket {
+            let change = socket.advance(now, &mut self.shell);
+            self.handle_socket_change(now, change);
+        }
     }
 }
 
 /// Sockets.
 impl Transport {
+    /// Handles a signalling message from any socket. The server's `OPEN` says whether it has a relay.
     fn handle_message(&mut self, now: Instant, socket: SocketId, envelope: Envelope<Payload>) {
         let has_relay = envelope == relay::announcement();
         if envelope.kind == Kind::Open {
             self.has_relay = Some(has_relay);
         }
         if !self.is_own(socket) {
-            return self.shell.report(Input::Signalled { socket, envelope });
+            self.shell.report(Input::Signalled { socket, envelope });
+            return;
         }
-        let own = self.socket.as_mut();
-        let shell = &mut self.shell;
-        let change = own.map(|own| own.handle_message(now, (socket, envelope), has_relay, shell));
-        self.apply(now, change);
+        let Some(own) = &mut self.socket else { return };
+        let change = own.handle_message(now, socket, envelope, has_relay, &mut self.shell);
+        self.handle_socket_change(now, change);
     }
 
     fn handle_closed(&mut self, now: Instant, socket: SocketId) {
         if !self.is_own(socket) {
-            return self.shell.report(Input::SocketClosed { socket });
+            self.shell.report(Input::SocketClosed { socket });
+            return;
         }
-        let change = self.socket.as_mut().map(|own| own.handle_closed(socket, &mut self.shell));
-        self.apply(now, change);
+        let Some(own) = &mut self.socket else { return };
+        let change = own.handle_closed(socket, &mut self.shell);
+        self.handle_socket_change(now, change);
     }
 
+    /// Handles a binary message from the relay. Malformed frames, and those of a replaced socket, are ignored.
     fn handle_frame(&mut self, now: Instant, socket: SocketId, bytes: &[u8]) {
-        let (Some(own), Some(frame)) = (&mut self.socket, Frame::decode(bytes)) else { return };
+        let Some(own) = &mut self.socket else { return };
+        let Some(frame) = Frame::decode(bytes) else { return };
         let is_current_socket = own.handle_frame(now, socket, &frame);
         if is_current_socket && let Frame::Record { peer, record, .. } = frame {
             self.handle_record(now, peer, record);
@@ -404,10 +458,11 @@ impl Transport {
         }
     }
 
-    fn apply(&mut self, now: Instant, change: Option<Change>) {
+    /// Acts on a change of the player's own socket: drops a closed socket, or lets the links recover on a new one.
+    fn handle_socket_change(&mut self, now: Instant, change: Change) {
         match change {
-            Some(Change::Closed) => self.socket = None,
-            Some(Change::Opened) => {
+            Change::Closed => self.socket = None,
+            Change::Opened => {
                 let relay = self.socket.as_ref().and_then(Socket::relay);
                 let mut cx = Context { now, relay, shell: &mut self.shell };
                 for (_, carrier) in self.links.iter_mut() {
@@ -417,7 +472,7 @@ impl Transport {
                     }
                 }
             }
-            Some(Change::Nothing) | None => {}
+            Change::Nothing => {}
         }
     }
 }

@@ -18,6 +18,13 @@ use protocol::time::Instant;
 use super::limits;
 use super::shell::Shell;
 
+/// A socket that is being opened to take over from the current one.
+#[derive(Clone, Copy, Debug)]
+struct Spare {
+    id: SocketId,
+    requested_at: Instant,
+}
+
 /// The player's own socket.
 #[derive(Debug)]
 pub(super) struct Socket {
@@ -35,8 +42,7 @@ pub(super) struct Socket {
     /// binary messages.
     round_trip: Option<Duration>,
     heard_at: Instant,
-    /// The socket that is to take over, and when it was asked for.
-    spare: Option<(SocketId, Instant)>,
+    spare: Option<Spare>,
     /// Whether a spare was opened beside the current socket. Even an abandoned spare may have reached the server.
     had_spare: bool,
 }
@@ -76,21 +82,22 @@ impl Socket {
         if self.has_relay { self.current } else { None }
     }
 
-    /// Whether the answer to a probe is overdue.
+    /// Whether a spare is opening because a probe was overdue, and the current socket has closed or stayed silent.
     pub(super) fn is_silent(&self) -> bool {
-        self.spare.is_some_and(|(_, since)| self.current.is_none() || self.heard_at < since)
+        self.spare.is_some_and(|spare| self.current.is_none() || self.heard_at < spare.requested_at)
     }
 
-    /// Sends a signalling message of the session.
+    /// Sends a signalling message of the session. It takes the spare while the current socket is silent.
     pub(super) fn signal(&self, envelope: Envelope<Payload>, shell: &mut Shell) {
-        let spare = if self.is_silent() { self.spare.map(|(spare, _)| spare) } else { None };
+        let spare = if self.is_silent() { self.spare.map(|spare| spare.id) } else { None };
         if let Some(socket) = spare.or(self.current) {
             shell.command(Command::Signal { socket, envelope });
         }
     }
 
+    /// Closes the current socket and the spare.
     pub(super) fn close(&self, shell: &mut Shell) {
-        let spare = self.spare.map(|(spare, _)| spare);
+        let spare = self.spare.map(|spare| spare.id);
         for socket in self.current.into_iter().chain(spare) {
             shell.command(Command::CloseSocket { socket });
         }
@@ -100,26 +107,33 @@ impl Socket {
     pub(super) fn handle_message(
         &mut self,
         now: Instant,
-        (socket, envelope): (SocketId, Envelope<Payload>),
+        socket: SocketId,
+        envelope: Envelope<Payload>,
         has_relay: bool,
         shell: &mut Shell,
     ) -> Change {
-        if self.spare.take_if(|(spare, _)| *spare == socket).is_some() {
+        if self.is_spare(socket) {
+            // The spare has reached the server, and takes over. It is cleared first so that only the old socket closes.
+            self.spare = None;
             self.close(shell);
             self.current = Some(socket);
             self.had_spare = false;
         } else if self.current != Some(socket) {
+            // This is a late message from a former socket.
             return Change::Nothing;
         } else if self.had_spare && envelope.kind == Kind::IdTaken {
-            // Our own spare has taken the id.
+            // This page's own spare has taken the id. The session must not conclude that another tab has.
             return self.handle_closed(socket, shell);
         }
+
         self.heard_at = now;
         let is_opened = envelope.kind == Kind::Open;
         shell.report(Input::Signalled { socket: self.name, envelope });
         if !is_opened {
             return Change::Nothing;
         }
+
+        // The socket is newly registered, so measure its round trip from scratch.
         self.has_relay = has_relay;
         self.probed_at = None;
         self.round_trip = None;
@@ -130,17 +144,25 @@ impl Socket {
     /// Handles the closing of a current, spare or former socket.
     pub(super) fn handle_closed(&mut self, socket: SocketId, shell: &mut Shell) -> Change {
         let was_silent = self.is_silent();
-        let was_spare = self.spare.take_if(|(spare, _)| *spare == socket).is_some();
-        if was_spare || self.current.take_if(|current| *current == socket).is_some() {
+        let was_spare = self.is_spare(socket);
+        if was_spare {
+            self.spare = None;
+            shell.command(Command::CloseSocket { socket });
+        } else if self.current == Some(socket) {
+            self.current = None;
             shell.command(Command::CloseSocket { socket });
         }
-        if (was_spare && was_silent) || (self.current.is_none() && self.spare.is_none()) {
+
+        // The session learns of the loss only when no socket is left that may still work.
+        let have_both_failed = was_spare && was_silent;
+        let is_none_left = self.current.is_none() && self.spare.is_none();
+        if have_both_failed || is_none_left {
             return self.fail(shell);
         }
         Change::Nothing
     }
 
-    /// A frame arrived. Returns whether it is from the present socket.
+    /// Records a frame as a sign of life, and times a returning probe. Returns whether `socket` is the current one.
     pub(super) fn handle_frame(
         &mut self,
         now: Instant,
@@ -151,8 +173,13 @@ impl Socket {
             return false;
         }
         self.heard_at = now;
-        if let Some(sent_at) = self.probed_at.take_if(|_| *frame == Frame::Probe) {
-            self.round_trip = Some(now.saturating_since(sent_at).min(limits::SPARE_TIMEOUT / 4));
+        if *frame == Frame::Probe
+            && let Some(sent_at) = self.probed_at
+        {
+            self.probed_at = None;
+            // With this cap, one slow probe can't delay the detection of a dead socket for long.
+            let max_round_trip = limits::SPARE_TIMEOUT / 4;
+            self.round_trip = Some(now.saturating_since(sent_at).min(max_round_trip));
         }
         true
     }
@@ -160,7 +187,10 @@ impl Socket {
     /// Probes the socket because it may be dead, unless something arrived on it a moment ago.
     pub(super) fn doubt(&mut self, now: Instant, shell: &mut Shell) {
         let is_quiet = self.heard_at + limits::PROBE_AFTER <= now;
-        if is_quiet && self.spare.is_none() && self.round_trip.is_some() && !self.awaits_probe() {
+        let is_being_checked = self.spare.is_some() || self.awaits_probe();
+        // Until one probe has come back, a lost probe proves nothing.
+        let do_probes_work = self.round_trip.is_some();
+        if is_quiet && do_probes_work && !is_being_checked {
             self.send_probe(now, shell);
         }
     }
@@ -170,24 +200,37 @@ impl Socket {
         if self.next_wake().is_none_or(|at| now < at) {
             return Change::Nothing;
         }
-        if let Some((spare, _)) = self.spare {
-            return self.handle_closed(spare, shell);
+        if let Some(spare) = self.spare {
+            return self.handle_closed(spare.id, shell);
         }
+
         let socket = shell.new_socket();
-        let address = self.address;
-        let token = self.token.clone();
-        self.spare = Some((socket, now));
+        self.spare = Some(Spare { id: socket, requested_at: now });
         self.had_spare = true;
-        shell.command(Command::OpenSocket { socket, address, token });
+        shell.command(Command::OpenSocket {
+            socket,
+            address: self.address,
+            token: self.token.clone(),
+        });
         Change::Nothing
     }
 
+    /// When the spare times out, or else when the pending probe is overdue.
     pub(super) fn next_wake(&self) -> Option<Instant> {
-        if let Some((_, since)) = self.spare {
-            return Some(since + limits::SPARE_TIMEOUT);
+        if let Some(spare) = self.spare {
+            return Some(spare.requested_at + limits::SPARE_TIMEOUT);
         }
-        let overdue = self.probed_at? + 2 * self.round_trip? + limits::PROBE_TIMEOUT;
-        self.awaits_probe().then_some(overdue)
+        match (self.probed_at, self.round_trip) {
+            (Some(probed_at), Some(round_trip)) if self.awaits_probe() => {
+                Some(probed_at + 2 * round_trip + limits::PROBE_TIMEOUT)
+            }
+            // No probe is pending, or it is the socket's first probe, which has no deadline.
+            _ => None,
+        }
+    }
+
+    fn is_spare(&self, socket: SocketId) -> bool {
+        self.spare.is_some_and(|spare| spare.id == socket)
     }
 
     /// Whether nothing was heard since the last probe.
@@ -202,6 +245,7 @@ impl Socket {
         }
     }
 
+    /// Closes the remaining sockets, and tells the session that its socket is closed.
     fn fail(&self, shell: &mut Shell) -> Change {
         self.close(shell);
         shell.report(Input::SocketClosed { socket: self.name });

@@ -56,12 +56,12 @@ impl Stream {
     }
 
     /// Records that an acknowledgement was sent.
-    pub(super) const fn record_report(&mut self) {
+    pub(super) const fn record_acknowledgement(&mut self) {
         self.unreported_bytes = 0;
     }
 
     /// Whether an acknowledgement must be sent now.
-    pub(super) const fn owes_report(&self) -> bool {
+    pub(super) const fn owes_acknowledgement(&self) -> bool {
         self.unreported_bytes >= limits::ACKNOWLEDGE_BYTES
     }
 
@@ -82,6 +82,7 @@ impl Stream {
     }
 }
 
+/// The bytes that an item counts for in the limits.
 const fn charge(body: &[u8]) -> usize {
     body.len() + limits::ITEM_OVERHEAD_BYTES
 }

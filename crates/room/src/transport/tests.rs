@@ -38,9 +38,14 @@ struct Page {
 impl Page {
     /// A page whose socket the server has not registered yet.
     fn new(webrtc: WebRtc) -> Self {
-        let transport = Transport::new(&config(0, Opening::Join), webrtc);
-        let (now, commands, inputs, frames) = Default::default();
-        let mut page = Self { transport, now, commands, inputs, frames, is_relayed: false };
+        let mut page = Self {
+            transport: Transport::new(&config(0, Opening::Join), webrtc),
+            now: Instant::default(),
+            commands: Vec::new(),
+            inputs: Vec::new(),
+            frames: Vec::new(),
+            is_relayed: false,
+        };
         page.command(Command::OpenSocket {
             socket: SOCKET,
             address: address(0),
@@ -112,7 +117,9 @@ impl Page {
     }
 
     fn clear(&mut self) {
-        (self.commands, self.inputs, self.frames) = Default::default();
+        self.commands.clear();
+        self.inputs.clear();
+        self.frames.clear();
     }
 
     fn collect(&mut self) {
