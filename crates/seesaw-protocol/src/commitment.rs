@@ -17,6 +17,7 @@ pub struct Commitment {
     /// The replica.
     pub replica: Replica,
     /// The most presses that the replica can make in the round.
+    #[doc(alias = "max_presses")]
     pub most_presses: u32,
     /// The roots of the chains, in the order of [`ChainKind::ALL`].
     pub roots: [Element; 3],
@@ -31,8 +32,8 @@ impl Commitment {
     pub fn statement(&self, round: RoundId) -> Statement {
         let context = context(round, self.replica);
         let [positive, negative, seal] = self.roots.map(<[u8; 8]>::from);
-        let most_presses = self.most_presses.to_be_bytes();
-        let parts: [&[u8]; 5] = [&context, &most_presses, &positive, &negative, &seal];
+        let max_presses = self.most_presses.to_be_bytes();
+        let parts: [&[u8]; 5] = [&context, &max_presses, &positive, &negative, &seal];
         Statement::new(Purpose::Commitment, &parts)
     }
 }

@@ -82,7 +82,10 @@ impl Features {
     /// Party stage as misconduct. A peer without graded shares gets the stage ungraded, and that form wins every merge.
     #[must_use]
     pub fn readable(self, mut delta: Delta) -> Delta {
-        delta.stage.take_if(|record| record.settings.party() && !self.contains(Feature::Party));
+        let is_party = delta.stage.as_ref().is_some_and(|record| record.settings.party());
+        if is_party && !self.contains(Feature::Party) {
+            delta.stage = None;
+        }
         if let Some(record) = &mut delta.stage
             && !self.contains(Feature::GradedShares)
         {

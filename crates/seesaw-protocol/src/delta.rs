@@ -141,7 +141,11 @@ impl PlacedReplica {
     pub fn resolve(self, roster: &[PlayerId]) -> Option<Replica> {
         let [place, low, high, rest] = self.0.to_le_bytes();
         let player = *roster.get(usize::from(place))?;
-        (rest == 0).then_some(Replica { player, incarnation: u16::from_le_bytes([low, high]) })
+        if rest != 0 {
+            // The incarnation does not fit into 16 bits.
+            return None;
+        }
+        Some(Replica { player, incarnation: u16::from_le_bytes([low, high]) })
     }
 }
 

@@ -82,7 +82,10 @@ impl JoinCode {
 
 impl fmt::Display for JoinCode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|&letter| f.write_char(letter.into()))
+        for &letter in &self.0 {
+            f.write_char(letter.into())?;
+        }
+        Ok(())
     }
 }
 

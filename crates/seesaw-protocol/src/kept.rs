@@ -28,7 +28,7 @@ pub const PIECE_BYTES: usize = 5 * 1024 * 1024;
 /// further piece is refused with [`Refusal::RoomFull`].
 pub const ROOM_BYTES: usize = 12 * 1024 * 1024;
 
-/// The longest valid request, in bytes: a piece, two full lists of ids, and room for the token and the lengths.
+/// The longest valid request, in bytes: a piece, two full lists of ids, and space for the token and the lengths.
 pub const REQUEST_BYTES: usize = PIECE_BYTES + 2 * PIECES * size_of::<PieceId>() + 64;
 
 /// The first byte of a request and of a response.
@@ -39,6 +39,7 @@ pub type PieceId = [u8; 16];
 
 /// A part of a room's state, which the server can't read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(alias = "chunk")]
 pub struct Piece {
     /// The piece's id.
     pub id: PieceId,

@@ -45,6 +45,7 @@ pub mod invitation;
 #[doc(hidden)]
 pub mod join_code;
 #[doc(hidden)]
+#[doc(alias = "persisted")]
 pub mod kept;
 #[doc(hidden)]
 pub mod limits;

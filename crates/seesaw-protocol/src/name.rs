@@ -95,7 +95,10 @@ impl From<Name> for String {
 
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        with_flags(&self.0, |(whole, short)| (short, whole)).try_for_each(|c| f.write_char(c))
+        for c in with_flags(&self.0, |(whole, short)| (short, whole)) {
+            f.write_char(c)?;
+        }
+        Ok(())
     }
 }
 
@@ -184,7 +187,7 @@ const fn is_joiner(c: char) -> bool {
 }
 
 /// Alternating starts and exclusive ends of the ranges of combining marks: marks that are drawn above or below a letter
-/// (combining classes from 200), and the marks of scripts that stack them. Extinct scripts are left out.
+/// (combining classes from 200), and the marks of scripts that stack them. Extinct scripts are omitted.
 const MARK_EDGES: [u32; 130] = [
     0x300, 0x370, 0x483, 0x48a, 0x591, 0x5be, 0x5bf, 0x5c8, 0x610, 0x61b, 0x64b, 0x660, 0x670,
     0x671, 0x6d6, 0x6ee, 0x730, 0x74b, 0x7eb, 0x7f4, 0x7fd, 0x7fe, 0x816, 0x82e, 0x859, 0x85c,

@@ -66,7 +66,10 @@ impl<'a> Frame<'a> {
             _ => return None,
         };
         let (&peer, record) = rest.split_first_chunk::<8>()?;
-        (bytes.len() <= FRAME_BYTES).then(|| Self::Record { channel, peer: peer.into(), record })
+        if bytes.len() > FRAME_BYTES {
+            return None;
+        }
+        Some(Self::Record { channel, peer: peer.into(), record })
     }
 
     /// The frame's bytes.
@@ -84,8 +87,9 @@ pub fn announcement() -> Envelope<Payload> {
     let payload = Payload { msg: Some(ANNOUNCEMENT.into()), ..Payload::default() };
     Envelope { payload: Some(payload), ..Envelope::bare(Kind::Open) }
 }
-/// Whether a page's address has the parameter `relay`, which forbids direct paths. It counts before the fragment and behind the link in the fragment,
-/// because people append it to links. Other words may follow the address.
+/// Whether a page's address has the parameter `relay`, which forbids direct paths. The parameter may come before the
+/// fragment or after the invitation in the fragment, because people append it to links. Other words may follow the
+/// address.
 #[must_use]
 pub fn has_relay_parameter(address: &str) -> bool {
     let parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));

@@ -67,7 +67,7 @@ impl Settings {
     /// The lengths of the pause after a round that a host may choose, in seconds.
     pub const PAUSE_SECS: RangeInclusive<u8> = 3..=60;
 
-    /// How much later the leader starts with [`Twist::HeadStart`]. The texts of the interface name it.
+    /// How much later the leader starts with [`Twist::HeadStart`]. The strings of the interface name it.
     pub const HEAD_START: Duration = Duration::from_secs(3);
 
     /// A match of `rounds` rounds of `round_secs` seconds. The rest is as by default.
@@ -128,7 +128,8 @@ impl Settings {
     }
 
     /// Whether the last places of a large Party match get different shares, and not one point each. This is not a
-    /// choice of the players: the host sets it while all its guests [know that rule](crate::extension::Feature::GradedShares).
+    /// choice of the players: the host sets it while all its guests
+    /// [know that rule](crate::extension::Feature::GradedShares).
     #[must_use]
     pub const fn graded(self) -> bool {
         self.graded.0

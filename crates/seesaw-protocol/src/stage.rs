@@ -97,6 +97,7 @@ pub struct StageRecord {
     /// The settings of the match to which the round belongs.
     pub settings: Settings,
     /// Whether the host lets nobody new in.
+    #[doc(alias = "lock")]
     pub door_closed: bool,
     /// The code that new players must know, and former ones.
     pub invite_codes: InviteCodes,
