@@ -1,5 +1,5 @@
-//! What only programs need that were written against an earlier release: the [room's transport](room::transport) with
-//! [`game::Input`], and former names.
+//! Compatibility with programs that were written against an earlier release: former names, and a wrapper of the
+//! [room's transport](room::transport) that works with [`game::Input`].
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;

@@ -9,10 +9,10 @@
 //!
 //! Each of them uses its own signalling socket, which is separate from the session's.
 
+mod connection;
 mod finder;
 mod keeper;
 mod knocker;
-mod line;
 mod member;
 
 use alloc::string::String;
@@ -66,5 +66,6 @@ pub trait Side {
     fn poll_output(&mut self) -> Option<Action>;
 
     /// When the side needs a [`Heard::Tick`].
+    #[doc(alias = "poll_timeout")]
     fn next_wake(&self) -> Option<Instant>;
 }

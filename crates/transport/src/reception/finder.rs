@@ -11,7 +11,7 @@ use protocol::join_code::{self, Call, JoinCode, Reply};
 use protocol::signalling::Kind;
 use protocol::time::Instant;
 
-use super::line::{Line, text_of};
+use super::connection::{Connection, text_of};
 use super::{Action, Heard, Side};
 
 /// The timeout of one question.
@@ -25,7 +25,7 @@ const QUESTIONS: usize = 9;
 pub struct Finder {
     invitation: Invitation,
     secret: Secret,
-    line: Line,
+    connection: Connection,
     /// The finder's own signalling id.
     id: String,
     /// The codes that the game can have, the likeliest first.
@@ -64,7 +64,7 @@ impl Finder {
         let mut finder = Self {
             invitation,
             secret,
-            line: Line::default(),
+            connection: Connection::default(),
             id: String::new(),
             candidates,
             asked: 0,
@@ -85,19 +85,19 @@ impl Finder {
         if self.asked == QUESTIONS {
             return self.end();
         }
-        if !self.line.is_open() {
-            self.id = self.line.open_as_caller(now, &self.secret);
+        if !self.connection.is_open() {
+            self.id = self.connection.open_as_caller(now, &self.secret);
         }
         // Ask for the first code twice: it is nearly always right, and its host may just have been late.
         let code = self.candidates[self.asked.saturating_sub(1) % self.candidates.len()];
-        self.line.send(Kind::Offer, code.to_peer_id(), Call::Which.encode());
+        self.connection.send(Kind::Offer, code.to_peer_id(), Call::Which.encode());
         self.asked += 1;
         self.next = Some(now + WAIT);
     }
 
     fn end(&mut self) {
         self.next = None;
-        self.line.close();
+        self.connection.close();
     }
 }
 
@@ -116,18 +116,18 @@ impl Side for Finder {
                 Some(Reply::Here(_)) if self.next.is_some() => self.ask(now),
                 _ => {}
             },
-            Heard::Closed => self.line.close(),
+            Heard::Closed => self.connection.close(),
             Heard::Tick if self.next.is_some_and(|due| due <= now) => self.ask(now),
             Heard::Tick => {}
         }
-        self.line.advance(now);
+        self.connection.advance(now);
     }
 
     fn poll_output(&mut self) -> Option<Action> {
-        self.line.poll_output()
+        self.connection.poll_output()
     }
 
     fn next_wake(&self) -> Option<Instant> {
-        self.line.next_wake(self.next)
+        self.connection.next_wake(self.next)
     }
 }

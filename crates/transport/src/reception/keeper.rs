@@ -18,7 +18,7 @@ use protocol::name::Name;
 use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
 
-use super::line::{Line, text_of};
+use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};
 use room::transport::cipher::KeyPair;
 
@@ -76,7 +76,7 @@ enum Step {
 pub struct Keeper {
     invitation: Invitation,
     secret: Secret,
-    line: Line,
+    connection: Connection,
     /// The code that is held or asked for.
     code: JoinCode,
     is_settled: bool,
@@ -108,7 +108,7 @@ impl Keeper {
         let mut keeper = Self {
             invitation,
             secret,
-            line: Line::default(),
+            connection: Connection::default(),
             code: known.unwrap_or_else(|| JoinCode::of(invitation, 0)),
             is_settled: known.is_some(),
             next: (now, Step::Open),
@@ -153,34 +153,36 @@ impl Keeper {
     pub fn decide(&mut self, number: u32, admits: bool) {
         let waits = |knock: &&mut Knock| knock.number == number && knock.reply == Reply::Wait;
         let Some(knock) = self.knocks.iter_mut().find(waits) else { return };
-        let invitation = || {
+        let encrypt_invitation = || {
             let pair = KeyPair::new(&self.secret, LinkId(number));
             let mut cipher = pair.agree(handshake::Side::Answerer, knock.key)?;
             let record = cipher.seal(format!("{}", self.invitation).as_bytes())?;
             Some(Reply::Link { key: pair.public(), record })
         };
-        knock.reply = admits.then(invitation).flatten().unwrap_or(Reply::No);
+        // A newcomer whose key is unusable is refused too.
+        knock.reply = if admits { encrypt_invitation().unwrap_or(Reply::No) } else { Reply::No };
+
         if self.policy == Policy::Closed {
             // Even after a new invitation, a former player knows the game's id, and the session admits that player.
             let proof = join_code::proof(Invitation::public(self.invitation.game), &knock.caller);
-            self.line.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
+            self.connection.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
         }
-        self.line.send(Kind::Answer, knock.caller.clone(), knock.reply.encode());
+        self.connection.send(Kind::Answer, knock.caller.clone(), knock.reply.encode());
     }
 
     fn open(&mut self, now: Instant) {
-        self.line.open(now, self.code.to_peer_id(), join_code::token(self.invitation));
+        self.connection.open(now, self.code.to_peer_id(), join_code::token(self.invitation));
         // PeerServer sends no `OPEN` to a new host that takes the id over, but it does forward a probe.
         self.probe(now);
     }
 
     fn probe(&mut self, now: Instant) {
-        self.line.send(Kind::Answer, self.code.to_peer_id(), Reply::Wait.encode());
+        self.connection.send(Kind::Answer, self.code.to_peer_id(), Reply::Wait.encode());
         self.next = (now + PROBE_TIMEOUT, Step::GiveUp);
     }
 
     fn lose_socket(&mut self, now: Instant) {
-        self.line.close();
+        self.connection.close();
         self.next = (now + self.pause, Step::Open);
         self.pause = (self.pause * 2).min(RETRY[1]);
     }
@@ -207,7 +209,7 @@ impl Keeper {
                     Some(Call::Knock { key, name }) => self.handle_knock(now, caller, key, name),
                     Some(Call::Which) => {
                         let reply = Reply::Here(join_code::proof(self.invitation, caller));
-                        self.line.send(Kind::Answer, caller.clone(), reply.encode());
+                        self.connection.send(Kind::Answer, caller.clone(), reply.encode());
                     }
                     None => {}
                 }
@@ -246,9 +248,9 @@ impl Keeper {
             }
         }
         if self.is_in_round && reply == Reply::Wait {
-            self.line.send(Kind::Answer, caller.into(), IN_ROUND.into());
+            self.connection.send(Kind::Answer, caller.into(), IN_ROUND.into());
         }
-        self.line.send(Kind::Answer, caller.into(), reply.encode());
+        self.connection.send(Kind::Answer, caller.into(), reply.encode());
     }
 }
 
@@ -256,7 +258,7 @@ impl Side for Keeper {
     fn handle_input(&mut self, now: Instant, heard: Heard) {
         self.knocks.retain(|knock| now < knock.heard_at + KNOCK_LIFE);
         match heard {
-            _ if !self.line.is_open() => {}
+            _ if !self.connection.is_open() => {}
             Heard::Signal(envelope) => self.handle_signal(now, &envelope),
             Heard::Closed => self.lose_socket(now),
             Heard::Tick => {}
@@ -267,15 +269,15 @@ impl Side for Keeper {
             (_, Step::Probe) => self.probe(now),
             (_, Step::GiveUp) => self.lose_socket(now),
         }
-        self.line.advance(now);
+        self.connection.advance(now);
     }
 
     fn poll_output(&mut self) -> Option<Action> {
-        self.line.poll_output()
+        self.connection.poll_output()
     }
 
     fn next_wake(&self) -> Option<Instant> {
         let expiries = self.knocks.iter().map(|knock| knock.heard_at + KNOCK_LIFE);
-        self.line.next_wake(expiries.chain([self.next.0]).min())
+        self.connection.next_wake(expiries.chain([self.next.0]).min())
     }
 }

@@ -13,7 +13,7 @@ use protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
 use protocol::time::Instant;
 use protocol::transport::Record;
 
-use super::line::{Line, text_of};
+use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};
 use room::transport::cipher::KeyPair;
 
@@ -21,7 +21,7 @@ use room::transport::cipher::KeyPair;
 const REPEAT: Duration = Duration::from_millis(2_500);
 
 /// The time without a reply after which the newcomer gives up. A new host has taken the code over by then.
-const PATIENCE: Duration = Duration::from_secs(15);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// What has become of a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ pub struct Knocker {
     pair: KeyPair,
     /// The invitation of the game that this browser has last played in.
     former: Option<Invitation>,
-    line: Line,
+    connection: Connection,
     /// The knocker's own signalling id.
     id: String,
     answer: Answer,
@@ -86,13 +86,13 @@ impl Knocker {
             pair: KeyPair::new(&secret, LinkId(0)),
             secret,
             former,
-            line: Line::default(),
+            connection: Connection::default(),
             id: String::new(),
             answer: Answer::NotYet,
             has_heard_of_round: false,
             waits_for_round: false,
             next_knock: now,
-            gives_up_at: now + PATIENCE,
+            gives_up_at: now + REPLY_TIMEOUT,
         };
         knocker.knock(now);
         knocker
@@ -115,8 +115,8 @@ impl Knocker {
     }
 
     fn knock(&mut self, now: Instant) {
-        if !self.line.is_open() {
-            self.id = self.line.open_as_caller(now, &self.secret);
+        if !self.connection.is_open() {
+            self.id = self.connection.open_as_caller(now, &self.secret);
         }
         let has_code = |invitation| JoinCode::candidates(invitation).any(|code| code == self.code);
         let call = if self.former.is_some_and(has_code) {
@@ -124,7 +124,7 @@ impl Knocker {
         } else {
             Call::Knock { key: self.pair.public(), name: self.name.clone() }
         };
-        self.line.send(Kind::Offer, self.code.to_peer_id(), call.encode());
+        self.connection.send(Kind::Offer, self.code.to_peer_id(), call.encode());
         self.next_knock = now + REPEAT;
     }
 
@@ -134,7 +134,12 @@ impl Knocker {
             let reason = envelope.payload.as_ref()?.msg.as_deref()?;
             return (reason == TOO_MANY_CODES).then_some(Answer::TooManyGuesses);
         }
-        envelope.src.as_ref().filter(|&sender| *sender == self.code.to_peer_id())?;
+        let is_from_keeper =
+            envelope.src.as_ref().is_some_and(|sender| *sender == self.code.to_peer_id());
+        if !is_from_keeper {
+            return None;
+        }
+
         match (envelope.kind, Reply::decode(text_of(envelope))) {
             // `EXPIRE` is final only before the first reply. After a reply, the code may be passing to a new host.
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
@@ -173,26 +178,27 @@ impl Side for Knocker {
             Heard::Signal(envelope) => {
                 if let Some(answer) = self.read(&envelope) {
                     self.answer = answer;
-                    self.gives_up_at = now + PATIENCE;
+                    self.gives_up_at = now + REPLY_TIMEOUT;
                 }
             }
             Heard::Closed if self.answer == Answer::NotYet => self.answer = Answer::Unreachable,
-            Heard::Closed => self.line.close(),
+            Heard::Closed => self.connection.close(),
             Heard::Tick if self.gives_up_at <= now => {
                 self.answer =
-                    if self.line.is_open() { Answer::Unknown } else { Answer::Unreachable };
+                    if self.connection.is_open() { Answer::Unknown } else { Answer::Unreachable };
             }
             Heard::Tick if self.next_knock <= now => self.knock(now),
             Heard::Tick => {}
         }
-        if self.waits() { self.line.advance(now) } else { self.line.close() }
+        if self.waits() { self.connection.advance(now) } else { self.connection.close() }
     }
 
     fn poll_output(&mut self) -> Option<Action> {
-        self.line.poll_output()
+        self.connection.poll_output()
     }
 
     fn next_wake(&self) -> Option<Instant> {
-        self.line.next_wake(self.waits().then(|| self.next_knock.min(self.gives_up_at)))
+        let due = self.waits().then(|| self.next_knock.min(self.gives_up_at));
+        self.connection.next_wake(due)
     }
 }

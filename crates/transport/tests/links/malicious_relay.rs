@@ -58,7 +58,9 @@ proptest! {
     fn whatever_it_does_with_records_each_message_arrives_once_and_in_order(tricks in tricks()) {
         let mut world = World::new(false);
         world.pass_ms(1_000);
-        let (mut tricks, mut earlier, mut held) = (tricks.into_iter(), Vec::new(), [None, None]);
+        let mut tricks = tricks.into_iter();
+        let mut earlier = Vec::new();
+        let mut held = [None, None];
         world.tamper = Box::new(move |from, record| {
             earlier.push(record.clone());
             let mut passed = match tricks.next().unwrap_or(Trick::Pass) {

@@ -1,5 +1,5 @@
 //! A seeded simulation of a game's join code: the pages' real [`Member`]s and a newcomer's [`Knocker`] talk through the
-//! real broker, while lines stall, sockets are lost, pages reload, the host changes and the server restarts.
+//! real broker, while connections stall, sockets are lost, pages reload, the host changes and the server restarts.
 //!
 //! At every step, each page shows the game's first code or has not learned it yet. After the faults, every page shows
 //! that code, and it admits a newcomer.
@@ -23,7 +23,7 @@ use transport::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side,
 const STEP: Duration = Duration::from_millis(100);
 const PAGES: usize = 4;
 
-/// The place of the newcomer's line, after those of the pages.
+/// The place of the newcomer's connection, after those of the pages.
 const NEWCOMER: usize = PAGES;
 
 /// The socket of another game's host. Ours count from 1.
@@ -31,7 +31,7 @@ const OTHER_GAME: SocketId = SocketId(0);
 
 /// A page's connection to the server. Like TCP, it delays messages and keeps their order.
 #[derive(Default)]
-struct Line {
+struct Connection {
     socket: Option<SocketId>,
     to_server: VecDeque<Input<Payload>>,
     to_page: VecDeque<Heard>,
@@ -54,7 +54,7 @@ struct World {
     code: JoinCode,
     broker: Broker<Payload>,
     sockets: u64,
-    lines: [Line; PAGES + 1],
+    connections: [Connection; PAGES + 1],
     pages: [Page; PAGES],
     newcomer: Option<Knocker>,
     host: usize,
@@ -74,7 +74,7 @@ impl World {
             code: JoinCode::of(link, collides.into()),
             broker: Broker::new(Config::default()),
             sockets: 0,
-            lines: Default::default(),
+            connections: Default::default(),
             pages: [(); PAGES].map(|()| Page { member: Member::new(link, None), host: 0 }),
             newcomer: None,
             host: 0,
@@ -93,8 +93,8 @@ impl World {
         let page = self.rng.index(PAGES);
         let span = self.rng.millis(500, 25_000);
         match self.rng.below(7) {
-            0 => self.lines[page].stalls_until = self.now + span,
-            1 => self.lines[page].is_dead = true,
+            0 => self.connections[page].stalls_until = self.now + span,
+            1 => self.connections[page].is_dead = true,
             2 => self.cut(page),
             3 => self.elect(page),
             4 => {
@@ -105,7 +105,7 @@ impl World {
             }
             5 => {
                 self.cut(page);
-                self.lines[page].to_page.clear();
+                self.connections[page].to_page.clear();
                 self.pages[page].member = Member::new(self.link, self.pages[page].member.code());
             }
             _ => {
@@ -122,10 +122,10 @@ impl World {
 
     /// Closes a socket, and tells both ends.
     fn cut(&mut self, page: usize) {
-        let line = &mut self.lines[page];
-        line.to_server.clear();
-        if let Some(socket) = line.socket.take() {
-            line.to_page = [Heard::Closed].into();
+        let connection = &mut self.connections[page];
+        connection.to_server.clear();
+        if let Some(socket) = connection.socket.take() {
+            connection.to_page = [Heard::Closed].into();
             self.serve(Input::Closed { socket });
         }
     }
@@ -153,35 +153,38 @@ impl World {
         let situation = Situation {
             host: Some(PlayerId::from_random(*host as u64)),
             is_host: *host == place,
-            is_connected: self.lines[place].stalls_until <= self.now,
+            is_connected: self.connections[place].stalls_until <= self.now,
             is_in_round: false,
         };
         member.follow(self.now, situation, || secret(&mut self.rng));
         member.keeper_mut().into_iter().for_each(|keeper| keeper.set_policy(Policy::Open));
     }
 
-    /// Lets a side work, and moves the messages of its line unless that stalls.
+    /// Lets a side work, and moves the messages of its connection unless that stalls.
     fn exchange(&mut self, place: usize) {
         let side: &mut dyn Side = match (self.pages.get_mut(place), &mut self.newcomer) {
             (Some(page), _) => &mut page.member,
             (None, Some(newcomer)) => newcomer,
             (None, None) => return,
         };
-        let line = &mut self.lines[place];
-        let flows = line.stalls_until <= self.now;
+        let connection = &mut self.connections[place];
+        let flows = connection.stalls_until <= self.now;
         if side.next_wake().is_some_and(|due| due <= self.now) {
             side.handle_input(self.now, Heard::Tick);
         }
         loop {
             while let Some(action) = side.poll_output() {
-                line.carry_out(action, &mut self.sockets);
+                connection.carry_out(action, &mut self.sockets);
             }
-            let heard = if flows && !line.is_dead { line.to_page.pop_front() } else { None };
+            let heard =
+                if flows && !connection.is_dead { connection.to_page.pop_front() } else { None };
             let Some(heard) = heard else { break };
             side.handle_input(self.now, heard);
         }
         if flows {
-            std::mem::take(&mut line.to_server).into_iter().for_each(|input| self.serve(input));
+            std::mem::take(&mut connection.to_server)
+                .into_iter()
+                .for_each(|input| self.serve(input));
         }
     }
 
@@ -202,8 +205,10 @@ impl World {
                 Command::Close { socket, .. } => (socket, vec![Heard::Closed]),
                 other => panic!("seed {}: {other:?}", self.seed),
             };
-            if let Some(line) = self.lines.iter_mut().find(|line| line.socket == Some(socket)) {
-                line.to_page.extend(heard);
+            if let Some(connection) =
+                self.connections.iter_mut().find(|connection| connection.socket == Some(socket))
+            {
+                connection.to_page.extend(heard);
             }
         }
     }
@@ -219,7 +224,7 @@ impl World {
     }
 }
 
-impl Line {
+impl Connection {
     fn carry_out(&mut self, action: Action, sockets: &mut u64) {
         let socket = if self.is_dead { None } else { self.socket };
         if let Action::Send(message) = action {
@@ -285,7 +290,7 @@ fn a_display_that_loses_its_network_while_it_asks_has_the_code_afterwards() {
         let mut world = World::new(1);
         world.pages[1].member = Member::new(world.link, None);
         world.follow(1);
-        world.lines[1].stalls_until = world.now + Duration::from_secs(outage);
+        world.connections[1].stalls_until = world.now + Duration::from_secs(outage);
         world.run(Duration::from_secs(outage + 1));
         world.assert_all_show_the_code();
     }

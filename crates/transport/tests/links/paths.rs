@@ -123,14 +123,14 @@ fn a_spare_that_was_given_up_is_not_taken_for_another_tab() {
 }
 
 #[test]
-fn a_deaf_page_keeps_its_socket_and_its_path() {
-    for (has_direct_path, deaf) in [(true, HOST), (true, GUEST), (false, HOST), (false, GUEST)] {
+fn a_stalled_page_keeps_its_socket_and_its_path() {
+    for (has_direct_path, stalled) in [(true, HOST), (true, GUEST), (false, HOST), (false, GUEST)] {
         let mut world = joined(has_direct_path);
-        let sockets = world.pages[deaf].sockets;
+        let sockets = world.pages[stalled].sockets;
         let records = world.records;
-        world.be_deaf_ms(deaf, 8_000);
+        world.stall_ms(stalled, 8_000);
         world.assert_nothing_lost();
-        assert_eq!(world.pages[deaf].sockets, sockets);
+        assert_eq!(world.pages[stalled].sockets, sockets);
         assert_eq!(world.records == records, has_direct_path);
     }
 }

@@ -134,7 +134,7 @@ impl World {
     }
 
     /// For this long a page takes presses, while its messages and ticks wait. A tick comes first after that.
-    pub(crate) fn be_deaf_ms(&mut self, at: usize, millis: u64) {
+    pub(crate) fn stall_ms(&mut self, at: usize, millis: u64) {
         let end = self.now + Duration::from_millis(millis);
         while self.now < end {
             self.now = self.now + STEP;

@@ -1,4 +1,4 @@
-//! The socket of one side of the reception: opens it, keeps it alive, and wraps texts as `PeerJS` wraps descriptions.
+//! The socket of one side of the reception: opens it, keeps it alive, and wraps strings as `PeerJS` wraps descriptions.
 
 use alloc::collections::VecDeque;
 use alloc::format;
@@ -15,13 +15,13 @@ use super::Action;
 
 /// The actions that wait for the shell, and the time of the next heartbeat.
 #[derive(Debug, Default)]
-pub(super) struct Line {
+pub(super) struct Connection {
     actions: VecDeque<Action>,
     /// `None` without a socket.
     heartbeat: Option<Instant>,
 }
 
-impl Line {
+impl Connection {
     pub(super) fn open(&mut self, now: Instant, id: String, token: String) {
         self.actions.push_back(Action::Open { id, token });
         self.heartbeat = Some(now + SIGNAL_HEARTBEAT);
