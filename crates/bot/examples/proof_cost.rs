@@ -51,7 +51,7 @@ fn main() {
         let hashes = (3.0 + others) * f64::from(SECONDS * 50 + 50);
         json!([players, (hashes * hash + sign + others * verify) / 1_000.0])
     });
-    print_table(&["players", "processor time of a player's proofs in a round, in ms"], &times);
+    print_table(&["players", "CPU time of a player's proofs in a round, in ms"], &times);
     print_table(
         &["a hash, in µs", "a signature", "its verification"],
         &[json!([hash, sign, verify])],

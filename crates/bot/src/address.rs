@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_refused_with_a_reason() {
+    fn other_strings_are_refused_with_a_reason() {
         for (link, is_page) in [
             ("", false),
             ("localhost:8080/#000000000001000000000000", false),

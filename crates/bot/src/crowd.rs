@@ -212,9 +212,9 @@ impl Crowd {
         Ok(crowd)
     }
 
-    /// Starts bots until `most` of them are connecting.
-    fn start(&mut self, most: usize) {
-        while self.connecting.len() < most
+    /// Starts bots until `max_connecting` of them are connecting.
+    fn start(&mut self, max_connecting: usize) {
+        while self.connecting.len() < max_connecting
             && let Some((number, identity)) = self.waiting.pop_front()
         {
             let hosting = if number == 0 { self.options.hosting } else { None };
@@ -331,12 +331,18 @@ impl Crowd {
             self.settled_at = None;
         }
         let corrections = self.recorder.borrow_mut().take_corrections();
-        corrections.into_iter().map(News::Finished).for_each(&mut *on_news);
+        for correction in corrections {
+            on_news(News::Finished(correction));
+        }
+
         let playing = self.tasks.len();
         let are_final = |agreeing| is_last_chance || agreeing >= playing;
         let recorder = Rc::clone(&self.recorder);
         while let Some(report) = recorder.borrow_mut().take_report(are_final) {
-            self.settled_at.take_if(|_| !self.is_match_over);
+            // After the match, the deadline stays, because it also makes the bots leave.
+            if !self.is_match_over {
+                self.settled_at = None;
+            }
             self.reported += 1;
             on_news(News::Finished(report));
             if self.options.rounds.is_some_and(|rounds| self.reported >= rounds) {

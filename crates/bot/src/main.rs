@@ -119,9 +119,10 @@ async fn run(cli: &Cli) -> Result<()> {
 
 fn address(cli: &Cli) -> Result<GameAddress> {
     let address = if cli.host.host {
-        let game = GameId::from_random(getrandom::u64()?);
-        let code = getrandom::u64()?;
-        let invitation = Invitation { game, code: InviteCode::from_random(code) };
+        let invitation = Invitation {
+            game: GameId::from_random(getrandom::u64()?),
+            code: InviteCode::from_random(getrandom::u64()?),
+        };
         GameAddress::of_new_game(&cli.link, invitation)?
     } else {
         GameAddress::of_link(&cli.link)?

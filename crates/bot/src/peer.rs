@@ -187,7 +187,8 @@ impl Peer {
                     channel.set_buffered_amount_low_threshold(DRAINED_BYTES);
                 }
                 self.open += 1;
-                (self.open == Channel::ALL.len()).then_some(Input::LinkUp { link })
+                let are_all_open = self.open == Channel::ALL.len();
+                are_all_open.then_some(Input::LinkUp { link })
             }
             Event::ChannelData(mut data) => {
                 let is_live = Some(data.id) == self.id(Channel::Live);

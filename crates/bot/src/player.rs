@@ -123,7 +123,7 @@ impl Player {
         {
             let before = self.session().writer(round).map(Writer::presses);
             self.handle(Queued::Action(Action::Press { direction, at }));
-            // The report is about presses that get lost, not about those that the Party rules leave out.
+            // The report is about presses that get lost, not about those that the Party rules exclude.
             let is_party = self.session().state().stage().is_some_and(|it| it.settings.party());
             if !is_party || self.session().writer(round).map(Writer::presses) != before {
                 self.recorder.borrow_mut().record_press(self.number, round, at);

@@ -46,8 +46,10 @@ struct Round {
     /// For each guest: its total traffic with the host when the round began, and (below) its traffic during the round.
     began: Vec<Option<HostTraffic>>,
     traffic: Vec<Option<HostTraffic>>,
-    /// The processor time of this process when the round began, and the processor time that the round took.
-    processor: (Option<Duration>, Option<Duration>),
+    /// The CPU time of this process when the round began.
+    cpu_at_start: Option<Duration>,
+    /// The CPU time that the round took.
+    cpu_used: Option<Duration>,
 }
 
 impl Recorder {
@@ -122,7 +124,7 @@ impl Recorder {
         let state = session.state();
         for (id, outcome) in &snapshot.outcomes {
             let tallies = state.tallies(*id);
-            let sum = |it: &Tally| it.positive + it.negative;
+            let sum = |tally: &Tally| tally.positive + tally.negative;
             let presses = tallies.values().map(sum).sum();
             let winners = || -> Vec<String> {
                 let winners = state.members().into_iter().filter(|it| outcome.winners.contains(it));
@@ -186,7 +188,8 @@ impl Round {
             settled: vec![false; players],
             began: vec![None; players],
             traffic: vec![None; players],
-            processor: (None, None),
+            cpu_at_start: None,
+            cpu_used: None,
         }
     }
 
@@ -209,8 +212,8 @@ impl Round {
         if self.began[player].is_none() {
             self.began[player] = traffic;
         }
-        if self.processor.0.is_none() {
-            self.processor.0 = processor_time();
+        if self.cpu_at_start.is_none() {
+            self.cpu_at_start = cpu_time();
         }
     }
 
@@ -223,8 +226,10 @@ impl Round {
                 received: now.received - began.received,
             });
         }
-        if let (Some(began), None) = self.processor {
-            self.processor.1 = processor_time().map(|now| now.saturating_sub(began));
+        if let Some(began) = self.cpu_at_start
+            && self.cpu_used.is_none()
+        {
+            self.cpu_used = cpu_time().map(|now| now.saturating_sub(began));
         }
     }
 
@@ -244,13 +249,13 @@ impl Round {
             .filter(|(counted, made)| counted.is_some() || !made.is_empty())
             .map(|(counted, _)| counted)
             .collect();
-        let least = |player: usize| {
+        let min_count = |player: usize| {
             let counts =
                 played.iter().map(|counted| counted.as_ref().map_or(0, |counted| counted[player]));
             counts.min().unwrap_or_default()
         };
         let players = names.iter().zip(&self.made).enumerate().map(|(player, (name, made))| {
-            PlayerReport { name: name.clone(), made: made.len() as u64, counted: least(player) }
+            PlayerReport { name: name.clone(), made: made.len() as u64, counted: min_count(player) }
         });
         let players: Vec<PlayerReport> = players.collect();
         let mut host = Traffic::default();
@@ -272,7 +277,7 @@ impl Round {
             delay_ms: self.delays.percentiles(),
             host: Rate::new(host, seconds),
             guest: Rate::new(guests, seconds * f64::from(guest_number)),
-            processor_seconds: self.processor.1.map(|time| time.as_secs_f64()),
+            processor_seconds: self.cpu_used.map(|time| time.as_secs_f64()),
             players,
         }
     }
@@ -287,8 +292,8 @@ fn presses(player: &PlayerSnapshot) -> u64 {
     player.positive + player.negative
 }
 
-/// The processor time that this process has used, if the system tells.
-fn processor_time() -> Option<Duration> {
+/// The CPU time that this process has used, if the system tells.
+fn cpu_time() -> Option<Duration> {
     #[cfg(unix)]
     {
         use rustix::time::{ClockId, clock_gettime};

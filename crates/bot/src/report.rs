@@ -30,7 +30,7 @@ pub struct RoundReport {
     pub host: Rate,
     /// The messages that a bot has sent to the host, on average.
     pub guest: Rate,
-    /// The processor time of this process during the round; `None` if the system does not tell it.
+    /// The CPU time of this process during the round; `None` if the system does not tell it.
     pub processor_seconds: Option<f64>,
     /// The bots.
     pub players: Vec<PlayerReport>,
