@@ -67,20 +67,18 @@ impl<'a> Context<'a> {
         let is_waking = room.is_waking();
         let has_server = room.has_server();
         let (View { now, identity, role, clock, peers, membership }, out) = room.split();
-        (
-            Self {
-                now,
-                identity,
-                role,
-                is_waking,
-                has_server,
-                clock,
-                peers,
-                membership,
-                replication,
-            },
-            out,
-        )
+        let context = Self {
+            now,
+            identity,
+            role,
+            is_waking,
+            has_server,
+            clock,
+            peers,
+            membership,
+            replication,
+        };
+        (context, out)
     }
 
     fn state(&self) -> &GameState {
@@ -155,8 +153,10 @@ impl Rounds {
         }
     }
 
-    /// A key was pressed. It counts if the round ran at the time stamp of the key event, and the player is within the
-    /// limit on the [pace](crate::pace).
+    /// Handles a key press with the time stamp `at`, and returns [`Event::Wrote`] if it counts.
+    ///
+    /// A press counts if the round was running at `at`, no late start or red light holds the player back, and the
+    /// player is within the limit on the [pace](crate::pace). In the lobby a press is only a warm-up.
     pub(super) fn press(
         &mut self,
         key: Direction,
@@ -169,31 +169,38 @@ impl Rounds {
             self.warm_up(key, context);
             return None;
         };
+        // A player who only watches this round has no span.
         let span = context.replication.own_span()?;
-        // A time stamp from the future is a fault of the shell, and gains nothing.
+
+        // A time stamp from the future is a bug in the shell, and gains nothing.
         let pressed_at = at.min(context.now);
-        let at = context.clock.shared(pressed_at);
-        let since_start = at.saturating_since(span.starts_at);
-        let is_early = since_start < party::late_start(record.settings, span.round.round_no)
-            && stages::leads_alone(record, &Scores::of(state), me);
-        let counts = !state.is_sealed(span.round, me)
-            && (span.starts_at..span.ends_at).contains(&at)
-            && !is_early;
-        if !counts {
+        let game_time = context.clock.shared(pressed_at);
+        let since_start = game_time.saturating_since(span.starts_at);
+        let late_start = party::late_start(record.settings, span.round.round_no);
+        let awaits_late_start =
+            since_start < late_start && stages::leads_alone(record, &Scores::of(state), me);
+        let is_in_time = (span.starts_at..span.ends_at).contains(&game_time);
+        if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;
         }
+
         let OwnRound { writer, rhythm, fouls, .. } = self.writers.get_mut(span.round)?;
-        let lights = Lights::of(context.identity.room, record.settings, span.round);
-        if lights.is_some_and(|lights| !fouls.judge(lights, since_start)) {
-            return None;
+        if let Some(lights) = Lights::of(context.identity.room, record.settings, span.round) {
+            let is_allowed = fouls.judge(lights, since_start);
+            if !is_allowed {
+                return None;
+            }
         }
+
         let direction = rules::direction(key, record.settings, since_start);
         rhythm.press(key, pressed_at);
         let page_age = pressed_at.saturating_since(self.loaded_at);
         if !writer.has_capacity_for(direction, state, since_start, page_age) {
             return None;
         }
-        if at + limits::HIDDEN_FINISH < span.ends_at {
+
+        // The last presses stay hidden until the reveal, so that nobody can see a final score and then beat it.
+        if game_time + limits::HIDDEN_FINISH < span.ends_at {
             writer.press(direction);
         } else {
             writer.press_hidden(direction);
@@ -204,80 +211,127 @@ impl Rounds {
     /// The next event that is due. The session handles it and polls again until it gets `None`. That loop ends, because
     /// a newly called stage has its deadlines in the future.
     pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
-        let span = context.state().round_span();
-        let event = self.reveal(span.map(|span| span.round), context);
-        let event = event.or_else(|| self.amend_rules(context));
-        let event = event.or_else(|| self.finality.poll(context, out)).or_else(|| match span {
-            Some(span) => self.poll_round(span, context, out),
-            None => self.poll_pause(context, out),
-        });
-        self.offered.take_if(|_| event.is_none());
+        let event = self.next_event(context, out);
+        if event.is_none() {
+            self.offered = None;
+        }
         event
     }
 
-    /// Commits this replica to its count, seals it, and as the host calls the result, when it is time.
-    fn poll_round(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
-        if let Some(event) =
-            self.amend_round(span, context).or_else(|| self.commit(span, context, out))
-        {
+    /// Runs the steps of [`poll`](Self::poll) in order, and stops at the first one that has an event.
+    fn next_event(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
+        let span = context.state().round_span();
+        // Presses stay hidden only while their round is the running one.
+        if let Some(event) = self.reveal(span.map(|span| span.round), context) {
             return Some(event);
         }
+        if let Some(event) = self.amend_rules(context) {
+            return Some(event);
+        }
+        if let Some(event) = self.finality.poll(context, out) {
+            return Some(event);
+        }
+        match span {
+            Some(span) => self.poll_round(span, context, out),
+            None => self.poll_pause(context, out),
+        }
+    }
+
+    /// Takes the next step of the running round that is due. This replica commits to its hash chains first, and seals
+    /// its count after the round's end. A host also lets further players in, and finally calls the result.
+    fn poll_round(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
+        if let Some(event) = self.amend_round(span, context) {
+            return Some(event);
+        }
+        if let Some(event) = self.commit(span, context, out) {
+            return Some(event);
+        }
+
+        // Wake whenever the page must show something else, and when the count must be closed.
         let own = context.replication.own_span().unwrap_or(span);
-        let times = [own.starts_at, own.ends_at, span.ends_at + limits::SEAL_GRACE];
-        let times = times.into_iter().chain(self.next_party_change(own, context));
-        times
-            .map(|at| context.clock.local(at))
-            .filter(|&at| at > context.now)
-            .for_each(|at| out.wake_at(at));
+        let closes_at = span.ends_at + limits::SEAL_GRACE;
+        let party_change = self.next_party_change(own, context);
+        for game_time in [own.starts_at, own.ends_at, closes_at].into_iter().chain(party_change) {
+            let at = context.clock.local(game_time);
+            if at > context.now {
+                out.wake_at(at);
+            }
+        }
+
         // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
         let knows_time = context.role.host_link().is_none() || context.clock.samples() > 0;
-        if !knows_time || context.game_time() < span.ends_at + limits::SEAL_GRACE {
+        if !knows_time || context.game_time() < closes_at {
             return None;
         }
+
         self.finality.record_roster(span.round, context.state().roster());
-        self.poll_sealing(span, context, out).or_else(|| self.close_round(span, context, out))
+        if let Some(event) = self.poll_sealing(span, context, out) {
+            return Some(event);
+        }
+        self.close_round(span, context, out)
     }
 
     /// Commits this replica to the hash chains with which it proves its count of a round.
+    ///
+    /// The first call creates the round's writer, and asks the shell to sign its commitment. Returns [`Event::Wrote`]
+    /// if the state lacks any of the writer's entries.
     fn commit(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
-        if !context.state().roster().contains(&context.me()) || self.offered == Some(span.round) {
+        if !context.state().roster().contains(&context.me()) {
             return None;
         }
+        if self.offered == Some(span.round) {
+            // A full state refuses the entries, and offering them again would keep the session polling forever.
+            return None;
+        }
+
         if self.writers.get(span.round).is_none() {
             let length = span.ends_at.saturating_since(span.starts_at);
             let make =
                 || Writer::new(span.round, context.identity.me, &context.identity.secret, length);
-            let statement = self.writers.insert_with(context.now, make)?.unsigned()?;
+            // A page that has no space for another writer has no count in this round.
+            let writer = self.writers.insert_with(context.now, make)?;
+            let statement = writer.unsigned()?;
             out.command(Command::Sign { statement });
         }
-        self.writer(span.round).filter(|writer| !writer.is_known_to(context.state()))?;
-        Some(Event::Wrote(*self.offered.insert(span.round)))
+
+        let writer = self.writer(span.round)?;
+        if writer.is_known_to(context.state()) {
+            // The state already has this replica's entries, so there is nothing to merge.
+            return None;
+        }
+        self.offered = Some(span.round);
+        Some(Event::Wrote(span.round))
     }
 
     /// When the Party rules next change whose presses count. The page shows that at once.
     fn next_party_change(&self, span: Span, context: &Context) -> Option<GameTime> {
-        let settings = context.state().stage().map(|it| it.settings).filter(|it| it.party())?;
+        let settings = context.state().stage()?.settings;
+        if !settings.party() {
+            return None;
+        }
+
         let since_start = context.game_time().saturating_since(span.starts_at);
         let lights = Lights::of(context.identity.room, settings, span.round);
-        let waits = [
-            party::late_start(settings, span.round.round_no).checked_sub(since_start),
-            lights.map(|lights| lights.at(since_start).left),
-            lights.and(self.fouls(span.round)).and_then(|fouls| fouls.held_for(since_start)),
-        ];
-        Some(
-            span.starts_at
-                + since_start
-                + waits.into_iter().flatten().filter(|it| !it.is_zero()).min()?,
-        )
+        let late_start_left =
+            party::late_start(settings, span.round.round_no).checked_sub(since_start);
+        let light_left = lights.map(|lights| lights.at(since_start).left);
+        let penalty_left = match self.fouls(span.round) {
+            Some(fouls) if lights.is_some() => fouls.held_for(since_start),
+            _ => None,
+        };
+
+        let waits = [late_start_left, light_left, penalty_left].into_iter().flatten();
+        let shortest_wait = waits.filter(|wait| !wait.is_zero()).min()?;
+        Some(span.starts_at + since_start + shortest_wait)
     }
 
-    /// Extends the waits for the others' counts by a span in which this page was stalled.
-    pub(super) fn extend_deadlines(&mut self, span: Duration, context: &Context) {
-        self.sealing.extend_deadlines(span, context);
-        self.finality.extend_deadlines(span);
+    /// Extends the waits for the other players' counts by the time for which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, stalled_for: Duration, context: &Context) {
+        self.sealing.extend_deadlines(stalled_for, context);
+        self.finality.extend_deadlines(stalled_for);
     }
 
-    /// Gives a signature to the commitment that waits for it.
+    /// Attaches a signature to the commitment that waits for it. The returned event merges the signed commitment.
     pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) -> Option<Event> {
         self.writers.sign(statement, signed_by).map(Event::Wrote)
     }

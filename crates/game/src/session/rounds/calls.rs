@@ -1,5 +1,5 @@
-//! The stages that the host calls, by hand or by itself. [`stages`] says which one may follow. A player that does not
-//! host calls nothing.
+//! Calls (announces) stages, at the host's request or automatically. [`stages`] says which one may follow. A player
+//! that does not host calls nothing.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -17,7 +17,7 @@ use crate::{limits, party};
 use room::Outbox;
 
 impl Rounds {
-    /// This player hosts from now on.
+    /// Called when this player becomes the host. Restarts the numbering of the stages that it calls.
     pub(crate) const fn begin_hosting(&mut self) {
         self.step = 0;
     }
@@ -64,7 +64,7 @@ impl Rounds {
         self.call(record?, context)
     }
 
-    /// Calls the present stage once more.
+    /// As the host: calls the present stage again, which stamps it with the current term, step and invite codes.
     pub(crate) fn call_again(&mut self, context: &Context) -> Option<Event> {
         self.call(context.state().stage()?.clone(), context)
     }
@@ -79,21 +79,24 @@ impl Rounds {
         None
     }
 
-    /// Lets latecomers into the round that is counted down, and a partitioned group into the round that runs.
+    /// As the host: calls the running round again if players must be added to it. These are latecomers during the
+    /// countdown, or the members of a partitioned group. Ends the match if the round's start is impossibly far away.
     pub(super) fn amend_round(&mut self, span: Span, context: &Context) -> Option<Event> {
-        let record = match context.game_time() {
-            _ if !context.role.is_host() => None,
-            // An earlier host called a start that is too far away, while this player could not read the clock yet.
-            now if span.starts_at > now + limits::START_AHEAD => {
-                stages::end_of_match(context.state())
-            }
-            now => stages::with_latecomers(context.state(), context.presence(), now)
-                .or_else(|| self.with_group_behind(context)),
+        if !context.role.is_host() {
+            return None;
+        }
+        let now = context.game_time();
+        let record = if span.starts_at > now + limits::START_AHEAD {
+            // An earlier host called this start, and this player accepted it before it could read the clock.
+            stages::end_of_match(context.state())
+        } else {
+            stages::with_latecomers(context.state(), context.presence(), now)
+                .or_else(|| self.with_group_behind(context))
         };
         self.call(record?, context)
     }
 
-    /// Calls the result when every connected player has sealed, or the time for it is up.
+    /// As the host: calls the result once every connected player has sealed its count, or [`limits::TALLY`] has passed.
     pub(super) fn close_round(
         &mut self,
         span: Span,
@@ -103,6 +106,7 @@ impl Rounds {
         if !may_call_by_itself(context, out) {
             return None;
         }
+
         let record = context.state().stage()?;
         let now = context.game_time();
         let deadline = self.sealing.deadline(span, limits::TALLY);
@@ -110,36 +114,55 @@ impl Rounds {
             out.wake_at(context.clock.local(deadline));
             return None;
         }
+
         let next_at = record.settings.pause().map(|pause| now + pause);
         self.call(StageRecord { next_at, stage: Stage::Result, ..record.clone() }, context)
     }
 
-    /// Stamps a stage with the present term, the next step and the invite codes. Calls it if it would win the merge.
+    /// As the host: stamps a stage with the present term, the next step, the invite codes and the total of presses.
+    /// Returns the event that announces the stage, or `None` if it would lose the merge against the present one.
     pub(super) fn call(&mut self, mut record: StageRecord, context: &Context) -> Option<Event> {
         let state = context.state();
         if !context.role.is_host() {
             return None;
         }
+
         record.term = state.host_term()?;
         self.step = self.step.saturating_add(1);
         record.step = self.step;
         record.invite_codes = *context.membership.codes();
         record.settings = record.settings.with_graded(is_graded(&record, context));
+        record.presses = self.presses_in_time(&record, context);
+
+        let wins_merge = Some(&record) > state.stage();
+        if !wins_merge {
+            return None;
+        }
+        Some(Event::Call(Box::new(record)))
+    }
+
+    /// The match's total of presses to announce with the new stage `record`. Pages show any further presses as late.
+    fn presses_in_time(&self, record: &StageRecord, context: &Context) -> u64 {
+        let state = context.state();
+        let Some(held) = state.stage() else { return 0 };
+        if held.round.match_no != record.round.match_no {
+            return 0;
+        }
+
+        // Some of the presses that were announced earlier may have been excluded since.
+        let scored_before = Scores::at(state, held).presses();
+        let announced = held.presses.min(scored_before);
+
         // Only a round that gets its result with this call adds presses. Late presses of earlier rounds stay late.
-        let presses = |record: &StageRecord| Scores::at(state, record).presses();
-        let held = state.stage().filter(|held| held.round.match_no == record.round.match_no);
-        record.presses = held.map_or(0, |held| {
-            let now = presses(held);
-            let late = self.late_presses(state, record.round, context.me());
-            // Some of the presses may have been left out since.
-            held.presses.min(now) + presses(&record).saturating_sub(now).saturating_sub(late)
-        });
-        (Some(&record) > state.stage()).then(|| Event::Call(Box::new(record)))
+        let added = Scores::at(state, record).presses().saturating_sub(scored_before);
+        let late = self.late_presses(state, record.round, context.me());
+        announced + added.saturating_sub(late)
     }
 }
 
-/// Whether a stage of a Party match is to have graded shares. A match gets them only in its first round, so that a
-/// guest who leaves changes no points.
+/// Whether a stage of a Party match should have graded shares, which give [further points](party::shares) in a crowd.
+/// Every peer must understand them. They can be switched on only in the first round, so that the points don't change
+/// when a guest leaves.
 fn is_graded(record: &StageRecord, context: &Context) -> bool {
     let is_wanted = match &record.stage {
         Stage::Lobby => false,
@@ -149,18 +172,19 @@ fn is_graded(record: &StageRecord, context: &Context) -> bool {
     is_wanted && context.peers.iter().all(|(_, peer)| peer.understands(Feature::GradedShares))
 }
 
-/// Whether the host may call a stage automatically. It waits for a moment after it took over or was alone, because
-/// other players may be about to find it. After a sleep it waits until a guest has answered a ping. It also waits while
-/// all guests are silent, because its own network may be down.
+/// Whether this player hosts, and may call a stage automatically now. If it is waiting for players, this schedules a
+/// wake for the end of that wait.
 pub(super) fn may_call_by_itself(context: &Context, out: &mut Outbox) -> bool {
     if !context.role.is_host() {
         return false;
     }
-    // A player that has just come back may know of a stage that this host does not.
+
+    // A host that has just taken over or been alone waits for the players who may be about to find it. A player counts
+    // as missing until it has caught up, because it may know of a later stage.
     let is_here = |player| {
         let link = context.peers.with_player(player);
         context.presence().contains(player)
-            && !link.is_some_and(|it| context.replication.is_catching_up(it))
+            && !link.is_some_and(|link| context.replication.is_catching_up(link))
     };
     let is_missing = |&player: &PlayerId| context.state().is_member(player) && !is_here(player);
     if let Some((players, until)) = context.membership.awaited(context.now)
@@ -169,7 +193,13 @@ pub(super) fn may_call_by_itself(context: &Context, out: &mut Outbox) -> bool {
         out.wake_at(until);
         return false;
     }
-    context.presence().is_alone(context.me())
-        || (context.peers.iter().any(|(_, peer)| !peer.is_silent())
-            && (context.peers.has_any_besides(context.me()) || !context.is_waking))
+
+    if context.presence().is_alone(context.me()) {
+        return true;
+    }
+    // If all guests are silent, this host's own network may be down.
+    let hears_a_guest = context.peers.iter().any(|(_, peer)| !peer.is_silent());
+    // Just after a sleep, the host can't trust its links until a guest has answered a ping.
+    let trusts_links = !context.is_waking || context.peers.has_any_besides(context.me());
+    hears_a_guest && trusts_links
 }

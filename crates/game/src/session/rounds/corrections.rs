@@ -18,25 +18,28 @@ pub(super) struct Corrections {
 }
 
 impl Corrections {
-    /// The scores of this state are shown as final.
+    /// Records the scores of `state` as shown and final. A round whose tallies differ from those shown before is listed
+    /// as corrected until [`dismiss`](Self::dismiss).
     pub(super) fn record(&mut self, state: &GameState) {
         let before = core::mem::take(self);
         for (round, outcome) in Scores::of(state).outcomes {
             let tallies = state.tallies(round);
             let has_changed =
-                before.shown.iter().any(|(of, shown)| *of == round && *shown != tallies);
-            if has_changed || before.corrected.iter().any(|(of, _)| *of == round) {
+                before.shown.iter().any(|(id, shown)| *id == round && *shown != tallies);
+            let was_corrected = before.corrected.iter().any(|(id, _)| *id == round);
+            if has_changed || was_corrected {
                 self.corrected.push((round, outcome));
             }
             self.shown.push((round, tallies));
         }
     }
 
-    /// The match goes on, so the corrections so far have been seen.
+    /// Forgets the corrections. Called when the match goes on, by which time the player has seen them.
     pub(super) fn dismiss(&mut self) {
         self.corrected.clear();
     }
 
+    /// The corrected rounds, with their new outcomes.
     pub(super) fn rounds(&self) -> &[(RoundId, Outcome)] {
         &self.corrected
     }

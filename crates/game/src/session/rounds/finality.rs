@@ -37,16 +37,19 @@ pub(crate) struct Finality {
     recorded: Option<SealHash>,
     /// `None` except at a result and on the podium.
     shown: Option<Shown>,
+    /// The hash of the scores that were last declared final.
     declared: Option<SealHash>,
 }
 
-/// What follows from one version of the state.
+/// A summary of the scores that are shown, cached for one version of the state.
 #[derive(Clone, Debug)]
 struct Shown {
     version: u32,
     stage_round: RoundId,
-    /// The last round with a result, and since when this page has known it.
-    last: (Option<RoundId>, Instant),
+    /// The last round with a result.
+    last_round: Option<RoundId>,
+    /// When this page first saw that result, and began to wait for missing counts.
+    waiting_since: Instant,
     hash: SealHash,
     /// Whether the scores have exactly the presses that the host had when it called the stage.
     is_as_called: bool,
@@ -57,19 +60,19 @@ struct Shown {
 }
 
 impl Finality {
-    /// A round is over, and its counts are being sealed.
+    /// Remembers who played a round that has just ended, because the stage of its result has no roster.
     pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
         self.gaps.record_roster(round, roster);
     }
 
-    /// Extends the wait for missing counts by a span in which this page was stalled.
-    pub(super) fn extend_deadlines(&mut self, span: Duration) {
-        if let Some(Shown { last: (_, since), .. }) = &mut self.shown {
-            *since = *since + span;
+    /// Extends the wait for missing counts by the time for which this page was stalled.
+    pub(super) fn extend_deadlines(&mut self, stalled_for: Duration) {
+        if let Some(shown) = &mut self.shown {
+            shown.waiting_since = shown.waiting_since + stalled_for;
         }
     }
 
-    /// As a guest: the host declares the scores with this hash final.
+    /// As a guest: records that the host has declared the scores with this hash final.
     pub(crate) const fn record_declaration(&mut self, hash: SealHash) {
         self.declared = Some(hash);
     }
@@ -79,12 +82,12 @@ impl Finality {
         self.shown.as_ref().is_some_and(|shown| self.declared != Some(shown.hash))
     }
 
-    /// As a guest: the host says which counts are complete without a seal.
+    /// As a guest: stores the host's list of the counts that are complete without a seal.
     pub(crate) fn record_complete(&mut self, counts: Vec<(RoundId, PlayerId)>) {
         self.gaps.record_complete(counts);
     }
 
-    /// The notices that tell a guest that the scores which are shown are final, if they are.
+    /// The notices that declare the shown scores final to a guest. Empty unless the scores are final.
     pub(crate) fn declaration(&self) -> impl Iterator<Item = Notice> {
         self.final_scores().into_iter().flat_map(|shown| {
             let scores = Notice::FinalScores { round: shown.stage_round, hash: shown.hash };
@@ -92,11 +95,13 @@ impl Finality {
         })
     }
 
-    /// What there is to say about the final scores of this stage.
+    /// The missing presses and the corrections to show beside the scores of this stage. Empty unless the scores are
+    /// final.
     pub(crate) fn caveats(&self, record: &StageRecord) -> Caveats {
         if self.final_scores().is_none() {
             return Caveats::default();
         }
+        // A result lists only the gaps of its own round, and the podium those of the whole match.
         let missing = self
             .gaps
             .missing()
@@ -107,56 +112,81 @@ impl Finality {
         }
     }
 
+    /// The shown scores, if they are the ones that were declared final.
     fn final_scores(&self) -> Option<&Shown> {
         self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))
     }
 
-    /// Updates the shown scores from the state, and marks them as final if this page may decide that and it is time.
+    /// Updates the shown scores from the state, and declares them final as soon as this page may. Returns
+    /// [`Event::Declared`] if this page hosts and must send its guests a new declaration.
     pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let has_scores =
-            |it: &&StageRecord| matches!(it.stage, Stage::Result | Stage::Podium { .. });
+            |record: &&StageRecord| matches!(record.stage, Stage::Result | Stage::Podium { .. });
         let Some(record) = context.state().stage().filter(has_scores) else {
             self.shown = None;
             self.corrections.dismiss();
             return None;
         };
-        if self.shown.as_ref().is_none_or(|shown| shown.version != context.replication.version()) {
+        let version = context.replication.version();
+        let is_outdated = self.shown.as_ref().is_none_or(|shown| shown.version != version);
+        if is_outdated {
             self.shown = Some(self.summarise(record, context));
         }
+
         let shown = self.shown.as_ref()?;
-        let is_new = self.declared != Some(shown.hash) && shown.may_be_declared(context, out);
-        if is_new {
-            self.declared = Some(shown.hash);
+        let hash = shown.hash;
+        let was_provisional = self.declared != Some(hash);
+        if was_provisional {
+            if !shown.may_be_declared(context, out) {
+                return None;
+            }
+            self.declared = Some(hash);
         }
-        let hash = self.final_scores()?.hash;
-        if self.recorded.replace(hash) != Some(hash) {
+
+        // From here on, the scores are final.
+        if self.recorded != Some(hash) {
+            self.recorded = Some(hash);
             self.corrections.record(context.state());
         }
-        let has_news = self.gaps.mark_complete(context) || is_new;
-        (has_news && context.role.is_host()).then_some(Event::Declared)
+        let has_closed_gaps = self.gaps.mark_complete(context);
+        let must_notify_guests = context.role.is_host() && (was_provisional || has_closed_gaps);
+        must_notify_guests.then_some(Event::Declared)
     }
 
+    /// Summarises the scores at a result or on the podium, and updates the list of open counts in `gaps`.
     fn summarise(&mut self, record: &StageRecord, context: &Context) -> Shown {
         let state = context.state();
-        let scores = Scores::of(context.state());
-        let rounds =
-            (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
-        let mut rounds = rounds.filter(|&round| record.has_result(round));
-        self.gaps.find_open(rounds.clone(), state);
-        let round = rounds.next_back();
-        let known = self.shown.as_ref().map(|shown| shown.last).filter(|&(it, _)| it == round);
-        let players = round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
-        let is_open = |&it: &PlayerId| {
-            it != context.me() && round.is_some_and(|round| !state.is_sealed(round, it))
+        let mut scored_rounds = (1..=record.round.round_no)
+            .map(|round_no| RoundId { round_no, ..record.round })
+            .filter(|&round| record.has_result(round));
+        self.gaps.find_open(scored_rounds.clone(), state);
+
+        let last_round = scored_rounds.next_back();
+        // Only a new result restarts the wait for missing counts.
+        let waiting_since = match &self.shown {
+            Some(shown) if shown.last_round == last_round => shown.waiting_since,
+            _ => context.now,
         };
-        let standings = scores.standings.iter();
-        let standings: Vec<_> =
-            standings.map(|(id, it)| (id, it.points, it.balanced, it.presses)).collect();
+        let players = last_round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
+        let is_open = |&player: &PlayerId| {
+            player != context.me()
+                && last_round.is_some_and(|round| !state.is_sealed(round, player))
+        };
+
+        let scores = Scores::of(state);
+        let standings: Vec<_> = scores
+            .standings
+            .iter()
+            .map(|(player, standing)| {
+                (player, standing.points, standing.balanced, standing.presses)
+            })
+            .collect();
         Shown {
             version: context.replication.version(),
             stage_round: record.round,
-            last: known.unwrap_or((round, context.now)),
-            hash: SealHash::of_scores(&plain_bytes(&(round, standings, scores.per_head()))),
+            last_round,
+            waiting_since,
+            hash: SealHash::of_scores(&plain_bytes(&(last_round, standings, scores.per_head()))),
             is_as_called: scores.presses() == record.presses,
             players: players.len(),
             unsealed: players.into_iter().filter(is_open).collect(),
@@ -165,33 +195,45 @@ impl Finality {
 }
 
 impl Shown {
-    /// Whether this page may decide that these scores are final, and it is time.
+    /// Whether this page may declare these scores final now. If only missing counts prevent that, this schedules a wake
+    /// for the end of the wait.
     fn may_be_declared(&self, context: &Context, out: &mut Outbox) -> bool {
-        match context.role {
-            Role::Host => !self.may_be_partitioned(context) && !self.awaits_counts(context, out),
-            // An older host declares nothing, so its guest judges by what it can see.
+        let may_decide = match context.role {
+            Role::Host => !self.may_be_partitioned(context),
+            // A host of an older release declares nothing, so its guest decides once it seems to have the host's
+            // scores.
             Role::Guest(link) => {
-                context.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
-                    && (self.is_as_called || context.replication.is_equal_to(link))
-                    && !self.awaits_counts(context, out)
+                let has_older_host = context
+                    .peers
+                    .get(link)
+                    .is_some_and(|host| !host.understands(Feature::FinalScores));
+                has_older_host && (self.is_as_called || context.replication.is_equal_to(link))
             }
             Role::Neither => false,
+        };
+        if !may_decide {
+            return false;
         }
+        !self.awaits_counts(context, out)
     }
 
-    /// Whether a connected player may still bring presses. A player that missed the round's end never seals its count,
-    /// so it is not awaited once it holds the same state. A guest that is catching up may bring whole rounds, and the
-    /// stage of their result arrives first.
+    /// Whether to keep waiting for presses that a connected player may still send. If so, this schedules a wake for the
+    /// timeout.
     fn awaits_counts(&self, context: &Context, out: &mut Outbox) -> bool {
-        let may_bring = |&player: &PlayerId| {
+        // A player that missed the round's end never seals its count, so it is not awaited once it holds the same
+        // state.
+        let may_send_presses = |&player: &PlayerId| {
             let link = context.peers.with_player(player);
             context.presence().contains(player)
-                && !link.is_some_and(|it| context.replication.is_equal_to(it))
+                && !link.is_some_and(|link| context.replication.is_equal_to(link))
         };
-        let until = self.last.1 + limits::FINAL_PATIENCE;
-        let has_news = context.role.is_host()
+        let until = self.waiting_since + limits::FINAL_PATIENCE;
+        // A guest that is catching up may bring whole rounds, whose counts arrive after the stage of their result.
+        let awaits_catch_up = context.role.is_host()
             && context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));
-        let is_waiting = context.now < until && (has_news || self.unsealed.iter().any(may_bring));
+
+        let is_waiting =
+            context.now < until && (awaits_catch_up || self.unsealed.iter().any(may_send_presses));
         if is_waiting {
             out.wake_at(until);
         }
@@ -202,11 +244,14 @@ impl Shown {
     fn may_be_partitioned(&self, context: &Context) -> bool {
         let presence = context.presence();
         let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
-        let left = absent.clone().filter(|&&player| presence.has_left(player)).count();
-        let vanished = absent.count() - left;
-        vanished > 0
-            && (2 * vanished >= self.players - left
-                || presence.is_alone(context.me())
-                || !context.has_server)
+        let said_goodbye = absent.clone().filter(|&&player| presence.has_left(player)).count();
+        let vanished = absent.count() - said_goodbye;
+        if vanished == 0 {
+            return false;
+        }
+
+        let has_lost_half = 2 * vanished >= self.players - said_goodbye;
+        let may_be_cut_off = presence.is_alone(context.me()) || !context.has_server;
+        has_lost_half || may_be_cut_off
     }
 }

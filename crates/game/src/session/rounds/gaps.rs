@@ -1,4 +1,4 @@
-//! Whose last presses the scores lack.
+//! Tracks the players whose last presses may be missing from the scores.
 //!
 //! A count without a seal is *open*. It is complete all the same if its player has left with a goodbye, or has come
 //! back and holds the host's state. Only the host can tell that, so it tells its guests.
@@ -20,23 +20,30 @@ use room::Role;
 pub(super) struct Gaps {
     /// The last round whose end this page has seen, and its roster, which the stage of a result no longer holds.
     roster: Option<(RoundId, Vec<PlayerId>)>,
-    /// Only a player's latest round is here. By then it has brought what it had of earlier ones.
+    /// The counts without a seal. Only a player's latest round is listed, because a player who plays a round has
+    /// delivered its presses of earlier rounds.
     open: Vec<(RoundId, PlayerId)>,
+    /// The open counts that are known to lack no presses.
     complete: Vec<(RoundId, PlayerId)>,
     /// Whether this page has added to `complete` by itself, because it took its host for an older one.
     has_guessed: bool,
 }
 
 impl Gaps {
+    /// Remembers the roster of a round that has ended. This is called repeatedly, so it copies only a changed roster.
     pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
-        if self.roster.as_ref().is_none_or(|(of, held)| (*of, held.as_slice()) != (round, roster)) {
+        let is_known = self
+            .roster
+            .as_ref()
+            .is_some_and(|(held_round, held)| *held_round == round && held.as_slice() == roster);
+        if !is_known {
             self.roster = Some((round, roster.to_vec()));
         }
     }
 
-    /// The members who have played a round.
+    /// The members who have played a round: those in its roster, if that is remembered, and those with a commitment.
     pub(super) fn players(&self, round: RoundId, state: &GameState) -> Vec<PlayerId> {
-        let roster = self.roster.as_ref().filter(|(of, _)| *of == round);
+        let roster = self.roster.as_ref().filter(|(held_round, _)| *held_round == round);
         let committed = state.section(Section::Commitments(round)).commitments;
         let mut players = state.members();
         players.retain(|player| {
@@ -46,25 +53,31 @@ impl Gaps {
         players
     }
 
-    /// Finds the open counts of these rounds, which are in order.
+    /// Rebuilds the list of open counts from these rounds, which must be in ascending order.
     pub(super) fn find_open(&mut self, rounds: impl Iterator<Item = RoundId>, state: &GameState) {
         self.open.clear();
         for round in rounds {
             for player in self.players(round, state) {
+                // Only a player's latest round can be open.
                 self.open.retain(|&(_, other)| other != player);
-                self.open.extend((!state.is_sealed(round, player)).then_some((round, player)));
+                if !state.is_sealed(round, player) {
+                    self.open.push((round, player));
+                }
             }
         }
     }
 
-    /// Marks the counts that this page knows to be complete. Returns whether that changed anything.
+    /// Marks the open counts that this page knows to be complete. Returns whether it found any new ones.
     pub(super) fn mark_complete(&mut self, context: &Context) -> bool {
         let host = context.role.host_link().and_then(|link| context.peers.get(link));
         let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
-        // A host announces its features after its final scores, so it may only have seemed older.
-        if has_older_host == Some(false) && core::mem::take(&mut self.has_guessed) {
+        if has_older_host == Some(false) && self.has_guessed {
+            // The host only seemed to run an older release, because it announces its features after its final scores.
+            // Discard the guesses that were made meanwhile.
+            self.has_guessed = false;
             self.complete.clear();
         }
+
         let is_complete = |player| match context.role {
             Role::Host => {
                 player == context.me()
@@ -72,9 +85,9 @@ impl Gaps {
                     || context
                         .peers
                         .with_player(player)
-                        .is_some_and(|it| context.replication.is_equal_to(it))
+                        .is_some_and(|link| context.replication.is_equal_to(link))
             }
-            // An older host says nothing, so its guest takes those for complete who are connected.
+            // An older host sends no list, so its guest guesses that the counts of connected players are complete.
             Role::Guest(_) => has_older_host == Some(true) && context.presence().contains(player),
             Role::Neither => false,
         };
@@ -82,9 +95,12 @@ impl Gaps {
         if found.is_empty() {
             return false;
         }
+
         self.complete.retain(|count| self.open.contains(count));
         self.complete.extend(found);
-        self.has_guessed |= has_older_host == Some(true);
+        if has_older_host == Some(true) {
+            self.has_guessed = true;
+        }
         true
     }
 
@@ -95,12 +111,10 @@ impl Gaps {
         self.has_guessed = false;
     }
 
-    /// As the host: that list, if it has an open count.
+    /// As the host: the notice that lists the complete counts. `None` if no open count is among them.
     pub(super) fn notice(&self) -> Option<Notice> {
-        self.open
-            .iter()
-            .any(|count| self.complete.contains(count))
-            .then(|| Notice::CompleteCounts(self.complete.clone()))
+        let is_needed = self.open.iter().any(|count| self.complete.contains(count));
+        is_needed.then(|| Notice::CompleteCounts(self.complete.clone()))
     }
 
     /// The counts that may lack presses.

@@ -74,7 +74,7 @@ impl Rounds {
         held.map_or((0, 0), |&(_, presses)| presses)
     }
 
-    /// A key was pressed while no round runs.
+    /// Counts a warm-up press, and queues the new totals for the other players. Has no effect outside the lobby.
     pub(super) fn warm_up(&mut self, key: Direction, context: &Context) {
         let (mut positive, mut negative) = self.warm_ups(context.me());
         match key {
@@ -84,33 +84,43 @@ impl Rounds {
         self.pass_on(context.me(), Gesture::WarmUp { positive, negative }, context);
     }
 
-    /// The player shows a reaction.
+    /// Shows this player's reaction and queues it for the other players, unless it exceeds the rate limit.
     pub(super) fn react(&mut self, reaction: Reaction, context: &Context) -> Option<Event> {
-        let is_allowed = self.gestures.reactions.take(context.now, 1);
-        is_allowed.then(|| self.pass_on(context.me(), Gesture::React(reaction), context))?
+        let is_within_limit = self.gestures.reactions.take(context.now, 1);
+        if !is_within_limit {
+            return None;
+        }
+        self.pass_on(context.me(), Gesture::React(reaction), context)
     }
 
-    /// As the host: a guest shows a gesture.
+    /// As the host: shows a guest's gesture, and queues it for the other players.
     pub(crate) fn receive_gesture(
         &mut self,
         link: LinkId,
         gesture: Gesture,
         context: &Context,
     ) -> Option<Event> {
-        self.pass_on(context.peers.get(link)?.player(), gesture, context)
+        let guest = context.peers.get(link)?;
+        self.pass_on(guest.player(), gesture, context)
     }
 
-    /// The host reports gestures of others.
+    /// As a guest: shows the gestures that the host has forwarded. Returns an event for each reaction.
     pub(crate) fn receive_gestures(
         &mut self,
         gestures: &[(PlayerId, Gesture)],
         context: &Context,
     ) -> Vec<Event> {
-        let gestures = gestures.iter().copied().take(limits::GESTURES_PER_MESSAGE);
-        let shown = gestures.filter(|&(player, gesture)| {
-            player != context.me() && is_allowed(player, gesture, context)
-        });
-        shown.filter_map(|(player, gesture)| self.gestures.show(player, gesture)).collect()
+        let mut events = Vec::new();
+        for &(player, gesture) in gestures.iter().take(limits::GESTURES_PER_MESSAGE) {
+            // This player's own gestures were shown when it made them.
+            if player == context.me() || !is_allowed(player, gesture, context) {
+                continue;
+            }
+            if let Some(event) = self.gestures.show(player, gesture) {
+                events.push(event);
+            }
+        }
+        events
     }
 
     /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
@@ -122,26 +132,32 @@ impl Rounds {
         self.gestures.show(player, gesture)
     }
 
-    /// Sends the gestures that wait: as a guest to the host, as the host to all guests.
+    /// Sends a batch of the waiting gestures, at most once per [`limits::GESTURE_INTERVAL`]. A guest sends them to the
+    /// host, and the host to all guests. Also resets the warm-up counts when the round changes.
     pub(crate) fn advance_gestures(&mut self, context: &Context, out: &mut Outbox) {
         let now = context.now;
         let round = context.state().stage().map(|record| record.round);
-        if core::mem::replace(&mut self.gestures.round, round) != round {
+        if self.gestures.round != round {
+            self.gestures.round = round;
             self.gestures.warm_ups.clear();
         }
+
         if self.gestures.waiting.is_empty() {
             return;
         }
         let due = self.gestures.sent_at.map_or(now, |at| at + limits::GESTURE_INTERVAL);
         if due > now {
-            return out.wake_at(due);
+            out.wake_at(due);
+            return;
         }
+
         self.gestures.sent_at = Some(now);
-        let most = self.gestures.waiting.len().min(limits::GESTURES_PER_MESSAGE);
-        let gestures: Vec<_> = self.gestures.waiting.drain(..most).collect();
+        let batch_size = self.gestures.waiting.len().min(limits::GESTURES_PER_MESSAGE);
+        let gestures: Vec<_> = self.gestures.waiting.drain(..batch_size).collect();
         if !self.gestures.waiting.is_empty() {
             out.wake_at(now + limits::GESTURE_INTERVAL);
         }
+
         if let Some(host_link) = context.role.host_link() {
             // A former host may still have gestures of others.
             for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == context.me()) {

@@ -1,5 +1,5 @@
-//! Who plays the round when two partitioned groups meet. The match continues at the round of the group that got further,
-//! and the host calls that round again for both groups:
+//! Who plays the round when two partitioned groups meet. The match continues at the round of the group that got
+//! further, and the host calls that round again for both groups:
 //!
 //! - If both groups count the round down or play it, it gets the later of the two starts.
 //! - If one group has not begun the round, it gets a new countdown.
@@ -30,39 +30,49 @@ pub(super) struct Meeting {
 }
 
 impl Rounds {
-    /// As the host: a guest has arrived. If it has hosted a group until now, a meeting begins.
+    /// As the host: begins a [`Meeting`] if the guest that has just arrived was the host of another group.
     pub(crate) fn record_arrival(&mut self, link: LinkId, context: &Context) {
-        let rival = context.peers.get(link).filter(|it| it.claims_to_host() && !it.hosted_alone());
-        let Some(rival) = rival else { return };
+        let Some(guest) = context.peers.get(link) else { return };
+        let has_hosted_group = guest.claims_to_host() && !guest.hosted_alone();
+        if !has_hosted_group {
+            return;
+        }
+
+        // The meeting must not let this group's own latecomers into the running round.
         let state = context.state();
-        let waits = |it| {
-            state.is_in_round() && context.presence().contains(it) && !state.roster().contains(&it)
+        let is_latecomer = |player| {
+            state.is_in_round()
+                && context.presence().contains(player)
+                && !state.roster().contains(&player)
         };
         let mut players = state.members();
-        players.retain(|&it| it == rival.player() || !waits(it));
+        players.retain(|&player| player == guest.player() || !is_latecomer(player));
         self.meeting = Some(Meeting { until: context.now + limits::MEETING, players });
     }
 
-    /// The round that runs with a new countdown, if players of a meeting have had no countdown.
+    /// The running round with a new countdown, for the players of a meeting whose group has not begun that round.
+    /// `None` if there is no meeting, or nobody to add.
     pub(super) fn with_group_behind(&self, context: &Context) -> Option<StageRecord> {
         let meeting = self.meeting(context)?;
         let state = context.state();
         // A guest that is catching up may still report that it plays the round already.
-        let is_catching_up = |it| {
-            context.peers.with_player(it).is_some_and(|it| context.replication.is_catching_up(it))
+        let is_catching_up = |player| {
+            context
+                .peers
+                .with_player(player)
+                .is_some_and(|link| context.replication.is_catching_up(link))
         };
         let mut players = stages::present_players(state, context.presence());
-        players.retain(|&it| meeting.players.contains(&it) && !is_catching_up(it));
-        stages::with_players(
-            state,
-            state.stage()?,
-            &players,
-            stages::next_start(context.game_time()),
-        )
+        players.retain(|&player| meeting.players.contains(&player) && !is_catching_up(player));
+
+        let starts_at = stages::next_start(context.game_time());
+        stages::with_players(state, state.stage()?, &players, starts_at)
     }
 
-    /// Lets the players of a partitioned group into the round, if they play it too. `other` is that group's stage, or this
-    /// host's own if that group's has replaced it.
+    /// As the host, after merging a catch-up: combines the teams of two partitioned groups and, if they play the same
+    /// round, their rosters. Calls the stage again if that changes it.
+    ///
+    /// `other` is whichever of the two groups' stages lost the merge.
     pub(crate) fn join_groups(
         &mut self,
         other: Option<&StageRecord>,
@@ -70,32 +80,42 @@ impl Rounds {
     ) -> Option<Event> {
         let state = context.state();
         let now = context.game_time();
-        let meets = self.meeting(context).is_some();
+        let is_meeting = self.meeting(context).is_some();
         let held = state.stage()?;
         let mut record = held.clone();
+
         if let Some(other) = other {
             add_teams(&mut record, other);
             if other.round == held.round
                 && let Stage::Round { starts_at, roster } = &other.stage
             {
                 let is_playing = now < *starts_at + held.settings.round_length()
-                    && roster.iter().any(|&it| stages::may_play(state, held.round, it));
-                if meets && is_playing && is_played_out(held) {
+                    && roster.iter().any(|&player| stages::may_play(state, held.round, player));
+                if is_meeting && is_playing && is_played_out(held) {
+                    // One group has finished the round while the other still plays it, so the result must wait.
                     record.stage = other.stage.clone();
                     record.next_at = None;
                 }
                 record = stages::with_players(state, &record, roster, *starts_at).unwrap_or(record);
             }
         }
+
         // A guest may have merged this host's stage before it was asked for its own. Then only the commitments tell who
         // plays in its group, and that group's start may be as late as the end of a countdown.
-        let committed = state.section(Section::Commitments(held.round)).commitments;
-        let committed: Vec<_> = committed.iter().map(|(_, replica)| replica.player).collect();
-        let start = if meets { stages::next_start(now) } else { GameTime::from_micros(0) };
-        let record = stages::with_players(state, &record, &committed, start).unwrap_or(record);
-        (record != *held).then(|| self.call(record, context))?
+        let commitments = state.section(Section::Commitments(held.round)).commitments;
+        let committed: Vec<_> = commitments.iter().map(|(_, replica)| replica.player).collect();
+        // Outside a meeting the start stays as it is.
+        let not_before =
+            if is_meeting { stages::next_start(now) } else { GameTime::from_micros(0) };
+        let record = stages::with_players(state, &record, &committed, not_before).unwrap_or(record);
+
+        if record == *held {
+            return None;
+        }
+        self.call(record, context)
     }
 
+    /// The meeting that is in progress, if any.
     fn meeting(&self, context: &Context) -> Option<&Meeting> {
         self.meeting.as_ref().filter(|meeting| context.now < meeting.until)
     }
@@ -108,14 +128,14 @@ fn is_played_out(record: &StageRecord) -> bool {
 
 /// Adds the teams of the players who have played this match only in the `other` group. A lobby only proposes teams.
 fn add_teams(record: &mut StageRecord, other: &StageRecord) {
-    if record.settings.teams()
-        && other.round.match_no == record.round.match_no
-        && other.stage != Stage::Lobby
-    {
-        for &(player, team) in &other.teams {
-            if record.teams.len() < PLAYERS && record.teams.iter().all(|&(it, _)| it != player) {
-                record.teams.push((player, team));
-            }
+    let is_same_match = other.round.match_no == record.round.match_no;
+    if !record.settings.teams() || !is_same_match || other.stage == Stage::Lobby {
+        return;
+    }
+    for &(player, team) in &other.teams {
+        let has_team = record.teams.iter().any(|&(known, _)| known == player);
+        if !has_team && record.teams.len() < PLAYERS {
+            record.teams.push((player, team));
         }
     }
 }

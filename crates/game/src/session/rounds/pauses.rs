@@ -43,7 +43,8 @@ impl Votes {
         Self { pause: None, ready: Vec::new(), held: None, is_busy: false, rate_limit }
     }
 
-    /// Counts a vote. Returns whether it changes anything.
+    /// Counts a vote, and returns whether the set of ready players has changed. The votes of any other pause are
+    /// discarded first.
     fn count(&mut self, pause: RoundId, player: PlayerId, vote: Vote) -> bool {
         if self.pause != Some(pause) {
             self.pause = Some(pause);
@@ -80,21 +81,27 @@ impl Rounds {
         self.votes.is_busy = is_busy;
     }
 
-    /// The player wants the pause to end, or to go on.
+    /// Casts this player's vote on the current pause. A host counts it, and a guest sends it to the host. A vote is
+    /// dropped outside a pause, and above the rate limit.
     pub(super) fn vote(&mut self, vote: Vote, context: &Context, out: &mut Outbox) -> Vec<Event> {
-        if let Some(pause) = context.state().stage().and_then(StageRecord::pause_id)
-            && self.votes.rate_limit.take(context.now, 1)
-        {
-            match context.role {
-                Role::Host => return self.count_vote(context.me(), pause, vote, context),
-                Role::Guest(link) => out.send(link, Message::Vote { pause, vote }),
-                Role::Neither => {}
-            }
+        let Some(pause) = context.state().stage().and_then(StageRecord::pause_id) else {
+            return Vec::new();
+        };
+        let is_within_limit = self.votes.rate_limit.take(context.now, 1);
+        if !is_within_limit {
+            return Vec::new();
         }
-        Vec::new()
+        match context.role {
+            Role::Host => self.count_vote(context.me(), pause, vote, context),
+            Role::Guest(link) => {
+                out.send(link, Message::Vote { pause, vote });
+                Vec::new()
+            }
+            Role::Neither => Vec::new(),
+        }
     }
 
-    /// As the host: counts a vote of a connected player, or of this one.
+    /// As the host: counts a vote of a guest or of this player, unless it is about another pause than the current one.
     fn count_vote(
         &mut self,
         player: PlayerId,
@@ -102,20 +109,28 @@ impl Rounds {
         vote: Vote,
         context: &Context,
     ) -> Vec<Event> {
-        let record = context.state().stage().filter(|held| held.pause_id() == Some(pause));
-        let Some(record) = record else { return Vec::new() };
-        let is_held = vote == Vote::Hold && record.next_at.is_some();
-        let call =
-            is_held.then(|| self.call(StageRecord { next_at: None, ..record.clone() }, context));
-        let is_crowd = context.presence().players().len() > limits::PROMPT_REPORTS;
-        let voted = if is_crowd { Event::VotedInCrowd } else { Event::Voted };
-        call.flatten()
-            .into_iter()
-            .chain(self.votes.count(pause, player, vote).then_some(voted))
-            .collect()
+        let Some(record) = context.state().stage() else { return Vec::new() };
+        if record.pause_id() != Some(pause) {
+            return Vec::new();
+        }
+
+        let mut events = Vec::new();
+        if vote == Vote::Hold && record.next_at.is_some() {
+            let without_deadline = StageRecord { next_at: None, ..record.clone() };
+            if let Some(call) = self.call(without_deadline, context) {
+                events.push(call);
+            }
+        }
+
+        let has_changed = self.votes.count(pause, player, vote);
+        if has_changed {
+            let is_crowd = context.presence().players().len() > limits::PROMPT_REPORTS;
+            events.push(if is_crowd { Event::VotedInCrowd } else { Event::Voted });
+        }
+        events
     }
 
-    /// As the host: a guest votes.
+    /// As the host: counts the vote of the guest on a link.
     pub(crate) fn receive_vote(
         &mut self,
         link: LinkId,
@@ -130,16 +145,17 @@ impl Rounds {
     /// As a guest: takes the votes from the host's report.
     pub(crate) fn receive_votes(&mut self, pause: Option<RoundId>, report: &[Present]) {
         self.votes.pause = pause;
-        self.votes.ready = report.iter().filter(|it| it.ready).map(|it| it.player).collect();
+        self.votes.ready =
+            report.iter().filter(|present| present.ready).map(|present| present.player).collect();
     }
 
-    /// Whether a player is ready to end the pause that there is now.
+    /// Whether a player has voted to end the current pause.
     pub(crate) fn is_ready(&self, player: PlayerId, state: &GameState) -> bool {
         let pause = state.stage().and_then(StageRecord::pause_id);
         pause.is_some() && self.votes.pause == pause && self.votes.ready.contains(&player)
     }
 
-    /// Whether somebody holds the pause that there is now.
+    /// Whether somebody has asked that the current pause should not end by itself.
     pub(crate) fn holds_pause(&self, state: &GameState) -> bool {
         let pause = state.stage().and_then(StageRecord::pause_id);
         pause.is_some() && self.votes.held == pause
@@ -149,51 +165,59 @@ impl Rounds {
     /// pause or changes its deadline when that is due.
     pub(super) fn poll_pause(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let record = context.state().stage()?;
-        let game = context.game_time();
+        let now = context.game_time();
         if is_timed(record) && record.next_at.is_none() {
+            // This pause began with a deadline, so somebody has voted to hold it.
             self.votes.held = record.pause_id();
         }
-        if let Some(at) = record.next_at.filter(|&at| at > game) {
-            let whole_secs = (at.as_micros() - game.as_micros() - 1) / 1_000_000;
-            out.wake_at(context.clock.local(at - Duration::from_secs(whole_secs)));
+        if let Some(deadline) = record.next_at.filter(|&deadline| deadline > now) {
+            // Subtracting a microsecond keeps the wake in the future when exactly a whole number of seconds is left.
+            let whole_secs = (deadline.as_micros() - now.as_micros() - 1) / 1_000_000;
+            out.wake_at(context.clock.local(deadline - Duration::from_secs(whole_secs)));
+        }
+
+        if !context.role.is_host() {
+            return None;
         }
         let may_call = may_call_by_itself(context, out);
-        let next_at = match context.role.is_host().then(|| self.next_step(record, context))?? {
+        let next_at = match self.next_step(record, context)? {
             // Another host may have gone on already.
             Step::End | Step::Postpone if !may_call => return None,
             Step::End => {
-                return self.call(
-                    stages::after_pause(context.state(), context.presence(), game)?,
-                    context,
-                );
+                let next_stage = stages::after_pause(context.state(), context.presence(), now)?;
+                return self.call(next_stage, context);
             }
-            Step::SetDeadline => Some(game + limits::HOST_PATIENCE),
+            Step::SetDeadline => Some(now + limits::HOST_PATIENCE),
             Step::ClearDeadline => None,
-            Step::Postpone => Some(game + limits::POSTPONED),
+            Step::Postpone => Some(now + limits::POSTPONED),
         };
         self.call(StageRecord { next_at, ..record.clone() }, context)
     }
 
-    /// As the host: the step that is due.
+    /// As the host: decides from the votes and the deadline what must happen to the pause now. `None` if nothing is
+    /// due.
     fn next_step(&self, record: &StageRecord, context: &Context) -> Option<Step> {
         let players = stages::present_players(context.state(), context.presence());
-        let mut missing = players.clone();
-        missing.retain(|&player| !self.is_ready(player, context.state()));
-        if missing.is_empty() && !players.is_empty() {
+        let mut not_ready = players.clone();
+        not_ready.retain(|&player| !self.is_ready(player, context.state()));
+        if not_ready.is_empty() && !players.is_empty() {
             return Some(Step::End);
         }
+
         let has_opponents = stages::has_opponents(context.state(), context.presence(), record);
-        let hurries_host = has_opponents && missing == [context.me()] && !self.votes.is_busy;
+        // A pause has a deadline for one of two reasons: everybody but the host is ready, or the settings ask for one.
+        let hurries_host = has_opponents && not_ready == [context.me()] && !self.votes.is_busy;
         let keeps_deadline = is_timed(record) && !self.holds_pause(context.state());
-        let game = context.game_time();
+        let now = context.game_time();
         match record.next_at {
             None => hurries_host.then_some(Step::SetDeadline),
-            Some(at) if at > game + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
+            // An earlier host has set a deadline that is impossibly far away.
+            Some(deadline) if deadline > now + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
             Some(_) if !hurries_host && !keeps_deadline => Some(Step::ClearDeadline),
-            Some(at) if has_opponents && at + limits::DEADLINE_MISSED_AFTER < game => {
+            Some(deadline) if has_opponents && deadline + limits::DEADLINE_MISSED_AFTER < now => {
                 Some(Step::Postpone)
             }
-            Some(at) => (at <= game).then_some(Step::End),
+            Some(deadline) => (deadline <= now).then_some(Step::End),
         }
     }
 }

@@ -22,14 +22,19 @@ pub(super) struct Rhythm {
 }
 
 impl Rhythm {
-    /// A key was pressed, at the time stamp of the key event.
+    /// Records a press with the time stamp `at`, and compares the pause before it with the same key's previous pause.
     pub(super) fn press(&mut self, key: Direction, at: Instant) {
-        let (before, pause_before) = self.last[usize::from(key == Direction::Right)];
-        let pause = at.as_micros().saturating_sub(before);
-        self.last[usize::from(key == Direction::Right)] = (at.as_micros(), pause);
+        let key_index = usize::from(key == Direction::Right);
+        let (previous_at, previous_pause) = self.last[key_index];
+        let pause = at.as_micros().saturating_sub(previous_at);
+        self.last[key_index] = (at.as_micros(), pause);
+
         self.pauses += 1;
-        // Some browsers round time stamps to many milliseconds. Then two pauses are often exactly equal.
-        self.equal += u32::from((1..TOLERANCE).contains(&pause.abs_diff(pause_before)));
+        // Exactly equal pauses don't count. They are common in browsers that round time stamps to many milliseconds.
+        let is_nearly_equal = (1..TOLERANCE).contains(&pause.abs_diff(previous_pause));
+        if is_nearly_equal {
+            self.equal += 1;
+        }
     }
 
     /// Whether more than three quarters of the pauses were as long as the one before. Even when a keyboard

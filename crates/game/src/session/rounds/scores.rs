@@ -21,6 +21,7 @@ pub(crate) struct Scores {
 }
 
 impl Scores {
+    /// The scores at the state's current stage.
     pub(crate) fn of(state: &GameState) -> Self {
         state.stage().map(|record| Self::at(state, record)).unwrap_or_default()
     }
@@ -31,26 +32,30 @@ impl Scores {
         for round in state.rounds().filter(|&round| record.has_result(round)) {
             let tallies = state.tallies(round);
             let kind = RoundKind::of(record.settings, round.round_no);
-            let largest = scores.largest_pot(round);
+            let largest_pot = scores.largest_pot(round);
             let outcome = if record.settings.party() {
                 let shares = party::sharing(record.settings);
-                party::score_with(shares, &mut scores.standings, &tallies, kind, largest)
+                party::score_with(shares, &mut scores.standings, &tallies, kind, largest_pot)
             } else {
                 rules::score(&mut scores.standings, &tallies)
             };
             scores.outcomes.push((round, outcome));
-            let weigh = |it: TeamScore| TeamScore { balanced: it.balanced * kind.weight(), ..it };
+
+            // The final of a Party match counts double for the teams too.
+            let weigh =
+                |score: TeamScore| TeamScore { balanced: score.balanced * kind.weight(), ..score };
             scores.teams.push(team_scores(state, record, round, &tallies).map(weigh));
         }
         scores
     }
 
-    /// The pot of the stage's round, if its global balanced count is this.
+    /// The pot of the stage's round, given the round's global balanced count, `min(ΣP, ΣN)`.
     pub(crate) fn pot(&self, record: &StageRecord, balanced: u64) -> u64 {
         let kind = RoundKind::of(record.settings, record.round.round_no);
         party::pot(kind, balanced, self.largest_pot(record.round))
     }
 
+    /// The largest pot of the rounds that precede `before`, or 0 if there are none.
     fn largest_pot(&self, before: RoundId) -> u64 {
         let earlier = self.outcomes.iter().filter(|&&(round, _)| round < before);
         earlier.map(|(_, outcome)| outcome.pot).max().unwrap_or(0)
@@ -92,10 +97,10 @@ pub(crate) fn team_scores(
     tallies: &LiteMap<PlayerId, Tally>,
 ) -> [TeamScore; 2] {
     let plays = |player: PlayerId| {
-        state.is_member(player)
-            && ((round == record.round && state.roster().contains(&player))
-                || tallies.contains_key(&player)
-                || state.is_sealed(round, player))
+        let is_in_roster = round == record.round && state.roster().contains(&player);
+        let takes_part =
+            is_in_roster || tallies.contains_key(&player) || state.is_sealed(round, player);
+        takes_part && state.is_member(player)
     };
     let players = record.teams.iter().filter(|&&(player, _)| plays(player));
     let tally = |player| tallies.get(player).copied().unwrap_or_default();

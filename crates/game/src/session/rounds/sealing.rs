@@ -49,7 +49,7 @@ struct Revealed {
 }
 
 impl Sealing {
-    /// Resets the state, unless it already belongs to this round.
+    /// Returns the sealing state of the round `span`. The state of any other round is discarded first.
     fn for_round(&mut self, span: Span) -> &mut Self {
         let round = Some(span.round);
         let ends_at = Some(span.ends_at);
@@ -59,23 +59,30 @@ impl Sealing {
         self
     }
 
-    /// A host that was stalled waits longer for hashes and seals. A guest does not, because the others wait for its count.
+    /// Makes a host whose page was stalled wait longer for hashes and seals. A guest does not wait longer, because the
+    /// others are waiting for its count.
     pub(super) fn extend_deadlines(&mut self, stalled_for: Duration, context: &Context) {
-        if let Some(span) = context.state().round_span().filter(|_| context.role.is_host()) {
-            self.for_round(span).stalled_for +=
-                stalled_for.min(context.game_time().saturating_since(span.ends_at));
+        if !context.role.is_host() {
+            return;
         }
+        let Some(span) = context.state().round_span() else { return };
+        // Only the part of the stall after the round's end has shortened the wait.
+        let since_end = context.game_time().saturating_since(span.ends_at);
+        self.for_round(span).stalled_for += stalled_for.min(since_end);
     }
 
-    /// When this page will have listened for `wait` after the end of a round.
+    /// The time `wait` after the end of a round, not counting the time for which this page was stalled.
     pub(super) fn deadline(&self, span: Span, wait: Duration) -> GameTime {
         span.ends_at + self.stalled_for + wait
     }
 
+    /// Whether a player has reported that its count is closed.
     fn has_heard(&self, player: PlayerId) -> bool {
         self.hashes.iter().any(|&(other, _)| other == player)
     }
 
+    /// Stores a player's first hash. A hash that arrives after this page has revealed its count is ignored, because its
+    /// sender may have seen that count.
     fn record(&mut self, player: PlayerId, hash: Option<SealHash>) {
         if self.revealed.is_none() && !self.has_heard(player) && self.hashes.len() < limits::MEMBERS
         {
@@ -87,27 +94,31 @@ impl Sealing {
 impl Rounds {
     /// How many presses of a round arrived after this page revealed its count, and match no hash sent before.
     pub(crate) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
-        let (Some(revealed), true) = (&self.sealing.revealed, self.sealing.round == Some(round))
-        else {
+        let Some(revealed) = &self.sealing.revealed else { return 0 };
+        if self.sealing.round != Some(round) {
             return 0;
-        };
+        }
+
         let sum = |(positive, negative): (u32, u32)| u64::from(positive) + u64::from(negative);
         let mut late = 0;
         for (replica, count) in state.counts(round) {
-            let is_checked = [Some(me), Some(replica.player)].contains(&revealed.host);
-            let is_bound = || {
+            // The host receives everybody's hash, but a guest receives only its host's.
+            let can_check = revealed.host == Some(me) || revealed.host == Some(replica.player);
+            let matches_hash = || {
                 let hash = state.seal_hash(round, replica);
                 hash.is_some() && self.sealing.hashes.contains(&(replica.player, hash))
             };
-            if is_checked && !is_bound() && state.is_counted(round, replica) {
+            if can_check && !matches_hash() && state.is_counted(round, replica) {
                 let known = revealed.counts.iter().find(|(other, _)| *other == replica);
-                late += sum(count).saturating_sub(known.map_or(0, |&(_, known)| sum(known)));
+                let presses_at_reveal = known.map_or(0, |&(_, known)| sum(known));
+                late += sum(count).saturating_sub(presses_at_reveal);
             }
         }
         late
     }
 
-    /// The round is over: closes this player's count, and reveals it when it is time.
+    /// Runs the commit-then-reveal exchange after a round's end. Closes this player's count and sends its hash. Reveals
+    /// the count once the host has all hashes, or [`limits::REVEAL_AFTER`] has passed.
     pub(super) fn poll_sealing(
         &mut self,
         span: Span,
@@ -118,19 +129,26 @@ impl Rounds {
         if let Some(event) = self.close_count(round, context) {
             return Some(event);
         }
-        if self.sealing.for_round(span).revealed.is_none() {
+
+        let sealing = self.sealing.for_round(span);
+        if sealing.revealed.is_none() {
             let hash = self.writer(round).and_then(Writer::seal_hash);
             self.sealing.record(context.me(), hash);
-            let host_link = hash.and(context.role.host_link());
-            if let Some(link) = host_link.filter(|&link| self.sealing.sent_on != Some(link)) {
-                self.sealing.sent_on = host_link;
+            // A guest sends its hash once on each link, so that a new host gets it too.
+            if hash.is_some()
+                && let Some(link) = context.role.host_link()
+                && self.sealing.sent_on != Some(link)
+            {
+                self.sealing.sent_on = Some(link);
                 context.peers.notify(link, &Notice::CountClosed { round, hash }, out);
             }
+
             let deadline = context.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
             if deadline > context.now && !self.has_all_hashes(context) {
                 out.wake_at(deadline);
                 return None;
             }
+
             self.record_reveal(round, context);
             if context.role.is_host() {
                 for link in context.peers.links() {
@@ -149,13 +167,14 @@ impl Rounds {
         hash: Option<SealHash>,
         context: &Context,
     ) {
-        let span = context.state().round_span().filter(|span| span.round == round);
-        if let (Some(span), Some(sender)) = (span, context.peers.get(link)) {
+        let Some(span) = context.state().round_span() else { return };
+        let Some(sender) = context.peers.get(link) else { return };
+        if span.round == round {
             self.sealing.for_round(span).record(sender.player(), hash);
         }
     }
 
-    /// Reveals this replica's hidden entries of one round other than `except`.
+    /// Reveals this replica's hidden entries of one round other than `except`. `None` if there is nothing to reveal.
     pub(crate) fn reveal(&mut self, except: Option<RoundId>, context: &Context) -> Option<Event> {
         // A state that has started over may lack the round, and its host may never play it.
         let is_held = |round| !context.state().commitments(round, context.identity.me).is_empty();
@@ -166,41 +185,51 @@ impl Rounds {
         Some(Event::Revealed(round))
     }
 
-    /// Makes this player's count final.
+    /// Makes this player's count final, if it is still open. Returns an event only if the presses were as regular as a
+    /// program's.
     pub(super) fn close_count(&mut self, round: RoundId, context: &Context) -> Option<Event> {
         let state = context.state();
         let me = context.me();
         let is_open = state.roster().contains(&me) && !state.is_sealed(round, me);
-        let own = self.writers.get_mut(round).filter(|own| is_open && !own.writer.is_closed())?;
+        let own = self.writers.get_mut(round)?;
+        if !is_open || own.writer.is_closed() {
+            return None;
+        }
         own.writer.close();
         own.rhythm.is_mechanical().then_some(Event::Mechanical(round))
     }
 
-    /// Whether the host has the hash or the seal of every connected player. A guest knows that from the host's hash.
+    /// Whether the host has the hash or the seal of every connected player.
     fn has_all_hashes(&self, context: &Context) -> bool {
         if !context.role.is_host() {
+            // The host sends its own hash last, as the signal to reveal.
             return connected_host(context).is_some_and(|host| self.sealing.has_heard(host));
         }
         stages::unsealed(context.state(), context.presence())
             .into_iter()
-            .all(|it| self.sealing.has_heard(it))
+            .all(|player| self.sealing.has_heard(player))
     }
 
-    /// Notes what is known before this page reveals anything of a round.
+    /// Remembers the counts and the host at this page's first reveal of a round. [`late_presses`](Self::late_presses)
+    /// compares later counts with these.
     fn record_reveal(&mut self, round: RoundId, context: &Context) {
         if self.sealing.round != Some(round) {
             self.sealing = Sealing { round: Some(round), ..Sealing::default() };
         }
-        let known = || Revealed {
-            counts: context.state().counts(round).collect(),
-            host: connected_host(context),
-        };
-        self.sealing.revealed.get_or_insert_with(known);
+        if self.sealing.revealed.is_none() {
+            self.sealing.revealed = Some(Revealed {
+                counts: context.state().counts(round).collect(),
+                host: connected_host(context),
+            });
+        }
     }
 }
 
-/// The player who hosts, if it is this one or is connected with it.
+/// The host, if this player is the host or has a link to it.
 fn connected_host(context: &Context) -> Option<PlayerId> {
-    let host = context.role.host_link().and_then(|link| context.peers.get(link));
-    host.map(Peer::player).or(context.role.is_host().then_some(context.me()))
+    if context.role.is_host() {
+        return Some(context.me());
+    }
+    let link = context.role.host_link()?;
+    context.peers.get(link).map(Peer::player)
 }

@@ -1,9 +1,9 @@
 //! The stages that may follow on the present one, as functions of the state and of who is connected. They
 //! return the record of a stage, which [`Rounds::call`](super::Rounds::call) stamps with the host's term.
 //!
-//! When partitioned groups meet, the match continues at the stage of the group that got further. But suppose that Ben was
-//! cut off alone and moved the match on by himself, and that Ana stays the host when the two meet. The match stays at
-//! Ana's stage if she has other guests, or if somebody has asked her to wait before she starts the next stage.
+//! When partitioned groups meet, the match continues at the stage of the group that got further. But suppose that Ben
+//! was cut off alone and moved the match on by himself, and that Ana stays the host when the two meet. The match stays
+//! at Ana's stage if she has other guests, or if somebody has asked her to wait before she starts the next stage.
 //! [`meeting`](super::meeting) says who plays a round that runs when the groups meet.
 
 use alloc::vec::Vec;
@@ -37,19 +37,24 @@ pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<Pla
     presence.players().iter().filter(plays).take(PLAYERS).copied().collect()
 }
 
-/// Whether the present players are enough to end a pause: two, and before a further round of a match with teams, one
-/// for each team.
+/// Whether enough players are present to play the next round. That takes two players. Between the rounds of a match
+/// with teams, they must also not all be in the same team.
 pub(crate) fn has_opponents(state: &GameState, presence: &Presence, record: &StageRecord) -> bool {
     let players = present_players(state, presence);
-    let goes_on = record.stage == Stage::Result && record.round.round_no < record.settings.rounds();
-    let has_all = |team| players.iter().all(|&player| record.teams.contains(&(player, team)));
-    players.len() > 1 && !(goes_on && Team::ALL.into_iter().any(has_all))
+    let is_between_rounds =
+        record.stage == Stage::Result && record.round.round_no < record.settings.rounds();
+    let has_all_players =
+        |team| players.iter().all(|&player| record.teams.contains(&(player, team)));
+    let lacks_other_team = is_between_rounds && Team::ALL.into_iter().any(has_all_players);
+    players.len() > 1 && !lacks_other_team
 }
 
 /// Whether this player may start the match.
 pub(crate) fn start_gate(state: &GameState, presence: &Presence, is_host: bool) -> StartGate {
+    if !is_host {
+        return StartGate::NotHost;
+    }
     match state.stage().map(|record| &record.stage) {
-        _ if !is_host => StartGate::NotHost,
         Some(Stage::Lobby) if present_players(state, presence).len() > 1 => StartGate::Ready,
         Some(Stage::Lobby) => StartGate::Alone,
         _ => StartGate::Running,
@@ -112,8 +117,8 @@ pub(super) fn with_latecomers(
     with_players(state, record, &present_players(state, presence), *starts_at)
 }
 
-/// The round of `record` with these players added, which starts at `not_before` or later. `None` in a pause, and if
-/// nobody is added, so a guest can't delay a round again and again.
+/// Adds `players` to the roster of the round `record`, and delays its start to `not_before` if that is later. Returns
+/// `None` in a pause, or if nobody was added.
 pub(super) fn with_players(
     state: &GameState,
     record: &StageRecord,
@@ -130,11 +135,14 @@ pub(super) fn with_players(
             roster.push(player);
         }
     }
-    (roster.len() > before.len()).then(|| {
-        let teams = teams(state, record, &roster);
-        let stage = Stage::Round { starts_at: not_before.max(*starts_at), roster };
-        StageRecord { teams, stage, ..record.clone() }
-    })
+    if roster.len() == before.len() {
+        // The start moves only for a new player, so that a guest can't delay a round again and again.
+        return None;
+    }
+
+    let teams = teams(state, record, &roster);
+    let stage = Stage::Round { starts_at: not_before.max(*starts_at), roster };
+    Some(StageRecord { teams, stage, ..record.clone() })
 }
 
 /// Whether a player is a member who has not finished a round yet.
@@ -154,44 +162,68 @@ pub(crate) fn teams(
         return Vec::new();
     }
     let scores = Scores::of(state);
-    let held = |player| record.teams.iter().find(|&&(it, _)| it == player).map(|&(_, team)| team);
     if record.stage == Stage::Lobby {
         return first_teams(state, &scores, &record.teams, roster);
     }
-    let wish = |&it: &PlayerId| (it, held(it).or(chosen_team(state, it)), scores.strength(it));
+
+    let current_team =
+        |player| record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
+    let wish = |&player: &PlayerId| {
+        let wanted = current_team(player).or(chosen_team(state, player));
+        (player, wanted, scores.strength(player))
+    };
     let mut players: Vec<_> = roster.iter().map(wish).collect();
     if all_want_one_team(&players) {
-        players.iter_mut().for_each(|(player, wanted, _)| *wanted = held(*player));
+        for (player, wanted, _) in &mut players {
+            *wanted = current_team(*player);
+        }
     }
+
     let mut teams = rules::deal(&players);
+    // Absent players keep their teams. They come last, so the limit drops them first.
     teams.extend(record.teams.iter().filter(|(player, _)| !roster.contains(player)));
     teams.truncate(PLAYERS);
     teams
 }
 
-/// The teams of the first round. In a lobby the state has only the [`proposed_teams`], not the last match's counts. The
-/// proposal stands unless players came, left or chose another team; then its order ranks their strengths.
+/// The teams of a match's first round. The [`proposed_teams`] stand unless a player came, left or chose another team.
+/// Otherwise the teams are dealt again, by the players' choices and strengths.
 fn first_teams(
     state: &GameState,
     scores: &Scores,
     proposed: &[(PlayerId, Team)],
     roster: &[PlayerId],
 ) -> Vec<(PlayerId, Team)> {
-    let stands = proposed.len() == roster.len()
-        && roster.iter().all(|&player| {
-            let chosen = chosen_team(state, player);
-            proposed.iter().any(|&(it, team)| it == player && chosen.is_none_or(|it| it == team))
-        });
+    let accepts_proposal = |&player: &PlayerId| {
+        let chosen = chosen_team(state, player);
+        proposed
+            .iter()
+            .any(|&(other, team)| other == player && chosen.is_none_or(|chosen| chosen == team))
+    };
+    let proposal_stands = proposed.len() == roster.len() && roster.iter().all(accepts_proposal);
+
     let wish = |&player: &PlayerId| {
-        let place = proposed.iter().position(|&(it, _)| it == player);
-        let wanted = if stands { place.map(|at| proposed[at].1) } else { None };
-        let weaker = place.map_or(0, |at| (proposed.len() - at) as u64);
-        let strength = if scores.standings.is_empty() { weaker } else { scores.strength(player) };
-        (player, wanted.or(chosen_team(state, player)), strength)
+        let place = proposed.iter().position(|&(other, _)| other == player);
+        let wanted = match place {
+            Some(place) if proposal_stands => {
+                let (_, team) = proposed[place];
+                Some(team)
+            }
+            _ => chosen_team(state, player),
+        };
+        let strength = if scores.standings.is_empty() {
+            // In a lobby the last match's counts are gone, but the proposal lists the strongest player first.
+            place.map_or(0, |place| (proposed.len() - place) as u64)
+        } else {
+            scores.strength(player)
+        };
+        (player, wanted, strength)
     };
     let mut players: Vec<_> = roster.iter().map(wish).collect();
     if all_want_one_team(&players) {
-        players.iter_mut().for_each(|(_, wanted, _)| *wanted = None);
+        for (_, wanted, _) in &mut players {
+            *wanted = None;
+        }
     }
     rules::deal(&players)
 }
@@ -202,9 +234,9 @@ fn all_want_one_team(players: &[(PlayerId, Option<Team>, u64)]) -> bool {
     players.len() > 1 && Team::ALL.into_iter().any(want_all)
 }
 
-/// Even teams for the players of a match that is over, from the strongest player to the weakest.
+/// Proposes evenly matched teams for the next match from the scores of this one. The strongest player is listed first.
 fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
-    let wish = |&it: &PlayerId| (it, chosen_team(state, it), scores.strength(it));
+    let wish = |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
     let mut teams = rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>());
     teams.sort_by_key(|&(player, _)| Reverse(scores.strength(player)));
     teams.truncate(PLAYERS);
@@ -215,11 +247,12 @@ fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
     state.profile(player)?.team
 }
 
+/// The podium of the match of `record`, in which the rounds up to number `last` count.
 fn podium(record: &StageRecord, last: u8) -> StageRecord {
     StageRecord { next_at: None, stage: Stage::Podium { last }, ..record.clone() }
 }
 
-/// The podium now, without the round that runs.
+/// The podium that ends the match now. A running round does not count. `None` if no match is under way.
 pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
     let record = state.stage()?;
     match record.stage {
@@ -229,10 +262,12 @@ pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
     }
 }
 
-/// The lobby of a new match with the same players.
+/// The lobby of a new match with the same players. `None` except at a result or on the podium.
 pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
-    let is_over = |record: &&StageRecord| record.stage.is_pause() && record.stage != Stage::Lobby;
-    let record = state.stage().filter(is_over)?;
+    let record = state.stage()?;
+    if !matches!(record.stage, Stage::Result | Stage::Podium { .. }) {
+        return None;
+    }
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
     let scores = Scores::of(state);
     Some(StageRecord {
@@ -252,7 +287,8 @@ pub(super) fn rematch(
     settings: Settings,
     now: GameTime,
 ) -> Option<StageRecord> {
-    next_round(state, presence, &StageRecord { settings, ..next_match(state)? }, now)
+    let lobby = StageRecord { settings, ..next_match(state)? };
+    next_round(state, presence, &lobby, now)
 }
 
 /// How many matches each player has won, in descending order. On the podium, includes the finished match.
@@ -275,17 +311,19 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
 /// Whether a player, or its team, alone leads the match. `scores` are those of the rounds before.
 pub(crate) fn leads_alone(record: &StageRecord, scores: &Scores, player: PlayerId) -> bool {
     let leaders = scores.leaders(record);
-    let is_tied = match record.settings.teams() {
-        true => rules::teams_won(scores.per_head()) == [true; 2],
-        false => leaders.len() > 1,
+    let is_tied = if record.settings.teams() {
+        rules::teams_won(scores.per_head()) == [true, true]
+    } else {
+        leaders.len() > 1
     };
     leaders.contains(&player) && !is_tied
 }
 
-/// The lobby with other settings.
+/// The lobby with these settings and no deadline. `None` outside the lobby, or if the settings are unchanged.
 pub(super) fn lobby_with(state: &GameState, settings: Settings) -> Option<StageRecord> {
-    let is_new =
-        |record: &&StageRecord| record.stage == Stage::Lobby && record.settings != settings;
-    let record = state.stage().filter(is_new)?;
+    let record = state.stage()?;
+    if record.stage != Stage::Lobby || record.settings == settings {
+        return None;
+    }
     Some(StageRecord { settings, next_at: None, ..record.clone() })
 }

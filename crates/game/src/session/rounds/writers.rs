@@ -45,15 +45,20 @@ impl Writers {
 
     /// Reveals the hidden entries of one writer whose round satisfies `may_reveal`. Returns that round.
     pub(super) fn reveal_one(&mut self, may_reveal: impl Fn(RoundId) -> bool) -> Option<RoundId> {
-        self.iter_mut().find_map(|writer| {
-            (may_reveal(writer.round()) && writer.reveal()).then(|| writer.round())
-        })
+        for writer in self.iter_mut().filter(|writer| may_reveal(writer.round())) {
+            let was_hidden = writer.reveal();
+            if was_hidden {
+                return Some(writer.round());
+            }
+        }
+        None
     }
 
     /// Forgets the writers whose entries the state has lacked for [`limits::OWN_ENTRIES`].
     pub(super) fn expire(&mut self, now: Instant, state: &GameState, me: Replica) {
         self.0.retain_mut(|OwnRound { writer, kept_until, .. }| {
-            if !state.commitments(writer.round(), me).is_empty() {
+            let is_in_state = !state.commitments(writer.round(), me).is_empty();
+            if is_in_state {
                 *kept_until = now + limits::OWN_ENTRIES;
             }
             *kept_until > now
