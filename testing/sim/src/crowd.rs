@@ -1,5 +1,5 @@
-//! Runs crowds of relayed players on lossy lines, and reports how often a living host was replaced, and how soon a
-//! dead one.
+//! Runs crowds of relayed players on lossy connections, and reports how often a living host was replaced, and how soon
+//! a dead one.
 
 use std::{ops::Range, time::Duration};
 
@@ -39,12 +39,12 @@ pub(crate) fn run(players: usize, seeds: Range<u64>, verbose: bool) -> Result<()
 
 fn print_times(what: &str, times: impl Iterator<Item = Option<Duration>>) {
     let times: Vec<_> = times.flatten().collect();
-    let [Some(median), Some(most)] = [50, 100].map(|it| harness::percentile_ms(&times, it)) else {
+    let [Some(median), Some(max)] = [50, 100].map(|it| harness::percentile_ms(&times, it)) else {
         return;
     };
     let deaths = times.len();
     let soon = times.iter().filter(|it| it.as_millis() <= 2_000).count();
     println!(
-        "{what}: median {median:.0} ms, at most {most:.0} ms, within 2 s after {soon} of {deaths} deaths"
+        "{what}: median {median:.0} ms, at most {max:.0} ms, within 2 s after {soon} of {deaths} deaths"
     );
 }

@@ -64,7 +64,7 @@ struct Options {
     /// Run short matches in which only the links are bad, and fail if a player claims the host's place unasked
     #[arg(long, conflicts_with_all = ["mutants", "counter", "suspicion"])]
     false_alarms: bool,
-    /// Run matches of so many relayed players on lines that lose a tenth of their packets, and fail if a living host
+    /// Run matches of this many relayed players who lose a tenth of their packets, and fail if a living host
     /// is replaced
     #[arg(long, value_name = "PLAYERS", value_parser = clap::value_parser!(u8).range(2..=128))]
     #[arg(conflicts_with_all = ["mutants", "counter", "suspicion", "false_alarms", "traces"])]

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 /// The table of simulated matches.
 pub(crate) fn of_matches(seeds: u64, elapsed: Duration, tally: &simulation::Tally) -> String {
     let packets = [("live message lost", tally.lost), ("live message duplicated", tally.doubled)];
-    let facts = [
+    let figures = [
         ("inputs handled by sessions", tally.steps),
         ("live messages sent through the relay", tally.relayed),
         ("pages opened", tally.pages),
@@ -14,7 +14,7 @@ pub(crate) fn of_matches(seeds: u64, elapsed: Duration, tally: &simulation::Tall
         ("hosts replaced although they could be reached", tally.replaced),
         ("presses counted", tally.presses),
         ("presses lost with a page before any other page received them", tally.destroyed),
-        ("counts left out because their players contradicted themselves", tally.contradicted),
+        ("counts excluded because their players contradicted themselves", tally.contradicted),
         ("messages of honest players refused without a consequence", tally.refused),
         ("guests that gave up their state for their host's", tally.started_over),
         ("most outputs of one input", tally.outputs as u64),
@@ -23,7 +23,7 @@ pub(crate) fn of_matches(seeds: u64, elapsed: Duration, tally: &simulation::Tall
         ("most links of one tab", tally.links as u64),
         ("longest time from the last fault to agreement, in ms", tally.agreement_ms),
     ];
-    text(seeds, elapsed, &tally.faults, &packets, &facts)
+    text(seeds, elapsed, &tally.faults, &packets, &figures)
 }
 
 /// The table of worlds of counters.
@@ -33,14 +33,14 @@ pub(crate) fn of_counters(
     tally: &counter_simulation::Tally,
 ) -> String {
     let packets = [("message lost", tally.lost), ("message duplicated", tally.doubled)];
-    let facts = [
+    let figures = [
         ("events", tally.steps),
         ("durable commits", tally.commits),
         ("increments acknowledged", tally.increments),
         ("hand-offs completed", tally.hand_offs),
         ("longest time from the last count or fault to equal nodes, in ms", tally.agreement_ms),
     ];
-    text(seeds, elapsed, &tally.faults, &packets, &facts)
+    text(seeds, elapsed, &tally.faults, &packets, &figures)
 }
 
 /// The faults come first.
@@ -49,7 +49,7 @@ fn text(
     elapsed: Duration,
     faults: &BTreeMap<&'static str, u64>,
     packets: &[(&str, u64)],
-    facts: &[(&str, u64)],
+    figures: &[(&str, u64)],
 ) -> String {
     let seconds = elapsed.as_secs_f64();
     #[expect(clippy::cast_precision_loss, reason = "the rate is printed without decimals")]
@@ -60,6 +60,6 @@ fn text(
     lines.push(String::from("faults:"));
     lines.extend(faults.map(line));
     lines.push(String::from("what happened:"));
-    lines.extend(facts.iter().copied().map(line));
+    lines.extend(figures.iter().copied().map(line));
     lines.join("\n")
 }

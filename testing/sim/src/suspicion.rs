@@ -19,7 +19,7 @@ pub(crate) fn run(seeds: &Range<u64>) -> Result<()> {
     const QUICK: Duration = Duration::from_millis(100);
 
     anstream::println!(
-        "| suspected after | died | replaced after, p50 | p99 | most | p99 of quick links | false alarms | lost in a stall |"
+        "| suspected after | died | replaced after, p50 | p99 | max | p99 of quick links | false alarms | lost in a stall |"
     );
     anstream::println!("| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
     for ms in VALUES_MS {
@@ -35,10 +35,10 @@ pub(crate) fn run(seeds: &Range<u64>) -> Result<()> {
             let times: Vec<_> = deaths.map(|death| death.replaced_after).collect();
             harness::percentile_ms(&times, percent).map_or("–".into(), |ms| format!("{ms:.0} ms"))
         };
-        let [median, p99, most] = [50, 99, 100].map(|percent| after(percent, Duration::MAX));
+        let [median, p99, max] = [50, 99, 100].map(|percent| after(percent, Duration::MAX));
         let value = if ms == NEVER_MS { "never".into() } else { format!("{ms} ms") };
         anstream::println!(
-            "| {value} | {} | {median} | {p99} | {most} | {} | {} | {} |",
+            "| {value} | {} | {median} | {p99} | {max} | {} | {} | {} |",
             losses.deaths.len(),
             after(99, QUICK),
             losses.false_alarms,

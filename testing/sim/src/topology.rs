@@ -6,7 +6,7 @@ use simulation::topology::{Conditions, run};
 /// The number of relays in the tree. The host then has nine links, and each relay eleven.
 const RELAYS: usize = 9;
 
-/// How many seeds each row has. A seed decides the players' lines, so also the host's.
+/// How many seeds each row has. A seed decides the players' access links, so also the host's.
 const SEEDS: u64 = 10;
 
 const NETWORKS: [(&str, Conditions); 5] = [
@@ -40,12 +40,12 @@ pub(crate) fn print_comparison() {
 /// The two cells of a row for one shape: its delays, and the most that one page sends.
 fn cells(relays: usize, conditions: Conditions) -> String {
     let mut delays = Vec::new();
-    let mut most_bytes = 0;
+    let mut max_bytes = 0;
     for seed in 0..SEEDS {
         let delivery = run(relays, conditions, seed);
         delays.extend(delivery.delays);
-        most_bytes = most_bytes.max(delivery.most_bytes);
+        max_bytes = max_bytes.max(delivery.most_bytes);
     }
     let [median, p99] = [50, 99].map(|it| harness::percentile_ms(&delays, it).unwrap_or(f64::NAN));
-    format!("{median:.0}, {p99:.0} ms | {} kB/s", most_bytes / 1_000)
+    format!("{median:.0}, {p99:.0} ms | {} kB/s", max_bytes / 1_000)
 }

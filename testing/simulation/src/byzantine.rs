@@ -5,8 +5,8 @@
 //! include plausible but false presses, seals and names of other players.
 //!
 //! Honest sessions can detect these lies, so every promise to honest players must still hold. Lies that nobody can
-//! detect are left out (ADR 0017), such as a removal or a stage from a parted group that never existed. For that reason
-//! a push is never damaged at random, since the result might be believed; it is replaced with a detectable lie.
+//! detect are omitted (ADR 0017), such as a removal or a stage from a partitioned group that never existed. So a push
+//! is never damaged at random, since the result might be believed; it is replaced with a detectable lie.
 //!
 //! Two undetectable lies are told anyway. A member claims the next term, which any host but the incumbent accepts (ADR
 //! 0003). And a new host tells a false time; the guests' clocks must agree again once that host is gone.
@@ -427,8 +427,8 @@ impl ByzantinePlayers {
         ("byzantine: claim of the next term", Message::Claim(claim(page, term)))
     }
 
-    /// Draws one of the player's incarnations, and proves as many presses of each key as a round of a minute has
-    /// room for. If the incarnation has no other commitment in this round, only the number is wrong.
+    /// Draws one of the player's incarnations, and proves as many presses of each key as a round of a minute
+    /// allows. If the incarnation has no other commitment in this round, only the number is wrong.
     fn too_many_presses(&mut self, page: &Tab, round: RoundId, each: u32) -> RoundDelta {
         let incarnation = self.rng.below(page.lives().into());
         let incarnation = u16::try_from(incarnation).unwrap_or_default();
@@ -445,12 +445,12 @@ impl ByzantinePlayers {
     }
 
     /// Draws live counts of anybody, with false proofs or none.
-    fn live_counts(&mut self, stage: Option<&StageRecord>, most: u32) -> Message {
+    fn live_counts(&mut self, stage: Option<&StageRecord>, count: u32) -> Message {
         let stage = stage.map(StageRecord::tag).unwrap_or_default();
         let counts = (0..5).map(|place| LiveCount {
             replica: PlacedReplica::at(place, 0),
-            positive: most,
-            negative: most / 2,
+            positive: count,
+            negative: count / 2,
         });
         let proved = counts.clone().map(|count| (count, [Element::from([3; 8]); 2]));
         if self.rng.percent(50) {
@@ -477,8 +477,8 @@ impl ByzantinePlayers {
         Gesture::React(Reaction::try_from(index).expect("below the bound"))
     }
 
-    fn random_bytes(&mut self, most: u64) -> Vec<u8> {
-        let len = self.rng.below(most);
+    fn random_bytes(&mut self, len_limit: u64) -> Vec<u8> {
+        let len = self.rng.below(len_limit);
         (0..len).map(|_| u8::try_from(self.rng.below(256)).unwrap_or(0)).collect()
     }
 

@@ -177,7 +177,7 @@ impl Checkers {
     pub(crate) fn tally(&self) -> Tally {
         Tally {
             terms: self.steps.terms(),
-            links: self.steps.most_links(),
+            links: self.steps.max_links(),
             refused: self.refusals.count(),
             agreement_ms: self.agreement.agreement_ms(),
             destroyed: self.agreement.destroyed(),

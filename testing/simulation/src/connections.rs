@@ -367,7 +367,7 @@ impl Connections {
         }
     }
 
-    /// Paths were cut: open connections on them fail, unless the paths are mended in time.
+    /// Paths were cut: open connections on them fail, unless the paths are healed in time.
     pub(crate) fn watch_consent(&self, env: &mut Environment) {
         for end in self.ends.ids() {
             let End { tab, remote: Some(remote), state: State::Open, .. } = self.ends[end] else {

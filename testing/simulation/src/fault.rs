@@ -60,10 +60,10 @@ pub(crate) enum FaultKind {
     Cache { span: Duration },
     /// The machine sleeps. The clocks of some machines stand still meanwhile.
     Sleep { span: Duration, stands_still: bool },
-    /// The page's main thread is busy.
+    /// The page's main thread is blocked: presses, messages and timers all wait.
+    Block { span: Duration },
+    /// The page is stalled by overload: it handles presses, while messages and timers wait.
     Stall { span: Duration },
-    /// The page is overloaded: it takes presses, while messages and timers wait.
-    Deafness { span: Duration },
     /// The page is hidden and frozen, while its connections stay open.
     Freeze { span: Duration },
     /// The machine has no network.
@@ -82,9 +82,9 @@ pub(crate) enum FaultKind {
     Move { is_noticed: bool },
     /// The signalling server stops and loses its state.
     ServerDown { span: Duration },
-    /// The upload line of a machine is full: packets wait there for `delay`.
+    /// The uplink of a machine is full: packets wait there for `delay`.
     Congestion { span: Duration, delay: Duration },
-    /// Many packets are lost, on all lines.
+    /// Many packets are lost, on all paths.
     Loss { span: Duration, percent: u64 },
     /// The host removes the player.
     Remove,
@@ -102,12 +102,12 @@ pub(crate) enum Repair {
     Thaw { tab: TabId, life: u16, resumed: bool },
     /// A machine wakes, and its network works again.
     Wake { tab: TabId, life: u16, stood_still: Duration, cuts: Vec<Path> },
-    /// Paths are mended. The session in `notified` gets `Input::Resumed`, as browsers report that
+    /// Paths are healed. The session in `notified` gets `Input::Resumed`, as browsers report that
     /// the network is back.
-    Mend { cuts: Vec<Path>, notified: Option<TabId> },
+    Heal { cuts: Vec<Path>, notified: Option<TabId> },
     /// The signalling server runs again.
     Server,
-    /// A congested line is free again.
+    /// A congested uplink is free again.
     Drain(TabId),
     /// Losses are as before.
     Loss,
@@ -123,8 +123,9 @@ impl FaultKind {
             Self::Close { back_after: Some(_) } => "page reloaded",
             Self::Cache { .. } => "page cached and shown again",
             Self::Sleep { .. } => "machine slept",
-            Self::Stall { .. } => "page stalled",
-            Self::Deafness { .. } => "page deaf",
+            // Programs look these names up in the public `Tally::faults`, so these two differ from the variants' names.
+            Self::Block { .. } => "page stalled",
+            Self::Stall { .. } => "page deaf",
             Self::Freeze { .. } => "page frozen",
             Self::Offline { .. } => "network lost",
             Self::OneWay { .. } => "one-way link",

@@ -15,9 +15,9 @@ use crate::simulation::play;
 use crate::tab::Tab;
 use crate::time::Moment;
 
-/// The longest time after a page stood still in which others may replace it for that: their messages about its
+/// The longest time after a page was blocked in which others may replace it for that: their messages about its
 /// silence are still under way.
-const STALL_NOTICED: Duration = Duration::from_secs(1);
+const BLOCK_NOTICED: Duration = Duration::from_secs(1);
 
 /// The losses of hosts in rounds, of one run or of several.
 #[derive(Clone, Debug, Default)]
@@ -28,7 +28,7 @@ pub struct HostLosses {
     /// last second. All machines that are left can reach each other, so only delays and losses of packets can
     /// be the cause.
     pub false_alarms: u32,
-    /// How often another player became the host in a round while the host's page stood still, or within a second
+    /// How often another player became the host in a round while the host's page was blocked, or within a second
     /// after that.
     pub stalls: u32,
 }
@@ -109,13 +109,20 @@ pub fn run_with_lossy_crowd(
     (report, succession, lines)
 }
 
+/// Runs a seed in which one page is stalled for up to 8 s of a round: it handles presses, but no messages or timers.
+/// Nothing else goes wrong. The observer is called as in [`run_observed`](crate::run_observed).
+#[must_use]
+pub fn run_with_stalled_page(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
+    play(seed, false, Some(observer), |rng| Plan::with_one_stalled_page(rng, seed)).0
+}
+
 #[derive(Default)]
 struct Watch {
     host: Option<TabId>,
     /// The host before this one.
     former: Option<TabId>,
-    /// When the host's page last stood still.
-    stalled_at: Moment,
+    /// When the host's page was last blocked.
+    blocked_at: Moment,
     /// When the host died, until all others have one again.
     died_at: Option<Moment>,
     losses: HostLosses,
@@ -137,7 +144,7 @@ impl Watch {
             }
         } else if host == self.host {
             if host.is_some_and(|host| scene.tabs[host].running().is_none()) {
-                self.stalled_at = now;
+                self.blocked_at = now;
             }
         } else if self.died_at.is_none() {
             let former = core::mem::replace(&mut self.host, host);
@@ -155,7 +162,7 @@ impl Watch {
     fn record_loss(&mut self, now: Moment, former: &Tab) {
         if former.session().is_none() {
             self.died_at = Some(now);
-        } else if now.since(self.stalled_at) < STALL_NOTICED {
+        } else if now.since(self.blocked_at) < BLOCK_NOTICED {
             self.losses.stalls += 1;
         } else {
             self.losses.false_alarms += 1;
@@ -184,6 +191,6 @@ fn have_a_host(scene: &Scene) -> bool {
 fn round_trip(scene: &Scene, host: TabId) -> Duration {
     let network = &scene.env.network;
     let others = scene.tabs.iter().filter(|tab| tab.session().is_some()).map(Tab::id);
-    let round_trips = others.map(|tab| network.least(tab, host) + network.least(host, tab));
+    let round_trips = others.map(|tab| network.min_delay(tab, host) + network.min_delay(host, tab));
     round_trips.max().unwrap_or_default()
 }

@@ -2,7 +2,7 @@
 //! a simulated network in virtual time. It injects faults, and checks after every step that the game keeps its
 //! promises.
 //!
-//! A seed decides everything: the players, their lines and clocks, how fast their users press keys,
+//! A seed decides everything: the players, their connections and clocks, how fast their users press keys,
 //! and which faults strike when. Every run of a seed is the same, to the last byte, on every
 //! machine:
 //!
@@ -30,6 +30,7 @@
 
 mod byzantine;
 mod checkers;
+mod compat;
 mod connections;
 mod counts;
 mod describe;
@@ -69,9 +70,13 @@ mod users;
 mod violation;
 mod world;
 
+pub use compat::run_with_deaf_page;
 #[cfg(feature = "mutants")]
 pub use game::mutants;
-pub use host_losses::{Death, HostLosses, Succession, run_with_lossy_crowd, run_with_silent_host};
+pub use host_losses::{
+    Death, HostLosses, Succession, run_with_lossy_crowd, run_with_silent_host,
+    run_with_stalled_page,
+};
 pub use ids::TabId;
 pub use observation::{Change, Observation, TabView};
 pub use report::{Report, Tally};
@@ -112,13 +117,6 @@ pub fn replay(seed: u64) -> (Report, Vec<String>) {
 #[must_use]
 pub fn run_with_only_bad_links(seed: u64, verbose: bool) -> (Report, Vec<String>) {
     play(seed, verbose, None, Plan::with_only_bad_links)
-}
-
-/// Runs a seed in which one page takes presses, but no messages or timers, for up to 8 s of a round. Nothing else goes
-/// wrong. The observer is called as in [`run_observed`].
-#[must_use]
-pub fn run_with_deaf_page(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
-    play(seed, false, Some(observer), |rng| Plan::with_one_deaf_page(rng, seed)).0
 }
 
 /// As [`run`], and calls an observer whenever a tab has changed: a page was opened, its session

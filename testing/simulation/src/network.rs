@@ -1,5 +1,5 @@
 //! The network between all machines: who can reach whom, how fast and how reliably. Every machine
-//! has an access line with a delay in each direction. The signalling server is one more machine.
+//! has an access link with a delay in each direction. The signalling server is one more machine.
 
 use core::time::Duration;
 
@@ -10,9 +10,9 @@ use practice::random::Rng;
 /// One direction between two machines: from, to.
 pub(crate) type Path = (MachineId, MachineId);
 
-/// A machine's line to the internet.
+/// A machine's connection to the internet.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Line {
+pub(crate) struct AccessLink {
     /// From the machine, in microseconds.
     pub(crate) up_us: u64,
     /// To the machine, in microseconds.
@@ -22,7 +22,7 @@ pub(crate) struct Line {
 /// The quality of all paths that no fault has cut.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Quality {
-    /// The longest delay of a packet beyond that of the lines, in microseconds.
+    /// The longest delay of a packet beyond that of the access links, in microseconds.
     pub(crate) jitter_us: u64,
     /// Lost packets in a million.
     pub(crate) loss_ppm: u64,
@@ -36,29 +36,36 @@ const RETRANSMIT: Duration = Duration::from_millis(200);
 /// The network between all machines.
 #[derive(Debug)]
 pub(crate) struct Network {
-    lines: Vec<Line>,
+    access_links: Vec<AccessLink>,
     quality: Quality,
-    /// For each machine, how long its packets wait at its own congested line, in microseconds.
+    /// For each machine, how long its packets wait at its own congested access link, in microseconds.
     queueing_us: Vec<u64>,
     /// For each path, how many faults cut it.
     cuts: Vec<u16>,
-    /// For each path, how many times it was mended.
+    /// For each path, how many times it was healed.
     epochs: Vec<u32>,
     rng: Rng,
 }
 
 impl Network {
-    pub(crate) fn new(lines: Vec<Line>, quality: Quality, rng: Rng) -> Self {
-        let pairs = lines.len() * lines.len();
-        let queueing_us = vec![0; lines.len()];
-        Self { lines, quality, queueing_us, cuts: vec![0; pairs], epochs: vec![0; pairs], rng }
+    pub(crate) fn new(access_links: Vec<AccessLink>, quality: Quality, rng: Rng) -> Self {
+        let pairs = access_links.len() * access_links.len();
+        let queueing_us = vec![0; access_links.len()];
+        Self {
+            access_links,
+            quality,
+            queueing_us,
+            cuts: vec![0; pairs],
+            epochs: vec![0; pairs],
+            rng,
+        }
     }
 
     pub(crate) fn set_quality(&mut self, quality: Quality) {
         self.quality = quality;
     }
 
-    /// Makes the packets of a machine wait at its own line.
+    /// Makes the packets of a machine wait at its own access link.
     pub(crate) fn set_queueing(&mut self, machine: impl Into<MachineId>, micros: u64) {
         self.queueing_us[machine.into().index()] = micros;
     }
@@ -74,23 +81,27 @@ impl Network {
 
     /// The machine of the signalling server.
     pub(crate) const fn server(&self) -> MachineId {
-        MachineId::new(self.lines.len() - 1)
+        MachineId::new(self.access_links.len() - 1)
     }
 
     /// All machines, the server's last.
     pub(crate) fn machines(&self) -> impl Iterator<Item = MachineId> + use<> {
-        (0..self.lines.len()).map(MachineId::new)
+        (0..self.access_links.len()).map(MachineId::new)
     }
 
     fn position(&self, (from, to): Path) -> usize {
-        from.index() * self.lines.len() + to.index()
+        from.index() * self.access_links.len() + to.index()
     }
 
     /// The shortest delay of a packet.
-    pub(crate) fn least(&self, from: impl Into<MachineId>, to: impl Into<MachineId>) -> Duration {
+    pub(crate) fn min_delay(
+        &self,
+        from: impl Into<MachineId>,
+        to: impl Into<MachineId>,
+    ) -> Duration {
         let from = from.into().index();
         let to = to.into().index();
-        Duration::from_micros(self.lines[from].up_us + self.lines[to].down_us)
+        Duration::from_micros(self.access_links[from].up_us + self.access_links[to].down_us)
     }
 
     /// Draws the delay of a packet.
@@ -105,7 +116,7 @@ impl Network {
         // The product of two uniform numbers: most packets have little jitter, some have much.
         let jitter =
             jitter * self.rng.below(self.quality.jitter_us + 1) / self.quality.jitter_us.max(1);
-        self.least(from, to) + Duration::from_micros(jitter + self.queueing_us[from.index()])
+        self.min_delay(from, to) + Duration::from_micros(jitter + self.queueing_us[from.index()])
     }
 
     /// Draws whether a packet is lost on a path that is not cut.
@@ -148,7 +159,7 @@ impl Network {
         self.reaches(one, other) && self.reaches(other, one)
     }
 
-    /// A number that changes whenever either direction is mended.
+    /// A number that changes whenever either direction is healed.
     pub(crate) fn epoch(&self, one: impl Into<MachineId>, other: impl Into<MachineId>) -> u32 {
         let one = one.into();
         let other = other.into();
@@ -162,7 +173,7 @@ impl Network {
     }
 
     /// Undoes one cut. Packets arrive again once all cuts of the path are undone.
-    pub(crate) fn mend(&mut self, path: Path) {
+    pub(crate) fn heal(&mut self, path: Path) {
         let position = self.position(path);
         self.cuts[position] -= 1;
         if self.cuts[position] == 0 {
@@ -170,7 +181,7 @@ impl Network {
         }
     }
 
-    /// The longest delay of a packet beyond that of the lines.
+    /// The longest delay of a packet beyond that of the access links.
     pub(crate) const fn jitter(&self) -> Duration {
         Duration::from_micros(self.quality.jitter_us)
     }
@@ -183,7 +194,7 @@ impl Network {
     ) -> Duration {
         let one = one.into();
         let other = other.into();
-        self.least(one, other).abs_diff(self.least(other, one)) + self.jitter()
+        self.min_delay(one, other).abs_diff(self.min_delay(other, one)) + self.jitter()
     }
 
     /// Both directions between a machine and every other.
@@ -226,13 +237,13 @@ mod tests {
 
     /// A network of this many tabs and a server.
     fn network(tabs: usize) -> Network {
-        let lines = vec![Line { up_us: 1_000, down_us: 2_000 }; tabs + 1];
+        let access_links = vec![AccessLink { up_us: 1_000, down_us: 2_000 }; tabs + 1];
         let quality = Quality { jitter_us: 0, loss_ppm: 0, double_ppm: 0 };
-        Network::new(lines, quality, Rng::new(1))
+        Network::new(access_links, quality, Rng::new(1))
     }
 
     #[test]
-    fn a_path_that_two_faults_cut_works_after_both_are_mended() {
+    fn a_path_that_two_faults_cut_works_after_both_are_healed() {
         let mut network = network(2);
         let one = MachineId::new(0);
         let other = MachineId::new(1);
@@ -240,9 +251,9 @@ mod tests {
         network.cut((one, other));
         network.cut((one, other));
         assert!(network.reaches(other, one) && !network.connects(other, one));
-        network.mend((one, other));
+        network.heal((one, other));
         assert!(!network.connects(one, other));
-        network.mend((one, other));
+        network.heal((one, other));
         assert!(network.connects(one, other));
         assert_ne!(network.epoch(one, other), epoch);
     }

@@ -50,7 +50,7 @@ impl<T> Pipe<T> {
         self.missed += 1;
     }
 
-    /// How many arrivals the caller plans again, now that the path is mended.
+    /// How many arrivals the caller plans again, now that the path is healed.
     pub(crate) fn take_missed(&mut self) -> usize {
         core::mem::take(&mut self.missed)
     }

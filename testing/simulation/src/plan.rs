@@ -7,7 +7,7 @@ use protocol::settings::{Settings, Twist};
 
 use crate::fault::{Fault, FaultKind, Victim, When};
 use crate::ids::TabId;
-use crate::network::{Line, Quality};
+use crate::network::{AccessLink, Quality};
 use crate::paths::Reach;
 use crate::phase::Phase;
 use crate::time::{Clock, Moment};
@@ -32,7 +32,7 @@ pub(crate) struct Plan {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Player {
     pub(crate) opens_at: Moment,
-    pub(crate) line: Line,
+    pub(crate) access_link: AccessLink,
     pub(crate) reach: Reach,
     pub(crate) clock: Clock,
     /// The mean time between two presses.
@@ -69,19 +69,19 @@ impl Plan {
     /// The plan of a seed with every kind of path and fault.
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
         let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
-        plan.with_late_stalls(seed).with_deaf_pages(seed)
+        plan.with_late_outages(seed).with_stalled_pages(seed)
     }
 
-    /// One round in which everybody presses twelve times a second, and one page is deaf for up to 8 s. Nothing else
+    /// One round in which everybody presses twelve times a second, and one page is stalled for up to 8 s. Nothing else
     /// goes wrong.
-    pub(crate) fn with_one_deaf_page(rng: &mut Rng, seed: u64) -> Self {
+    pub(crate) fn with_one_stalled_page(rng: &mut Rng, seed: u64) -> Self {
         let mut plan = Self::with_only_bad_links(rng).with_paths(seed).without_faults();
         for player in &mut plan.players {
             player.pace = Duration::from_millis(83);
             player.spectates = false;
         }
         let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
-        let kind = FaultKind::Deafness { span: rng.millis(1_000, 8_000) };
+        let kind = FaultKind::Stall { span: rng.millis(1_000, 8_000) };
         let faults = vec![Fault { when, victim: victim(rng, plan.players.len()), kind }];
         Self { settings: plan.settings.with_round_secs(15), is_played_out: true, faults, ..plan }
     }
@@ -109,15 +109,15 @@ impl Plan {
     }
 
     /// The same players and links, but two longer rounds. In the first one the host's page and that of any
-    /// player stand still for a moment. In the second one the host's machine dies.
+    /// player are blocked for a moment. In the second one the host's machine dies.
     pub(crate) fn with_silent_host(rng: &mut Rng) -> Self {
         let mut plan = Self::with_only_bad_links(rng);
         plan.settings = Settings::default().with_rounds(2).with_round_secs(10);
         let any = Victim::Tab(TabId::new(rng.index(plan.players.len())));
-        let mut stall = || FaultKind::Stall { span: rng.millis(50, 900) };
+        let mut block = || FaultKind::Block { span: rng.millis(50, 900) };
         let faults = [
-            (1, Victim::Host, stall()),
-            (1, any, stall()),
+            (1, Victim::Host, block()),
+            (1, any, block()),
             (2, Victim::Host, FaultKind::Crash { power: true, back_after: None }),
         ];
         let fault = |(round, victim, kind)| {
@@ -128,7 +128,7 @@ impl Plan {
         plan
     }
 
-    /// So many honest players, all on the relay, on lines that lose a tenth of their packets. They play two rounds.
+    /// Two rounds of honest players, all on the relay, on connections that lose a tenth of their packets.
     /// Early in the second one the host's page crashes, with `power` together with its machine.
     pub(crate) fn with_lossy_crowd(rng: &mut Rng, count: usize, power: bool) -> Self {
         let reach_us = rng.pick(&[2_000, 20_000, 60_000]);
@@ -179,9 +179,9 @@ impl Plan {
         self
     }
 
-    /// The same plan. In a fifth of the runs one or two pages also stall for seconds just before the end of the first
+    /// The same plan. In a fifth of the runs one or two pages also freeze for seconds just before the end of the first
     /// round, or lose their network. These draws have a stream of their own too.
-    pub(crate) fn with_late_stalls(mut self, seed: u64) -> Self {
+    pub(crate) fn with_late_outages(mut self, seed: u64) -> Self {
         let rng = &mut Rng::new(seed.rotate_left(32) ^ 1 << 63);
         for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
             let when =
@@ -194,15 +194,15 @@ impl Plan {
         self
     }
 
-    /// The same plan. In a fifth of the runs one or two pages are also deaf for up to 8 s, from the first round on.
+    /// The same plan. In a fifth of the runs one or two pages are also stalled for up to 8 s, from the first round on.
     /// These draws have a stream of their own too.
-    pub(crate) fn with_deaf_pages(mut self, seed: u64) -> Self {
+    pub(crate) fn with_stalled_pages(mut self, seed: u64) -> Self {
         let rng = &mut Rng::new(seed.rotate_left(16) ^ 1 << 62);
         for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
             let when =
                 When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 5_000) };
             let victim = victim(rng, self.players.len());
-            let kind = FaultKind::Deafness { span: rng.millis(300, 8_000) };
+            let kind = FaultKind::Stall { span: rng.millis(300, 8_000) };
             self.faults.push(Fault { when, victim, kind });
         }
         self
@@ -276,7 +276,8 @@ fn player(rng: &mut Rng, index: usize, reach_us: u64, with_byzantine: bool) -> P
         (_, 0) => rng.millis(3_000, 20_000),
         _ => rng.millis(50, 2_500),
     };
-    let line = Line { up_us: rng.between(200, reach_us), down_us: rng.between(200, reach_us) };
+    let access_link =
+        AccessLink { up_us: rng.between(200, reach_us), down_us: rng.between(200, reach_us) };
     let clock = Clock {
         // The machine was switched on up to twelve hours ago.
         zero_us: rng.below(12 * 3_600 * 1_000_000),
@@ -285,7 +286,7 @@ fn player(rng: &mut Rng, index: usize, reach_us: u64, with_byzantine: bool) -> P
     };
     Player {
         opens_at: Moment::default() + opens_at,
-        line,
+        access_link,
         reach: Reach::Open,
         clock,
         pace: if rng.percent(10) { rng.millis(40, 80) } else { rng.millis(120, 500) },
@@ -373,7 +374,7 @@ fn kind(rng: &mut Rng) -> FaultKind {
         12 | 13 => {
             FaultKind::Sleep { span: rng.millis(1_000, 30_000), stands_still: rng.percent(50) }
         }
-        14 | 15 => FaultKind::Stall { span: rng.millis(50, 900) },
+        14 | 15 => FaultKind::Block { span: rng.millis(50, 900) },
         16 => FaultKind::Freeze { span: rng.millis(1_000, 20_000) },
         17..20 => FaultKind::Offline { span: rng.millis(300, 30_000) },
         20 | 21 => FaultKind::OneWay { to: rng.index(64), span: rng.millis(500, 20_000) },

@@ -42,7 +42,7 @@ pub struct Tally {
     pub presses: u64,
     /// Presses that counted, but were lost with a page before any other page received them.
     pub destroyed: u64,
-    /// Counts that are left out because they contradict what their players had said before.
+    /// Counts that are excluded because they contradict what their players had said before.
     pub contradicted: u64,
     /// Messages of honest players that honest players refused without a consequence: messages that
     /// were on their way while the host changed.

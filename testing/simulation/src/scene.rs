@@ -10,7 +10,7 @@ use protocol::invitation::Invitation;
 use crate::connections::Connections;
 use crate::environment::Environment;
 use crate::ids::TabId;
-use crate::network::{Line, Network, Path};
+use crate::network::{AccessLink, Network, Path};
 use crate::paths::Reach;
 use crate::plan::Plan;
 use crate::program::Program;
@@ -19,8 +19,8 @@ use crate::tab::Tab;
 use crate::tabs::Tabs;
 use crate::violation::Failure;
 
-/// The server's line.
-const SERVER_LINE: Line = Line { up_us: 1_000, down_us: 1_000 };
+/// The server's connection to the internet.
+const SERVER_ACCESS_LINK: AccessLink = AccessLink { up_us: 1_000, down_us: 1_000 };
 
 /// The observable parts of the simulated world.
 #[derive(Debug)]
@@ -39,9 +39,10 @@ pub(crate) struct Scene<P: Program = Session> {
 impl<P: Program> Scene<P> {
     /// The machines of a plan, on which no page is open yet.
     pub(crate) fn new(plan: Plan, mut rng: Rng, verbose: bool) -> Self {
-        let mut lines: Vec<Line> = plan.players.iter().map(|player| player.line).collect();
-        lines.push(SERVER_LINE);
-        let mut network = Network::new(lines, plan.quality, rng.fork());
+        let mut access_links: Vec<AccessLink> =
+            plan.players.iter().map(|player| player.access_link).collect();
+        access_links.push(SERVER_ACCESS_LINK);
+        let mut network = Network::new(access_links, plan.quality, rng.fork());
         for (index, player) in plan.players.iter().enumerate() {
             if player.reach == Reach::Firewalled {
                 for path in network.direct_paths_of(TabId::new(index)) {
@@ -95,7 +96,7 @@ impl<P: Program> Scene<P> {
         }
     }
 
-    /// Cuts paths. Connections and sockets on them fail after a while, unless the paths are mended
+    /// Cuts paths. Connections and sockets on them fail after a while, unless the paths are healed
     /// in time.
     pub(crate) fn cut(&mut self, paths: &[Path]) {
         for &path in paths {
@@ -105,10 +106,10 @@ impl<P: Program> Scene<P> {
         self.signalling.watch(&mut self.env);
     }
 
-    /// Mends paths. Messages that could not arrive on them arrive soon.
-    pub(crate) fn mend(&mut self, paths: &[Path]) {
+    /// Heals paths. Messages that could not arrive on them arrive soon.
+    pub(crate) fn heal(&mut self, paths: &[Path]) {
         for &path in paths {
-            self.env.network.mend(path);
+            self.env.network.heal(path);
         }
         self.connections.resend_missed(&mut self.env);
         self.signalling.resend_missed(&mut self.env);

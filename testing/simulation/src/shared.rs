@@ -106,13 +106,13 @@ fn play_with<T: Modelled>(
     let is_lasting = seed % LASTING == LASTING - 1;
     let plan = if is_lasting { months::with_ten_people(plan) } else { plan };
     let is_kept = seed.is_multiple_of(3) && plan.players.len() <= SMALL_ROOM;
-    let longest_blob = match (is_lasting, is_kept) {
+    let max_blob_bytes = match (is_lasting, is_kept) {
         (true, _) => 2_000,
         (false, true) => 20_000,
         (false, false) => 100_000,
     };
     let stores = if is_kept { Some(Stores::new(&mut rng, Moment::default() + BUSY)) } else { None };
-    let mut world = World::<T>::new(Scene::new(plan, rng, verbose), longest_blob, stores);
+    let mut world = World::<T>::new(Scene::new(plan, rng, verbose), max_blob_bytes, stores);
 
     if is_lasting {
         live_for_months(&mut world);
@@ -149,7 +149,7 @@ fn live_for_months(world: &mut World<impl Modelled>) {
         run_until_check(world, &mut Faults::new(Vec::new(), Moment::default()), Moment::default());
         let Scene { env, ledger, failure: None, .. } = world.scene_mut() else { return };
         // Earlier changes may be only in the tabs of people who stay at home today. On the last day everybody comes.
-        ledger.excuse_earlier_changes(index < months::DAYS - 1);
+        ledger.exempt_earlier_changes(index < months::DAYS - 1);
         let dawn = env.now();
         let day = months::day(&mut env.rng, index, dawn);
         pass_day(world, day);

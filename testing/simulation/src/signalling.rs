@@ -260,7 +260,7 @@ impl Signalling {
         Some(Delivery::new(tab, Input::SocketClosed { socket: id }))
     }
 
-    /// Paths to the server were cut: TCP gives up after a while, unless they are mended in time.
+    /// Paths to the server were cut: TCP gives up after a while, unless they are healed in time.
     pub(crate) fn watch(&self, env: &mut Environment) {
         for socket in self.sockets.ids() {
             let Socket { tab, is_held, .. } = self.sockets[socket];
@@ -285,7 +285,7 @@ impl Signalling {
         if is_stale { self.fail(socket) } else { None }
     }
 
-    /// The next message on a socket reaches its page, or waits until its path is mended.
+    /// The next message on a socket reaches its page, or waits until its path is healed.
     pub(crate) fn arrives_at_page(
         &mut self,
         env: &Environment,
@@ -337,7 +337,7 @@ impl Signalling {
         );
     }
 
-    /// The next message on a socket reaches the server, or waits until its path is mended.
+    /// The next message on a socket reaches the server, or waits until its path is healed.
     pub(crate) fn arrives_at_server(&mut self, env: &mut Environment, socket: SocketNo) {
         if !reaches_server(env, self.sockets[socket].tab) {
             self.sockets[socket].to_server.miss();

@@ -118,7 +118,7 @@ mod slow {
     use crate::time::Moment;
 
     /// Six players on bad links, whom the network splits into two and four during the first of four rounds.
-    fn parted_groups(rng: &mut Rng) -> Plan {
+    fn partitioned_groups(rng: &mut Rng) -> Plan {
         let mut plan = Plan::with_only_bad_links(rng);
         plan.players.resize(6, plan.players[1]);
         for (index, player) in (0..).zip(&mut plan.players) {
@@ -159,14 +159,14 @@ mod slow {
                 alone.insert(page.id());
             }
         };
-        let (report, _) = play(seed, false, Some(&mut observer), parted_groups);
+        let (report, _) = play(seed, false, Some(&mut observer), partitioned_groups);
         assert_eq!(report.failure, None, "{report}");
         let seen = running.intersection(&ended).copied();
         seen.filter(|key| !played.contains(key) && !alone.contains(&key.0)).collect()
     }
 
     #[test]
-    fn both_parted_groups_play_the_round_in_which_they_meet() {
+    fn both_partitioned_groups_play_the_round_in_which_they_meet() {
         for seed in 0..30 {
             assert_eq!(missed_rounds(seed), [], "seed {seed}");
         }

@@ -49,15 +49,15 @@ pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repai
             }
         }
         Repair::Wake { tab, life, stood_still, ref cuts } => {
-            world.scene_mut().mend(cuts);
+            world.scene_mut().heal(cuts);
             let page = &mut world.scene_mut().tabs[tab];
             if page.lives() == life {
                 page.hold_clock(stood_still);
                 world.run_again(tab, true);
             }
         }
-        Repair::Mend { ref cuts, notified } => {
-            world.scene_mut().mend(cuts);
+        Repair::Heal { ref cuts, notified } => {
+            world.scene_mut().heal(cuts);
             world.deliver(notified.map(|tab| Delivery::new(tab, Input::Resumed)));
         }
         Repair::Server => world.scene_mut().signalling.start_server(),
@@ -113,8 +113,8 @@ impl<W: Shell> Strike<'_, W> {
             FaultKind::Close { back_after } => self.close(tab, back_after),
             FaultKind::Cache { span } => self.cache(tab, span),
             FaultKind::Sleep { span, stands_still } => self.sleep(tab, span, stands_still),
-            FaultKind::Stall { span } => self.suspend(tab, span, Activity::Busy),
-            FaultKind::Deafness { span } => self.suspend(tab, span, Activity::Deaf),
+            FaultKind::Block { span } => self.suspend(tab, span, Activity::Blocked),
+            FaultKind::Stall { span } => self.suspend(tab, span, Activity::Stalled),
             FaultKind::Freeze { span } => self.suspend(tab, span, Activity::Suspended),
             FaultKind::Offline { span } => self.disconnect_machine(tab, span),
             FaultKind::OneWay { to, span } => self.cut_one_way(tab, to, span),
@@ -261,7 +261,7 @@ impl<W: Shell> Strike<'_, W> {
 impl<W: Shell> Strike<'_, W> {
     fn cut(&mut self, cuts: Vec<Path>, notified: Option<TabId>, span: Duration) -> bool {
         self.world.scene_mut().cut(&cuts);
-        self.repair_after(span, Repair::Mend { cuts, notified })
+        self.repair_after(span, Repair::Heal { cuts, notified })
     }
 
     fn disconnect_machine(&mut self, tab: TabId, span: Duration) -> bool {
@@ -278,7 +278,7 @@ impl<W: Shell> Strike<'_, W> {
         if is_noticed {
             self.world.deliver(Delivery::new(tab, Input::Resumed));
         }
-        self.repair_after(DEAD_SOCKETS_NOTICED, Repair::Mend { cuts: Vec::new(), notified: None })
+        self.repair_after(DEAD_SOCKETS_NOTICED, Repair::Heal { cuts: Vec::new(), notified: None })
     }
 
     fn cut_one_way(&mut self, tab: TabId, to: usize, span: Duration) -> bool {

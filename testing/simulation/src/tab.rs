@@ -24,8 +24,8 @@ use crate::time::{Clock, Moment};
 /// that send far more than they need to.
 const WAITING: usize = 4_096;
 
-/// The same for each tab of a large run. A host that is deaf for 8 s keeps its links, and each guest meanwhile sends it
-/// about 25 packets a second: pings, changes on both paths, and repeats of what it has not acknowledged.
+/// The same for each tab of a large run. A host that is stalled for 8 s keeps its links, and each guest meanwhile sends
+/// it about 25 packets a second: pings, changes on both paths, and repeats of what it has not acknowledged.
 const WAITING_PER_TAB: usize = 256;
 
 /// A tab.
@@ -86,9 +86,9 @@ pub(crate) struct Alarm {
 pub(crate) enum Activity {
     Running,
     /// It handles presses at once, and everything else waits.
-    Deaf,
-    /// Its main thread is busy: presses wait until it is free.
-    Busy,
+    Stalled,
+    /// Its main thread is blocked: presses wait too, until it is free.
+    Blocked,
     /// It is hidden, or its machine sleeps: it gets no presses.
     Suspended,
 }
@@ -349,8 +349,8 @@ impl<P: Program> Tab<P> {
         self.page.as_ref().is_some_and(|page| page.activity != Activity::Suspended)
     }
 
-    pub(crate) fn is_deaf(&self) -> bool {
-        self.page.as_ref().is_some_and(|page| page.activity == Activity::Deaf)
+    pub(crate) fn is_stalled(&self) -> bool {
+        self.page.as_ref().is_some_and(|page| page.activity == Activity::Stalled)
     }
 
     /// The page stops running.

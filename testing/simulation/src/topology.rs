@@ -1,8 +1,8 @@
 //! Compares the game's star with a tree of relays: how soon a press of one of a hundred players reaches the others.
 //!
 //! Sessions can't form a tree, so this is a model of pages that only pass counts on. They use the simulation's
-//! network, and pace their messages as a host does. A message takes time on its sender's line, and of the processors of
-//! both pages. The model has no faults but lost packets, and no anti-entropy: the next press repairs a loss.
+//! network, and pace their messages as a host does. A message takes time on its sender's uplink, and CPU time on both
+//! pages. The model has no faults but lost packets, and no anti-entropy: the next press repairs a loss.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,7 @@ use game::limits::{LIVE_INTERVAL, LIVE_INTERVAL_PER_PLAYER};
 use practice::random::Rng;
 
 use crate::ids::MachineId;
-use crate::network::{Line, Network, Quality};
+use crate::network::{AccessLink, Network, Quality};
 use crate::queue::Queue;
 use crate::time::Moment;
 
@@ -27,7 +27,7 @@ const MEASURED: Duration = Duration::from_secs(3);
 /// For how long the players press. The later presses repair the losses of the measured ones.
 const PLAYED: Duration = Duration::from_secs(4);
 
-/// The processor time that a page needs to send or to receive a message. On an idle machine the browser
+/// The CPU time that a page needs to send or to receive a message. On an idle machine the browser
 /// of a real host takes 0.7 of a processor for 2,600 messages a second.
 const MESSAGE_TIME: Duration = Duration::from_micros(270);
 
@@ -56,6 +56,7 @@ pub struct Delivery {
     /// The time from each press until each other player knew of it.
     pub delays: Vec<Duration>,
     /// The most that one player sent, in bytes a second with all headers.
+    #[doc(alias = "max_bytes")]
     pub most_bytes: u64,
 }
 
@@ -76,8 +77,8 @@ pub fn run(relays: usize, conditions: Conditions, seed: u64) -> Delivery {
             Event::Merge(message) => model.merge(&message),
         }
     }
-    let most_bytes = model.pages.iter().map(|page| page.sent_bytes).max().unwrap_or(0);
-    Delivery { delays: model.delays, most_bytes: most_bytes / PLAYED.as_secs() }
+    let max_bytes = model.pages.iter().map(|page| page.sent_bytes).max().unwrap_or(0);
+    Delivery { delays: model.delays, most_bytes: max_bytes / PLAYED.as_secs() }
 }
 
 enum Event {
@@ -102,7 +103,7 @@ struct Page {
     presses: Vec<Moment>,
     links: BTreeMap<usize, Link>,
     processor_free_at: Moment,
-    line_free_at: Moment,
+    uplink_free_at: Moment,
     sent_bytes: u64,
 }
 
@@ -140,11 +141,12 @@ struct Model {
 impl Model {
     fn new(relays: usize, conditions: Conditions, mut rng: Rng) -> Self {
         let Conditions { delay_ms, jitter_ms, loss_ppm, upload_mbit } = conditions;
-        // A path has two lines. Each takes between a quarter and three quarters of the mean delay.
+        // A path has two access links. Each takes between a quarter and three quarters of the mean delay.
         let mut half = || rng.between(delay_ms * 250, delay_ms * 750);
-        let lines = (0..PLAYERS).map(|_| Line { up_us: half(), down_us: half() }).collect();
+        let access_links =
+            (0..PLAYERS).map(|_| AccessLink { up_us: half(), down_us: half() }).collect();
         let quality = Quality { jitter_us: jitter_ms * 1_000, loss_ppm, double_ppm: 0 };
-        let network = Network::new(lines, quality, rng.fork());
+        let network = Network::new(access_links, quality, rng.fork());
 
         let mut pages = vec![Page { counts: vec![0; PLAYERS], ..Page::default() }; PLAYERS];
         for guest in 1..PLAYERS {
@@ -185,8 +187,8 @@ impl Model {
     fn send(&mut self, from: usize, to: usize) {
         let now = self.queue.now();
         let page = &mut self.pages[from];
-        // Nothing is sent on a congested line, so the message that follows has the newest counts.
-        let congestion = page.line_free_at.since(now + LIVE_INTERVAL);
+        // Nothing is sent on a congested uplink, so the message that follows has the newest counts.
+        let congestion = page.uplink_free_at.since(now + LIVE_INTERVAL);
         if !congestion.is_zero() {
             return self.queue.after(congestion, Event::Send { from, to });
         }
@@ -195,12 +197,12 @@ impl Model {
         let counts: Vec<_> =
             link.risen.iter().map(|&player| (player, page.counts[player])).collect();
         let bytes = HEADER_BYTES + COUNT_BYTES * counts.len() as u64;
-        let on_line = Duration::from_micros(8 * bytes / self.upload_mbit);
+        let transmission_time = Duration::from_micros(8 * bytes / self.upload_mbit);
         page.sent_bytes += bytes;
-        page.line_free_at = page.work(now).max(page.line_free_at) + on_line;
+        page.uplink_free_at = page.work(now).max(page.uplink_free_at) + transmission_time;
         if !self.network.loses() {
             let delay = self.network.delay(MachineId::new(from), MachineId::new(to));
-            self.queue.at(page.line_free_at + delay, Event::Arrive(Message { from, to, counts }));
+            self.queue.at(page.uplink_free_at + delay, Event::Arrive(Message { from, to, counts }));
         }
     }
 

@@ -23,7 +23,7 @@ use practice::Attention;
 use practice::random::Rng;
 
 /// How long a host waits for the other players before it starts without them.
-const PATIENCE: Duration = Duration::from_secs(4);
+const START_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Users also press keys this long before the start and after the end of a round.
 const EAGER: Duration = Duration::from_millis(250);
@@ -242,7 +242,7 @@ impl Users {
             return Some(Control::Settings(scene.plan.settings));
         }
         let connected = snapshot.players.iter().filter(|player| player.connected).count();
-        let are_all_here = scene.tabs.stayers().count() <= connected || waited > PATIENCE;
+        let are_all_here = scene.tabs.stayers().count() <= connected || waited > START_TIMEOUT;
         if next == Control::Start && !are_all_here {
             return None;
         }
@@ -250,16 +250,16 @@ impl Users {
             player.connected && player.participation == Participation::Player
         };
         if user.spectates && snapshot.players.iter().filter(plays).count() < 2 {
-            if waited <= PATIENCE {
+            if waited <= START_TIMEOUT {
                 return None;
             }
             user.spectates = false;
             return Some(Control::Profile(tab::profile(tab)));
         }
-        let patience = if user.is_idle { IDLE } else { RESULT };
+        let timeout = if user.is_idle { IDLE } else { RESULT };
         // A byzantine host may have left a long pause behind.
         let is_short = |left: Duration| left <= IDLE;
-        if is_host && waited > patience && !snapshot.next_in.is_some_and(is_short) {
+        if is_host && waited > timeout && !snapshot.next_in.is_some_and(is_short) {
             user.waits_since = None;
             return Some(next);
         }

@@ -222,7 +222,7 @@ pub enum Forgery {
     /// A seal of an honest player that it did not set.
     #[error("a seal of tab {0}")]
     Sealed(TabId),
-    /// An honest player whose count is left out.
+    /// An honest player whose count is excluded.
     #[error("tab {0} contradicts itself")]
     Contradicted(TabId),
     /// More presses in a round than hands can make, or more incarnations than the bound.

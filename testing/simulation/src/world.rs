@@ -291,7 +291,7 @@ impl World<'_> {
     /// The user of a tab presses a key.
     pub(crate) fn press(&mut self, tab: TabId, run: u32) {
         let page = &self.scene.tabs[tab];
-        let is_at_once = page.is_deaf() || page.running().is_some();
+        let is_at_once = page.is_stalled() || page.running().is_some();
         let gets_keys = page.gets_keys();
         let Some((press, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
         self.plan_press(tab, &next);

@@ -4,7 +4,7 @@
 use bolero::check;
 use proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, Proof};
 
-/// The presses that the chain has room for. Few, so that forged counts often meet true elements.
+/// The chain's capacity in presses. It is small, so that forged counts often meet true elements.
 const LENGTH: u32 = 20;
 
 /// A claim: a count and an element, which is one of the chain's or arbitrary.

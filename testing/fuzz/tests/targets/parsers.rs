@@ -1,5 +1,5 @@
 //! Fuzz targets for the parsers of the server: frames of a WebSocket, plain requests, the store's log
-//! and back-ups.
+//! and backups.
 
 use bolero::check;
 use server::fuzzing::{check_frames, check_import, check_plain_request};

@@ -74,7 +74,7 @@ impl AgreementChecker {
         scene.env.now().since(healed_at) >= AFTERMATH && finished(scene).is_ok()
     }
 
-    /// A host gave its place to another player, which is no fault. All must agree anew.
+    /// A host gave its place to another player, which is not a violation. All must agree again.
     pub(super) fn host_handed_over(&mut self, now: Moment) {
         self.agreed_at = None;
         self.quiet_until = self.quiet_until.max(now + OLD_REPORTS_SHOWN);
@@ -94,7 +94,7 @@ impl AgreementChecker {
         self.destroyed
     }
 
-    /// How many counts are left out because they contradict what their players had said before.
+    /// How many counts are excluded because they contradict what their players had said before.
     pub(super) const fn contradicted(&self) -> u64 {
         self.contradicted
     }
@@ -257,14 +257,14 @@ pub(super) fn check_succession(scene: &Scene, terms: u64) -> Result<(), Violatio
     let gone: u64 = scene.env.tally.faults.values().sum();
     let back = scene.env.tally.pages - first_pages;
     let after_hand_overs = scene.env.tally.handed_over * (1 + back);
-    let most = 1 + gone + 2 * back + after_hand_overs;
+    let max_terms = 1 + gone + 2 * back + after_hand_overs;
     let has_left =
         |kind: FaultKind| kind.is_departure() && scene.env.tally.faults.contains_key(kind.name());
     let is_only_departure = gone == 1
         && scene.plan.faults.iter().any(|fault| has_left(fault.kind))
         && scene.plan.quality.loss_ppm == 0
         && !scene.tabs.iter().any(Tab::is_byzantine);
-    if is_only_departure && terms > most {
+    if is_only_departure && terms > max_terms {
         return Err(Violation::Usurped { terms, gone, back });
     }
     Ok(())
@@ -282,15 +282,15 @@ fn compare_with_ledger(scene: &Scene, session: &Session) -> Result<u64, Disagree
             continue;
         }
         let held = state.count(round, replica);
-        let least = if !state.is_member(replica.player) || ledger.is_forsaken(replica) {
+        let min_count = if !state.is_member(replica.player) || ledger.is_forsaken(replica) {
             (0, 0)
         } else if ledger.is_destroyed(replica) {
             ledger.received(scene.tabs.stayers().map(Tab::id), (round, replica))
         } else {
             pressed
         };
-        if !covers(held, least) || !covers(pressed, held) {
-            return Err(Disagreement::Count { replica, round, pressed: least, held });
+        if !covers(held, min_count) || !covers(pressed, held) {
+            return Err(Disagreement::Count { replica, round, pressed: min_count, held });
         }
         destroyed += u64::from(pressed.0 - held.0) + u64::from(pressed.1 - held.1);
     }
@@ -363,9 +363,9 @@ impl Scores {
             let weight: u64 = places.clone().map(|place| 1 << place).sum();
             let parts = ((1 << keys.len()) - 1) * places.count() as u64;
             let behind = keys.partition_point(|&other| other < key(sum)) as u64;
-            let least = if graded && keys.len() >= 8 { 1 + behind } else { 1 };
+            let min_share = if graded && keys.len() >= 8 { 1 + behind } else { 1 };
             let share = (pot * weight + parts / 2) / parts;
-            *self.points.entry(player).or_default() += share.max(least);
+            *self.points.entry(player).or_default() += share.max(min_share);
         }
     }
 
@@ -387,8 +387,9 @@ impl Scores {
         let Shown::Podium { winners } = &snapshot.phase else {
             return snapshot.phase == Shown::Lobby;
         };
-        let most = self.points.values().copied().max().unwrap_or(0);
-        let leads = |player: &PlayerId| most > 0 && self.points.get(player) == Some(&most);
+        let max_points = self.points.values().copied().max().unwrap_or(0);
+        let leads =
+            |player: &PlayerId| max_points > 0 && self.points.get(player) == Some(&max_points);
         let right = self.points.keys().filter(|player| leads(player)).count() == winners.len();
         let of = |player: PlayerId| self.points.get(&player).copied().unwrap_or(0);
         right

@@ -92,7 +92,7 @@ impl ForgeryChecker {
 fn check_counts(scene: &Scene, state: &GameState) -> Result<(), Forgery> {
     let Some(record) = state.stage() else { return Ok(()) };
     let seconds = 2 * record.settings.round_length().as_secs();
-    let most = seconds * u64::from(PRESSES_PER_SECOND) + u64::from(PRESS_BURST);
+    let max_presses = seconds * u64::from(PRESSES_PER_SECOND) + u64::from(PRESS_BURST);
     for round in state.rounds() {
         let mut players = BTreeMap::<PlayerId, (u64, usize)>::new();
         for (replica, (positive, negative)) in state.counts(round) {
@@ -101,7 +101,7 @@ fn check_counts(scene: &Scene, state: &GameState) -> Result<(), Forgery> {
         }
         for (player, (presses, incarnations)) in players {
             let page = scene.tabs.of_player(player).ok_or(Forgery::Nobody(player))?;
-            if presses > most || incarnations > INCARNATIONS {
+            if presses > max_presses || incarnations > INCARNATIONS {
                 return Err(Forgery::Presses(page.id(), presses));
             }
         }

@@ -16,13 +16,13 @@ use crate::scene::Scene;
 use crate::time::Moment;
 use crate::violation::Violation;
 
-/// An allowance: of the peer in which tab, on which link or over all of them, and for what.
-type Allowance = (TabId, Option<LinkId>, &'static str);
+/// Identifies a rate limit: the peer's tab, the link (`None` for all links together), and what is limited.
+type RateLimitKey = (TabId, Option<LinkId>, &'static str);
 
 #[derive(Debug)]
 pub(super) struct MessageChecker {
-    /// For each tab, how much its page has used up of each allowance.
-    used: Vec<BTreeMap<Allowance, Used>>,
+    /// For each tab, how much its page has used up of each rate limit.
+    used: Vec<BTreeMap<RateLimitKey, Used>>,
 }
 
 impl MessageChecker {
@@ -30,7 +30,7 @@ impl MessageChecker {
         Self { used: vec![BTreeMap::new(); tabs] }
     }
 
-    /// A page was opened in `tab`. It numbers its links anew.
+    /// A page was opened in `tab`. It numbers its links from the start again.
     pub(super) fn page_opened(&mut self, tab: TabId) {
         self.used[tab.index()].clear();
     }
@@ -81,7 +81,7 @@ impl MessageChecker {
     }
 }
 
-/// How much of an allowance was used up at a time.
+/// How much of a rate limit was used up at a time.
 #[derive(Clone, Copy, Debug, Default)]
 struct Used {
     millionths: u64,
@@ -89,7 +89,7 @@ struct Used {
 }
 
 impl Used {
-    /// Adds an amount. Returns whether the allowance covers it.
+    /// Adds an amount. Returns whether the rate limit covers it.
     fn add(&mut self, now: Moment, amount: usize, rate: Rate) -> bool {
         let regained = (now.as_micros() - self.at.as_micros()) * u64::from(rate.per_second);
         let rest = self.millionths.saturating_sub(regained);

@@ -3,8 +3,8 @@
 //! - Each stage was called by a host: a guest can't control the match (SECURITY.md).
 //! - The stage can be true (SECURITY.md): its round is one of the match, and starts within seconds.
 //! - No host starts a round again, or goes back in it (RELIABILITY.md). The next host may do so: it may come
-//!   from a parted group, or may not have heard of the result (ELECTION.md). A host that lets the players of a parted
-//!   group into its round may move the start to that group's, if that is later. Once the host of another group has
+//!   from a partitioned group, or may not have heard of the result (ELECTION.md). A host that lets the players of such
+//!   a group into its round may move the start to that group's, if that is later. Once the other group's host has
 //!   greeted it, it may also give those players a countdown, and return from its result to the round of that group.
 //!
 //! The check for forgeries bounds the number of the match.
@@ -133,7 +133,7 @@ impl StageChecker {
 /// `game`.
 fn is_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
     let round = record.round.round_no;
-    let is_near = |at: GameTime, most| now.is_none_or(|now| at <= now + most);
+    let is_near = |at: GameTime, max_ahead| now.is_none_or(|now| at <= now + max_ahead);
     let is_right = match record.stage {
         Stage::Lobby => round == 0,
         Stage::Round { starts_at, .. } => round > 0 && is_near(starts_at, limits::START_AHEAD),

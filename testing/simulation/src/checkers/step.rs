@@ -28,7 +28,7 @@ pub(super) struct StepChecker {
     hosts: BTreeMap<Term, (TabId, Replica)>,
     /// The statements that each player has asked to sign.
     signed: Vec<(PlayerId, Statement)>,
-    most_links: usize,
+    max_links: usize,
 }
 
 /// The state of a page after its last step, as far as it is compared with the next.
@@ -46,7 +46,7 @@ type RoundCounts = Vec<(Replica, Pair)>;
 impl StepChecker {
     pub(super) fn new(tabs: usize) -> Self {
         let seen = (0..tabs).map(|_| Seen::default()).collect();
-        Self { seen, hosts: BTreeMap::new(), signed: Vec::new(), most_links: 0 }
+        Self { seen, hosts: BTreeMap::new(), signed: Vec::new(), max_links: 0 }
     }
 
     /// How many terms have had a host.
@@ -55,8 +55,8 @@ impl StepChecker {
     }
 
     /// The most links of one tab.
-    pub(super) const fn most_links(&self) -> usize {
-        self.most_links
+    pub(super) const fn max_links(&self) -> usize {
+        self.max_links
     }
 
     /// Since when the page in a tab has known its host.
@@ -99,7 +99,7 @@ impl StepChecker {
         self.check_host(session, tab)?;
         self.check_claim(scene, session, tab)?;
         let links = scene.connections.link_count(tab);
-        self.most_links = self.most_links.max(links);
+        self.max_links = self.max_links.max(links);
         if links > game::limits::LINKS || scene.signalling.socket_count(tab) > SOCKETS {
             return Err(Violation::QueueOver { tab });
         }

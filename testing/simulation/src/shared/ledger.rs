@@ -56,7 +56,7 @@ pub(crate) struct Ledger<R> {
     /// The replicas whose last changes may have been lost with their page.
     destroyed: BTreeSet<Replica>,
     /// The replicas whose changes no open page needs to have at present.
-    excused: BTreeSet<Replica>,
+    exempt: BTreeSet<Replica>,
 }
 
 impl<R> Ledger<R> {
@@ -66,12 +66,12 @@ impl<R> Ledger<R> {
     }
 
     /// Sets whether the open pages may lack the changes that were made until now.
-    pub(super) fn excuse_earlier_changes(&mut self, are_excused: bool) {
-        self.excused = if are_excused { self.authors.clone() } else { BTreeSet::new() };
+    pub(super) fn exempt_earlier_changes(&mut self, are_exempt: bool) {
+        self.exempt = if are_exempt { self.authors.clone() } else { BTreeSet::new() };
     }
 
     pub(super) fn check_end(&self, state: &impl Modelled<Record = R>) -> Result<(), String> {
-        let due = |replica| !self.destroyed.contains(&replica) && !self.excused.contains(&replica);
+        let due = |replica| !self.destroyed.contains(&replica) && !self.exempt.contains(&replica);
         state.check_end(&self.record, &due)
     }
 }

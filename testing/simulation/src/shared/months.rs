@@ -23,7 +23,7 @@ const RELOADS: u32 = 300;
 /// For how long the users change the state each day. Everybody comes within the first three seconds.
 const BUSY: Duration = Duration::from_secs(10);
 
-/// When the host is first reloaded. A newcomer has begun the empty room anew by then.
+/// When the host is first reloaded. A newcomer has begun the empty room again by then.
 const FIRST_RELOAD: Duration = Duration::from_secs(8);
 
 /// What a person has kept since the last visit.
@@ -77,13 +77,13 @@ pub(super) fn day(rng: &mut Rng, index: usize, dawn: Moment) -> Day {
     };
     let mut faults: Vec<_> = (0..reloads).map(reload).collect();
     if rng.percent(10) {
-        faults.extend(passing_faults(rng, dawn));
+        faults.extend(transient_faults(rng, dawn));
     }
     Day { visits, busy_until: dawn + BUSY, faults }
 }
 
 /// The faults of some short run, without those after which a person stays away.
-fn passing_faults(rng: &mut Rng, dawn: Moment) -> Vec<Fault> {
+fn transient_faults(rng: &mut Rng, dawn: Moment) -> Vec<Fault> {
     let seed = rng.bits();
     let mut faults = super::plan(rng, seed).faults;
     faults.retain(|fault| {

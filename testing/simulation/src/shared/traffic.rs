@@ -1,4 +1,4 @@
-//! What a large state costs when links are made anew: a list of 10,000 rows in a room of 20.
+//! What a large state costs when links are made again: a list of 10,000 rows in a room of 20.
 
 use core::time::Duration;
 

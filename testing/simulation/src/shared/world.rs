@@ -59,7 +59,7 @@ pub(super) struct World<T: Modelled> {
     left_behind: Vec<Option<T::Changes>>,
     /// For each tab, the version of its page's state that was last compared with the ledger.
     checked: Vec<Option<u64>>,
-    longest_blob: usize,
+    max_blob_bytes: usize,
     /// Only a kept room has them.
     stores: Option<Stores>,
     /// The changes that the server has confirmed since it last lost its data.
@@ -71,14 +71,14 @@ pub(super) struct World<T: Modelled> {
 impl<T: Modelled> World<T> {
     pub(super) fn new(
         scene: Scene<Session<T>>,
-        longest_blob: usize,
+        max_blob_bytes: usize,
         stores: Option<Stores>,
     ) -> Self {
         let tabs = scene.tabs.len();
         Self {
             left_behind: vec![None; tabs],
             checked: vec![None; tabs],
-            longest_blob,
+            max_blob_bytes,
             stores,
             confirmed: T::Changes::default(),
             sent: BTreeMap::new(),
@@ -150,7 +150,7 @@ impl<T: Modelled> World<T> {
 
         let page = &mut tabs[tab];
         let me = page.replica();
-        let takes_clicks = page.running().is_some() || page.is_deaf();
+        let takes_clicks = page.running().is_some() || page.is_stalled();
         if !takes_clicks {
             return;
         }
@@ -167,7 +167,7 @@ impl<T: Modelled> World<T> {
             } else {
                 env.tally.presses += 1;
                 ledger.authors.insert(me);
-                T::change(&mut ledger.record, (session, now), &mut env.rng, self.longest_blob)
+                T::change(&mut ledger.record, (session, now), &mut env.rng, self.max_blob_bytes)
             }
         });
         if let Some(Err(what)) = done {

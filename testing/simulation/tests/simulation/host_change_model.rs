@@ -18,7 +18,7 @@
 //! such state. Since a game at rest stays at rest, a game whose steps come in random order, within
 //! the bounds, comes to rest with probability 1.
 //!
-//! **What is left out.**
+//! **What is omitted.**
 //! - Time: a message may be under way for any time, and timeouts are longer than what they wait
 //!   for, except by a fault. A host gives its place back only while nothing is under way: the player that has
 //!   returned must first exchange pings for half a second. That player may return at any time.
@@ -40,14 +40,14 @@
 //! Something must notice when the transitions of [`rules`] and the session differ. Both are
 //! projected to one abstraction, a [`View`](view::View) of a tab: its part in the game, whether it
 //! is linked with the holder of the term that it knows, who is first in the list of connected
-//! players and in the line of those who may claim, and whether it is alone. A transition is a view
+//! players and in the line of succession, and whether it is alone. A transition is a view
 //! before, a view after, and how the known term changed between them: it was claimed, or raised to
 //! another's.
 //!
 //! - [`reach`] collects the transitions that the model allows: of each step from every state with
 //!   two faults, and of random walks with more faults, which reach further states.
 //! - [`sessions`] collects the transitions that real sessions make in the simulator, one for each
-//!   input of a session, and says which inputs it leaves out and why.
+//!   input of a session, and says which inputs it skips and why.
 //! - [`comparison`] fails if sessions make a transition that no step of the model makes. One input
 //!   is one step: no sequence of steps is needed to explain what a session did.
 //!
@@ -155,7 +155,7 @@ fn each_broken_rule_breaks_a_property() {
     breaks(Flaw::AnybodyClaims, ONLY_SUCCESSOR_CLAIMS, departures(RISING, 1, AT_ANY_TIME));
     breaks(Flaw::NobodyStepsDown, COMES_TO_REST, one());
     breaks(Flaw::NobodyDialsHostAddresses, COMES_TO_REST, one());
-    breaks(Flaw::EndlessPatience, COMES_TO_REST, any(RISING, 2, WHEN_NOTHING_IS_UNDER_WAY));
+    breaks(Flaw::NoTimeout, COMES_TO_REST, any(RISING, 2, WHEN_NOTHING_IS_UNDER_WAY));
     breaks(Flaw::DigestsWithoutTerm, COMES_TO_REST, any(RISING, 1, WHILE_ONE_END_RECEIVES));
     breaks(Flaw::PresenceReportedOnce, COMES_TO_REST, any(RISING, 1, WHILE_ONE_END_RECEIVES));
     breaks(Flaw::AnyLinkIsTheHosts, STAYS_AT_REST, one());

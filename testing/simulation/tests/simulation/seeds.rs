@@ -98,10 +98,10 @@ fn most_hosts_that_die_in_a_round_are_replaced_within_a_second_and_none_that_liv
 }
 
 #[test]
-fn a_deaf_page_loses_no_player_and_changes_no_host() {
+fn a_stalled_page_loses_no_player_and_changes_no_host() {
     for seed in 0..SEEDS / 4 {
         let mut first_term = None;
-        let report = simulation::run_with_deaf_page(seed, &mut |observation| {
+        let report = simulation::run_with_stalled_page(seed, &mut |observation| {
             let tab = observation.tabs().nth(observation.changed().0).expect("a tab has changed");
             let Some(session) = tab.session() else { return };
             let state = session.state();
@@ -140,7 +140,7 @@ fn bad_links_alone_replace_no_host() {
 /// The successor waits a second for a beacon. That leaves a second for its echo, its question and the answer,
 /// unless one of them is lost several times. `cargo xtask sim --crowd` runs more seeds, and larger games.
 #[test]
-fn a_relayed_crowd_on_lossy_lines_keeps_its_living_host_and_replaces_a_dead_one() {
+fn a_relayed_crowd_on_lossy_connections_keeps_its_living_host_and_replaces_a_dead_one() {
     let mut times = [0, 2, 4, 6, 8].map(|seed| {
         let (report, succession, _) = run_with_lossy_crowd(seed, 30, false);
         assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");

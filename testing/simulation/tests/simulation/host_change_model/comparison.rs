@@ -55,16 +55,16 @@ mod tests {
     use crate::host_change_model::reach::Allowed;
     use crate::host_change_model::rules::Flaw;
 
-    /// The fewest inputs that must have been compared. A projection that leaves everything out
+    /// The minimum number of inputs that must have been compared. A projection that skips everything
     /// would never fail.
-    const AT_LEAST_COMPARED: u64 = SEEDS * 1_000;
+    const MIN_COMPARED: u64 = SEEDS * 1_000;
 
     #[test]
     fn sessions_do_only_what_the_model_allows() {
         let seen = seen();
         let allowed = allowed();
         println!("{seen}; {allowed}");
-        assert!(seen.compared() > AT_LEAST_COMPARED, "too little was compared: {seen}");
+        assert!(seen.compared() > MIN_COMPARED, "too little was compared: {seen}");
         if let Some((transition, sighting)) = seen.not_in(&allowed).next() {
             panic!("{sighting}: the model does not allow\n{transition}");
         }

@@ -140,8 +140,8 @@ fn view(world: &World, me: PlayerIndex) -> Option<View> {
                 Relation::GuestOfHolder
             }
             (Life::There, Role::Guest(_)) => Relation::GuestOfAnother,
-            (Life::There, Role::Discovering(line)) => {
-                Relation::Discovering { first: first_of(line) }
+            (Life::There, Role::Discovering(succession)) => {
+                Relation::Discovering { first: first_of(succession) }
             }
         },
         holder: if holder == world.replica(me) {

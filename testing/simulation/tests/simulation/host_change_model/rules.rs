@@ -12,7 +12,7 @@ use super::world::{
     HostAddress, Life, Message, PlayerIndex, Players, Progress, Replica, Role, Term, World,
 };
 
-/// A rule that is left out or reversed, to show that a check notices it.
+/// A rule that is omitted or reversed, to show that a check notices it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Flaw {
     /// Terms are compared by their numbers alone.
@@ -28,7 +28,7 @@ pub(crate) enum Flaw {
     /// Every player that loses the host claims the next term, whether it is first in line or not.
     AnybodyClaims,
     /// A player that waits for another's claim never stops waiting.
-    EndlessPatience,
+    NoTimeout,
     /// Digests do not name the term that their sender follows.
     DigestsWithoutTerm,
     /// The host reports who is connected only when that changes.
@@ -316,11 +316,11 @@ impl Game {
     /// `Election::lose_host` of a page that was awake. No second link leads to the host, since
     /// two players have one link.
     fn lose_host(&self, world: &mut World, me: PlayerIndex, lost: PlayerIndex) {
-        let line = world.tabs[me].presence.without(lost);
-        if line.first().is_none_or(|first| first == me) || self.has(Flaw::AnybodyClaims) {
+        let succession = world.tabs[me].presence.without(lost);
+        if succession.first().is_none_or(|first| first == me) || self.has(Flaw::AnybodyClaims) {
             self.succeed_lost_host(world, me, lost);
         } else {
-            world.tabs[me].role = Role::Discovering(line);
+            world.tabs[me].role = Role::Discovering(succession);
         }
     }
 
@@ -333,13 +333,13 @@ impl Game {
         }
     }
 
-    /// `Discovery::advance_line` when the patience has run out; for an empty line,
+    /// `Discovery::advance_succession` after its timeout; for an empty line of succession,
     /// `Discovery::conclude` when every dial has failed.
-    pub(crate) fn lose_patience(&self, world: &mut World, me: PlayerIndex) {
-        let Role::Discovering(line) = world.tabs[me].role else { return };
-        let passed = line.first().filter(|&first| first != me);
-        let rest = passed.map_or(line, |passed| line.without(passed));
-        if line == Players::NOBODY {
+    pub(crate) fn time_out(&self, world: &mut World, me: PlayerIndex) {
+        let Role::Discovering(succession) = world.tabs[me].role else { return };
+        let passed = succession.first().filter(|&first| first != me);
+        let rest = passed.map_or(succession, |passed| succession.without(passed));
+        if succession == Players::NOBODY {
             self.claim(world, me);
         } else if rest.first() == Some(me) {
             self.succeed_lost_host(world, me, world.tabs[me].host_term.host.player);
@@ -380,7 +380,7 @@ pub(crate) fn dials(world: &World, me: PlayerIndex) -> Players {
     Players::ALL.iter().filter(is_dial).collect()
 }
 
-/// `Context::unmet`.
+/// `Context::address_of_unmet`.
 fn meet(world: &mut World, me: PlayerIndex, player: PlayerIndex) {
     let is_linked = world.ends[me][player].progress != Progress::Closed;
     if player != me && !is_linked && world.can_reach(me, player) {

@@ -35,8 +35,8 @@ pub(crate) struct Seen {
     /// Those of inputs that released several messages.
     releases: BTreeMap<Transition, Sighting>,
     compared: u64,
-    /// The number of inputs before or after which [`known`] leaves the tab out.
-    left_out: u64,
+    /// The number of inputs before or after which [`known`] skips the tab.
+    skipped: u64,
 }
 
 /// The record of a session that is kept until its next change.
@@ -67,7 +67,7 @@ impl Seen {
                 Change::Opened | Change::Closed => return,
             };
             let (Some(before), Some(after)) = (before, after) else {
-                self.left_out += 1;
+                self.skipped += 1;
                 return;
             };
             self.compared += 1;
@@ -102,9 +102,9 @@ impl fmt::Display for Seen {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let views = self.views.len();
         let transitions = self.transitions.len();
-        let Self { compared, left_out, .. } = self;
+        let Self { compared, skipped, .. } = self;
         write!(f, "sessions: {views} views, {transitions} transitions in {compared} inputs, ")?;
-        write!(f, "{left_out} inputs left out")
+        write!(f, "{skipped} inputs skipped")
     }
 }
 
@@ -119,7 +119,7 @@ fn transition(before: &Known, after: &Known) -> Transition {
     Transition { before: before.view, term, after: after.view }
 }
 
-/// The view of a tab and the term that it knows. `None` leaves out what the model does not have:
+/// The view of a tab and the term that it knows. `None` stands for what the model does not have:
 /// - tabs without a page. The model has a tab's return, but a new page has no view before it;
 /// - players who are not in the game yet: they know of no host, are no members, or are not in the
 ///   host's list of who is connected. In the model everybody is in it from the beginning. The list

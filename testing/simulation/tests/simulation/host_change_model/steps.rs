@@ -25,7 +25,7 @@ pub(crate) enum Step {
     /// The server notices that the tab that held a host address is gone.
     Lapse { address: usize },
     /// A discovering player stops waiting for another's claim.
-    LosePatience { me: PlayerIndex },
+    TimeOut { me: PlayerIndex },
     /// A host gives its place back to the former host.
     HandBack { me: PlayerIndex },
     /// A fault happens.
@@ -33,7 +33,7 @@ pub(crate) enum Step {
     /// A player comes back, with a new incarnation if its tab was gone.
     Return { me: PlayerIndex },
     /// Two players receive from each other again.
-    Mend { me: PlayerIndex, peer: PlayerIndex },
+    Heal { me: PlayerIndex, peer: PlayerIndex },
     /// The signalling server runs again, without any registration.
     ServerUp,
 }
@@ -96,15 +96,15 @@ impl Game {
             let asks = |&me: &PlayerIndex| heir(world, me).is_some();
             steps.extend(world.there().iter().filter(asks).map(|me| Step::HandBack { me }));
         }
-        if is_quiet && !self.has(Flaw::EndlessPatience) {
+        if is_quiet && !self.has(Flaw::NoTimeout) {
             let waiting = world.there().iter().filter(|&me| waits(world, me, sought(world, me)));
-            steps.extend(waiting.map(|me| Step::LosePatience { me }));
+            steps.extend(waiting.map(|me| Step::TimeOut { me }));
         }
     }
 
     /// The faults that may happen now, and the recoveries from earlier ones.
     pub(crate) fn faults_and_recoveries(&self, world: &World, steps: &mut Vec<Step>) {
-        let is_quiet = steps.iter().any(|step| matches!(step, Step::LosePatience { .. }));
+        let is_quiet = steps.iter().any(|step| matches!(step, Step::TimeOut { .. }));
         let mut faults = vec![Fault::Outage];
         for me in world.there().iter() {
             faults.extend([
@@ -136,7 +136,7 @@ impl Game {
         let cut = all.filter(|&(me, peer)| {
             !(world.receives_from(me, peer) && world.receives_from(peer, me))
         });
-        steps.extend(cut.map(|(me, peer)| Step::Mend { me, peer }));
+        steps.extend(cut.map(|(me, peer)| Step::Heal { me, peer }));
         steps.extend((!world.server_up).then_some(Step::ServerUp));
     }
 
@@ -158,14 +158,14 @@ impl Game {
             }
             Step::CloseIdle { me, peer } => world.close(me, peer),
             Step::Lapse { address } => world.addresses[address] = HostAddress::Free,
-            Step::LosePatience { me } => self.lose_patience(world, me),
+            Step::TimeOut { me } => self.time_out(world, me),
             Step::HandBack { me } => self.hand_back(world, me),
             Step::Fail(fault) => self.fail(world, fault),
             Step::Return { me } => {
                 world.tabs[me].incarnation += u8::from(world.tabs[me].life == Life::Gone);
                 self.resume_role(world, me);
             }
-            Step::Mend { me, peer } => {
+            Step::Heal { me, peer } => {
                 world.tabs[me].receives_nothing_from =
                     world.tabs[me].receives_nothing_from.without(peer);
                 world.tabs[peer].receives_nothing_from =
@@ -177,15 +177,15 @@ impl Game {
 
     fn fail(&self, world: &mut World, fault: Fault) {
         world.faults -= 1;
-        let mut deafen = |me: PlayerIndex, peer| {
+        let mut cut_off = |me: PlayerIndex, peer| {
             world.tabs[me].receives_nothing_from = world.tabs[me].receives_nothing_from.with(peer);
         };
         match fault {
-            Fault::Cut { me, peer } => deafen(me, peer),
+            Fault::Cut { me, peer } => cut_off(me, peer),
             Fault::Relation(me) => {
                 for peer in Players::ALL.without(me).iter() {
-                    deafen(me, peer);
-                    deafen(peer, me);
+                    cut_off(me, peer);
+                    cut_off(peer, me);
                 }
             }
             Fault::Crash(me) => leave(world, me, Life::Gone, HostAddress::Stale(me)),
@@ -194,7 +194,7 @@ impl Game {
                 world.server_up = false;
                 world.addresses = [HostAddress::Free; HOST_ADDRESSES];
             }
-            Fault::EarlyTimeout(me) => self.lose_patience(world, me),
+            Fault::EarlyTimeout(me) => self.time_out(world, me),
             Fault::Sleep(me) => {
                 if let Role::Guest(host_link) = world.tabs[me].role {
                     world.close(me, host_link);
@@ -308,10 +308,10 @@ fn is_idle(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
         && world.ends[peer][me].inbox.is_empty()
 }
 
-/// Whether a discovering player may stop waiting. If its line is empty, it waits until the server
+/// Whether a discovering player may stop waiting. If its line of succession is empty, it waits until the server
 /// says that nobody is registered where it dials. An answered dial prolongs the wait.
 fn waits(world: &World, me: PlayerIndex, sought: Players) -> bool {
-    let Role::Discovering(line) = world.tabs[me].role else { return false };
-    let has_turn = line != Players::NOBODY || (sought == Players::NOBODY && world.server_up);
+    let Role::Discovering(succession) = world.tabs[me].role else { return false };
+    let has_turn = succession != Players::NOBODY || (sought == Players::NOBODY && world.server_up);
     has_turn && dials(world, me) == Players::NOBODY
 }

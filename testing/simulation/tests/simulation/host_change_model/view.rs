@@ -23,7 +23,7 @@ pub(crate) enum Relation {
     GuestOfHolder,
     /// The host link leads to somebody else.
     GuestOfAnother,
-    /// Looks for the host. `first` is the first in the line of players who may claim.
+    /// Looks for the host. `first` is the first in the line of succession.
     Discovering {
         first: Who,
     },
