@@ -49,12 +49,12 @@ impl Session {
     pub fn new(config: Config, now: Instant) -> Self {
         let me = config.player();
         let (room, game) = Room::open(config, ApplicationId::SEESAW, now, |saved| {
-            Game::new(me, saved.map(|it| &it.state), now)
+            Game::new(me, saved.map(|saved| &saved.state), now)
         });
         Self { room, game }
     }
 
-    /// Takes in what the player did at `now`. A session that has ended ignores it.
+    /// Handles what the player did at `now`. A session that has ended ignores it.
     pub fn act(&mut self, now: Instant, action: Action) {
         self.room.act(&mut self.game, now, |game, room| game.act(room, action));
     }
@@ -153,7 +153,7 @@ impl Session {
         self.game.rounds.finality().is_provisional()
     }
 
-    /// What the result or the podium lacks although it is final, and what has been corrected. Empty at other times.
+    /// The missing presses and the corrections to show beside a final result or podium. Empty at other times.
     #[must_use]
     pub fn caveats(&self) -> Caveats {
         let finality = self.game.rounds.finality();
@@ -170,7 +170,12 @@ impl Session {
     /// This player's presses on red, if it plays or has played the final that is shown.
     #[must_use]
     pub fn fouls(&self) -> Option<&Fouls> {
-        self.lights().and(self.game.rounds.fouls(self.state().stage()?.round))
+        let is_final = self.lights().is_some();
+        if !is_final {
+            return None;
+        }
+        let round = self.state().stage()?.round;
+        self.game.rounds.fouls(round)
     }
 
     /// This session's knowledge of who hosts.

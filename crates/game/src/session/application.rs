@@ -90,8 +90,10 @@ impl Application for Game {
                     replication.flush_at_once(&view, out);
                 }
             }
-            Change::WasDeaf(span) => {
-                self.with_rounds(room, |rounds, context, _| rounds.extend_deadlines(span, context))
+            Change::WasDeaf(stalled_for) => {
+                self.with_rounds(room, |rounds, context, _| {
+                    rounds.extend_deadlines(stalled_for, context);
+                });
             }
             Change::Signed(statement, signed_by) => {
                 self.run_rounds(room, |rounds, _, _| rounds.sign(statement, signed_by));
@@ -117,7 +119,8 @@ impl Application for Game {
         (self.replication.state().whole(), Vec::new())
     }
 
-    /// A commitment is signed. Checking a seal takes a hash for each press that it declares unused.
+    /// Lists the signatures of a delta's new commitments for the room to verify, and adds the cost of checking its
+    /// seals.
     fn add_checks(&self, delta: &Delta, checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
         let held = self.replication.state();
         let mut hashes = 0_u32;
@@ -133,29 +136,39 @@ impl Application for Game {
                 }
             }
             for seal in &entries.seals {
-                hashes = hashes
-                    .saturating_add(seal.unused.saturating_sub(held.unused(round, seal.replica)));
+                // Checking a seal takes one hash for each press that it newly declares unused.
+                let newly_unused = seal.unused.saturating_sub(held.unused(round, seal.replica));
+                hashes = hashes.saturating_add(newly_unused);
             }
         }
-        checks
-            .add_work(usize::try_from(hashes).unwrap_or(usize::MAX) / limits::HASHES_PER_SIGNATURE);
+
+        let cost_in_signatures =
+            usize::try_from(hashes).unwrap_or(usize::MAX) / limits::HASHES_PER_SIGNATURE;
+        checks.add_work(cost_in_signatures);
         Ok(())
     }
 
-    /// Adds who is ready, and whether the scores are final.
+    /// Sends the room's presence report with the players' votes filled in, and then whether the scores are final.
     fn send_presence(&self, room: &mut Room, link: LinkId, mut players: Vec<Present>) {
         let state = self.replication.state();
-        players.iter_mut().for_each(|it| it.ready = self.rounds.is_ready(it.player, state));
+        for present in &mut players {
+            present.ready = self.rounds.is_ready(present.player, state);
+        }
         let pause = state.stage().and_then(StageRecord::pause_id);
         room.outbox().send(link, Message::Presence { pause, players });
         self.send_declaration(room, link);
     }
 
+    /// The player's highest incarnation that has a count in the running round, or 0 if there is none.
     fn last_incarnation(&self, player: PlayerId) -> u16 {
         let state = self.replication.state();
-        let counts = state.round_span().into_iter().flat_map(|span| state.counts(span.round));
-        let replicas = counts.map(|(replica, _)| replica).filter(|it| it.player == player);
-        replicas.map(|replica| replica.incarnation).max().unwrap_or(0)
+        let Some(span) = state.round_span() else { return 0 };
+        state
+            .counts(span.round)
+            .filter(|(replica, _)| replica.player == player)
+            .map(|(replica, _)| replica.incarnation)
+            .max()
+            .unwrap_or(0)
     }
 
     fn can_wait(&self, room: &Room) -> bool {
@@ -164,7 +177,7 @@ impl Application for Game {
 }
 
 impl Game {
-    /// This player hosts from now on. If the game has only just been made, that opens its lobby.
+    /// Prepares the owners for hosting. A new game has no stage yet, so its first host opens the lobby.
     fn begin_hosting(&mut self, room: &mut Room, term: Term) {
         self.replication.begin_hosting();
         self.rounds.begin_hosting();
@@ -178,15 +191,18 @@ impl Game {
     }
 
     /// As the host: compares states with a guest that has arrived. If a newcomer makes the game crowded, closes the
-    /// door. That keeps places free for the players whom the host invites again.
+    /// door. That keeps places free for the players who get a new invitation.
     fn admit(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
         self.with_rounds(room, |rounds, context, _| rounds.record_arrival(link, context));
         let (view, out) = room.split();
         let holds_pause = self.rounds.holds_pause(self.replication.state());
         self.replication.expect_news(link, was_member, holds_pause, &view);
         self.replication.send_digest(view.now, link, out);
-        let beyond = self.state().remembered().checked_sub(limits::CROWDED);
-        if !was_member && beyond.is_some_and(|it| it % PLAYERS == 0) && !self.state().is_full() {
+
+        // The thresholds are `CROWDED` players, and each further `PLAYERS` in case the host reopens the door.
+        let excess = self.state().remembered().checked_sub(limits::CROWDED);
+        let is_at_threshold = excess.is_some_and(|excess| excess % PLAYERS == 0);
+        if !was_member && is_at_threshold && !self.state().is_full() {
             self.report(room, GameEvent::Crowded);
             self.handle_control(room, Control::CloseDoor(true));
         }

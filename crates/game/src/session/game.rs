@@ -20,7 +20,8 @@ use crate::limits;
 pub(crate) struct Game {
     pub(super) replication: Replication,
     pub(super) rounds: Rounds,
-    /// The game's own events, and the outputs of the room that came before the last of them.
+    /// The tasks to hand out before the room's outbox: the game's own events, and the room's outputs that preceded
+    /// them.
     tasks: VecDeque<Task<GameEvent>>,
 }
 
@@ -48,25 +49,31 @@ impl Game {
         self.rounds.set_busy(is_busy);
     }
 
+    /// The next command or event for the shell. The queued tasks come first, because they are older than the room's.
     #[inline]
     pub(super) fn poll_task(&mut self, room: &mut Room) -> Option<Task<GameEvent>> {
         if self.tasks.is_empty() { poll_room(room) } else { self.tasks.pop_front() }
     }
 
-    /// Reports an event after the room's present outputs, unless [`limits::EVENTS`] events wait already.
+    /// Queues an event for the shell. The event is dropped if [`limits::EVENTS`] events are waiting already.
     pub(super) fn report(&mut self, room: &mut Room, event: GameEvent) {
-        self.tasks.extend(core::iter::from_fn(|| poll_room(room)));
+        // The room's pending outputs go first, so that the shell sees everything in the order in which it happened.
+        while let Some(task) = poll_room(room) {
+            self.tasks.push_back(task);
+        }
         let waiting = self.tasks.iter().filter(|task| matches!(task, Task::Event(_)));
         if waiting.count() < limits::EVENTS {
             self.tasks.push_back(Task::Event(event));
         }
     }
 
+    /// Passes a control of the interface to the room or to the rounds.
     pub(super) fn handle_control(&mut self, room: &mut Room, control: Control) {
         match control {
             Control::HandOver(player) => room.hand_over(self, player),
             Control::ReplaceLink => {
                 room.replace_invitation();
+                // The invite codes reach the guests as a part of the stage.
                 self.call_again(room);
             }
             Control::Remove(player) => room.remove(self, player),
@@ -112,7 +119,10 @@ impl Game {
         room: &mut Room,
         act: impl FnOnce(&mut Rounds, &rounds::Context, &mut Outbox) -> E,
     ) {
-        self.with_rounds(room, act).into_iter().for_each(|event| self.route_rounds(room, event));
+        let events = self.with_rounds(room, act);
+        for event in events {
+            self.route_rounds(room, event);
+        }
     }
 
     /// Lets the rounds do all that is due.
@@ -123,7 +133,7 @@ impl Game {
         }
     }
 
-    /// Reveals this player's hidden presses of all rounds but one.
+    /// Reveals and merges this player's hidden presses of every round other than `except`.
     pub(super) fn reveal(&mut self, room: &mut Room, except: Option<RoundId>) {
         while let Some(event) =
             self.with_rounds(room, |rounds, context, _| rounds.reveal(except, context))
@@ -132,6 +142,7 @@ impl Game {
         }
     }
 
+    /// As the host: announces the current stage again, with the current term and invite codes.
     pub(super) fn call_again(&mut self, room: &mut Room) {
         self.run_rounds(room, |rounds, context, _| rounds.call_again(context));
     }
@@ -144,6 +155,7 @@ impl Game {
         }
     }
 
+    /// Carries out an event of the rounds, which can't change the state or the room themselves.
     fn route_rounds(&mut self, room: &mut Room, event: rounds::Event) {
         match event {
             rounds::Event::Call(record) => {
@@ -160,11 +172,9 @@ impl Game {
                 room.set_profile(self, Profile { mechanical_in: Some(round), ..profile });
             }
             rounds::Event::Declared => {
-                room.view()
-                    .peers
-                    .links()
-                    .into_iter()
-                    .for_each(|link| self.send_declaration(room, link));
+                for link in room.view().peers.links() {
+                    self.send_declaration(room, link);
+                }
             }
             rounds::Event::VotedInCrowd => self.replication.compare_soon(),
             rounds::Event::Voted => room.send_presence_to_all(self),
@@ -174,6 +184,7 @@ impl Game {
         }
     }
 
+    /// Merges this replica's own entries of a round into the state.
     fn merge_own(&mut self, room: &mut Room, round: RoundId) {
         if let Some(writer) = self.rounds.writer(round) {
             let (view, out) = room.split();
@@ -182,6 +193,7 @@ impl Game {
     }
 }
 
+/// Takes the room's next output, as a task.
 #[inline]
 fn poll_room(room: &mut Room) -> Option<Task<GameEvent>> {
     Some(match room.outbox().poll()? {

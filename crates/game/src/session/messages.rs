@@ -17,6 +17,7 @@ use crate::guard::Delivery;
 type Routed = Result<(), RefusalReason>;
 
 impl Game {
+    /// Passes a peer's message to the owner that handles it.
     pub(super) fn route_message(
         &mut self,
         room: &mut Room,
@@ -35,12 +36,12 @@ impl Game {
                 self.receive_counts(room, link, *stage, proved, unproved)?;
             }
             Message::Checksum(checksum) => {
-                let compared = self.replication.receive_checksum(link, *checksum, &view, out);
-                self.start_over_if(room, link, compared);
+                let started_over = self.replication.receive_checksum(link, *checksum, &view, out);
+                self.start_over_if(room, link, started_over);
             }
             Message::Digest(digest) => {
-                let compared = self.replication.receive_digest(link, digest, &view, out);
-                self.start_over_if(room, link, compared);
+                let started_over = self.replication.receive_digest(link, digest, &view, out);
+                self.start_over_if(room, link, started_over);
             }
             Message::Pull { sections, everything } => {
                 self.answer(room, link, sections, *everything)?;
@@ -73,12 +74,14 @@ impl Game {
         Ok(())
     }
 
-    /// A notice from a peer in another relation is ignored, as a message is.
+    /// Passes a peer's notice to the owner that handles it. A notice is ignored if its sender has the wrong role for
+    /// it, such as final scores from a guest.
     pub(super) fn route_notice(&mut self, room: &mut Room, link: LinkId, notice: Notice) {
         match (notice, room.role().relation_to(link)) {
             (Notice::Understands(feature), relation) => {
                 self.replication.record_feature(link, feature);
                 if relation == Relation::Guest {
+                    // A notice is sent only to peers that understand it, so the guest may have missed the declaration.
                     self.send_declaration(room, link);
                 }
             }
@@ -99,14 +102,15 @@ impl Game {
     }
 
     /// If a comparison has discarded this guest's state, pulls the host's state and merges this player's profile again.
-    fn start_over_if(&mut self, room: &mut Room, host: LinkId, compared: Option<StartedOver>) {
-        if let Some(started_over) = compared {
+    fn start_over_if(&mut self, room: &mut Room, host: LinkId, started_over: Option<StartedOver>) {
+        if let Some(started_over) = started_over {
             self.report(room, GameEvent::StartedOver);
             room.outbox().send(host, started_over.pull());
             room.restore_profile(self);
         }
     }
 
+    /// Answers a pull, or closes the link if the peer may not read the state.
     fn answer(
         &mut self,
         room: &mut Room,
@@ -121,6 +125,7 @@ impl Game {
         Ok(())
     }
 
+    /// Handles counts from the live channel. The proved ones are checked and merged like any other delta.
     fn receive_counts(
         &mut self,
         room: &mut Room,
@@ -132,10 +137,12 @@ impl Game {
         let delta = self.replication.receive_counts(stage, proved, unproved, &room.view())?;
         let Some(mut delta) = delta else { return Ok(()) };
         let routed = self.receive_delta(room, Origin::unasked(link, Delivery::Live), &mut delta);
+        // The buffer is reused, even if the delta was refused.
         self.replication.give_back(delta);
         routed
     }
 
+    /// Checks and merges a peer's delta, according to the peer's role. False proofs are charged to the peer.
     fn receive_delta(&mut self, room: &mut Room, origin: Origin, delta: &mut Delta) -> Routed {
         let is_refuted = match room.role().relation_to(origin.link) {
             Relation::Host => self.merge_from_host(room, origin.link, delta),
@@ -160,12 +167,21 @@ impl Game {
         let (view, out) = room.split();
         let must_call_again =
             self.replication.screen_from_guest(origin, delta, is_waking, &view, out)?;
-        // A catch-up may come from a partitioned group. Of that group's stage and this host's, the merge keeps the greater.
-        let lesser_stage = (origin.delivery == Delivery::CatchUp)
-            .then(|| delta.stage.as_ref().min(self.replication.state().stage()).cloned());
+
+        // A catch-up may come from a partitioned group. The merge keeps only the greater of the two groups' stages, so
+        // the lesser one is saved first: its players may have to be added to the round.
+        let is_catch_up = origin.delivery == Delivery::CatchUp;
+        let lesser_stage = if is_catch_up {
+            delta.stage.as_ref().min(self.replication.state().stage()).cloned()
+        } else {
+            None
+        };
         let is_refuted = room.merge_received(self, origin.link, delta).is_err();
-        if let Some(other) = lesser_stage {
-            self.run_rounds(room, |rounds, context, _| rounds.join_groups(other.as_ref(), context));
+
+        if is_catch_up {
+            self.run_rounds(room, |rounds, context, _| {
+                rounds.join_groups(lesser_stage.as_ref(), context)
+            });
         }
         if must_call_again {
             self.call_again(room);
@@ -175,16 +191,19 @@ impl Game {
 
     /// As a guest: merges every entry of the host that can be true. Returns whether any had a false proof.
     fn merge_from_host(&mut self, room: &mut Room, link: LinkId, delta: &mut Delta) -> bool {
-        let mut has_lied = room.screen_from_host(self.state(), delta);
+        let has_lied_about_room = room.screen_from_host(self.state(), delta);
         let (view, out) = room.split();
-        has_lied |= self.replication.screen_from_host(delta, &view);
-        if has_lied {
+        let has_lied_about_game = self.replication.screen_from_host(delta, &view);
+        if has_lied_about_room || has_lied_about_game {
             view.peers.report(link, RefusalReason::Impossible, out);
         }
+
         let is_refuted = room.merge_received(self, link, delta).is_err();
         if delta.stage.is_some() {
-            // A digest may follow within this input. An answer without the hidden presses would pass for complete.
-            self.reveal(room, self.replication.state().round_span().map(|span| span.round));
+            // The stage may have ended a round, so reveal its hidden presses at once. A digest may follow within this
+            // input, and the host would take an answer without those presses as complete.
+            let running = self.replication.state().round_span().map(|span| span.round);
+            self.reveal(room, running);
         }
         is_refuted
     }

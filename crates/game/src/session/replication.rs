@@ -107,8 +107,8 @@ impl Replication {
         self.version
     }
 
-    /// Merges a delta of this player, or one that arrived on a link. Returns whether it had a count or a seal that its
-    /// proof refutes.
+    /// Merges a delta, and queues what it changed for the peers. `from` is the link on which it arrived, or `None` for
+    /// this player's own delta. Returns whether a count or a seal had a false proof.
     pub(super) fn merge(
         &mut self,
         delta: &Delta,
@@ -116,8 +116,8 @@ impl Replication {
         view: &View,
         out: &mut Outbox,
     ) -> bool {
-        let MergeOutcome { changes, refuted } =
-            self.replicated.merge(self.buffers.take_changes(), delta);
+        let buffer = self.buffers.take_changes();
+        let MergeOutcome { changes, refuted } = self.replicated.merge(buffer, delta);
         if changes.stage {
             self.first_call = FirstCall::after(self.first_call, self.state(), self.me);
         }
@@ -126,7 +126,8 @@ impl Replication {
         refuted > 0
     }
 
-    /// Merges this replica's own entries of a round. The state may lack old ones too, if it has started over.
+    /// Merges this replica's own entries of a round, unless the state has them. All entries are written each time,
+    /// because a state that has started over lacks the earlier ones too.
     pub(super) fn merge_own(&mut self, writer: &Writer, view: &View, out: &mut Outbox) {
         if !writer.is_known_to(self.state()) {
             let delta = self.buffers.take_delta(writer.round(), |entries| writer.write(entries));
@@ -135,9 +136,10 @@ impl Replication {
         }
     }
 
-    /// Queues this player's counts of a round once more.
+    /// Queues this player's counts of a round again, in case a live message was lost.
     pub(super) fn repeat_own(&mut self, round: RoundId, view: &View, out: &mut Outbox) {
-        self.queue(self.state().section(Section::Counts(round)).of(self.me), None, view, out);
+        let own_counts = self.state().section(Section::Counts(round)).of(self.me);
+        self.queue(own_counts, None, view, out);
     }
 
     /// Queues changes for every guest if this player hosts, and otherwise for the host. Skips the link `from`, whose
@@ -155,15 +157,18 @@ impl Replication {
         self.version = self.version.wrapping_add(1);
         out.mark_unsaved();
         self.compare_soon();
+
         if let Role::Guest(link) = view.role {
             if from != Some(link)
                 && let Some(host) = self.remotes.get_mut(&link)
             {
+                // A host refuses other players' entries that it has not asked for.
                 changes = changes.of(self.me);
                 host.deltas.extend(&changes);
             }
         } else if view.role.is_host() {
             if has_many(view.presence()) {
+                // In a large game, the running round's counts are broadcast and skip the guests' queues.
                 self.broadcast.take_counts(self.replicated.state(), &mut changes);
             }
             if changes.is_empty() {
@@ -179,9 +184,11 @@ impl Replication {
 
     /// Sends the queued changes that are due: reliable ones at once, and counts at the live interval.
     pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
+        // Only a host's traffic grows with the number of players, so a guest uses the shortest interval.
         let players = if view.role.is_host() { view.presence().players().len() } else { 0 };
         let interval = live_interval(players);
         let state = self.replicated.state();
+
         for (&link, remote) in self.remotes.iter_mut() {
             let due = remote.deltas.take_due(view.now, interval);
             if let Some(at) = due.rest_at {
@@ -194,6 +201,7 @@ impl Replication {
                 live_counts::send(link, state, keys.as_slice(), out);
             }
         }
+
         if view.role.is_host() {
             self.broadcast_counts(view.now, interval, out);
         }
@@ -201,7 +209,9 @@ impl Replication {
 
     /// As [`flush`](Self::flush), but reliable changes ignore their rate limit.
     pub(super) fn flush_at_once(&mut self, view: &View, out: &mut Outbox) {
-        self.remotes.iter_mut().for_each(|(_, remote)| remote.deltas.hurry());
+        for (_, remote) in self.remotes.iter_mut() {
+            remote.deltas.hurry();
+        }
         self.flush(view, out);
     }
 
@@ -209,11 +219,11 @@ impl Replication {
     /// running round, since the last second's live messages may be lost. A guest adds only its own counts.
     pub(super) fn flush_reliably(&mut self, link: LinkId, role: Role, out: &mut Outbox) {
         let state = self.replicated.state();
-        let (Some(remote), Relation::Host | Relation::Guest) =
-            (self.remotes.get_mut(&link), role.relation_to(link))
-        else {
+        let Some(remote) = self.remotes.get_mut(&link) else { return };
+        if role.relation_to(link) == Relation::Other {
             return;
-        };
+        }
+
         let mut keys = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
@@ -225,20 +235,19 @@ impl Replication {
 
 /// Links.
 impl Replication {
+    /// Starts to track what the peer of a newly established link lacks.
     pub(super) fn add(&mut self, link: LinkId, view: &View) {
         let Some(peer) = view.peers.get(link) else { return };
-        let deltas = DeltaQueue::new(view.now);
-        self.remotes.insert(
-            link,
-            Remote {
-                player: peer.player(),
-                features: peer.features(),
-                deltas,
-                anti_entropy: AntiEntropy::default(),
-            },
-        );
+        let remote = Remote {
+            player: peer.player(),
+            features: peer.features(),
+            deltas: DeltaQueue::new(view.now),
+            anti_entropy: AntiEntropy::default(),
+        };
+        self.remotes.insert(link, remote);
     }
 
+    /// Records that the peer of a link understands a feature of the protocol.
     pub(super) fn record_feature(&mut self, link: LinkId, feature: Feature) {
         if let Some(remote) = self.remotes.get_mut(&link) {
             remote.features = remote.features.with(feature);
@@ -249,7 +258,7 @@ impl Replication {
         self.remotes.remove(&link);
     }
 
-    /// This player hosts from now on.
+    /// Called when this player becomes the host. Discards any broadcast that is left from an earlier term.
     pub(super) fn begin_hosting(&mut self) {
         self.broadcast = Broadcast::default();
     }
@@ -257,32 +266,39 @@ impl Replication {
     /// Called when this player has stepped down, before it tells its guests. Guests accept counts only from their host,
     /// so the counts are flushed now. A last delta then tells the guests the new term.
     pub(super) fn end_hosting(&mut self, role: Role, out: &mut Outbox) {
+        // `role` is the new role. Every link but the one to the new host leads to a former guest.
         let guests = self.remotes.keys().copied().filter(|&link| role != Role::Guest(link));
         for link in guests.collect::<Vec<_>>() {
             self.flush_reliably(link, Role::Host, out);
         }
+
         let mut changes = Changes { stage: true, ..Changes::default() };
         self.state().complete(&mut changes);
-        self.remotes.iter_mut().for_each(|(_, guest)| guest.deltas.extend(&changes));
+        for (_, guest) in self.remotes.iter_mut() {
+            guest.deltas.extend(&changes);
+        }
     }
 
-    /// This player follows the host on a link. A former host may no longer relay the entries of others.
+    /// Called when this player becomes a guest of the host on `link`. Starts a comparison of their states.
     pub(super) fn follow(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
         if let Some(host) = self.remotes.get_mut(&link) {
+            // If this player has hosted until now, the queue may hold others' entries, which a guest must not forward.
             host.deltas.retain_written_by(self.me);
             host.anti_entropy.set_catching_up(false);
         }
         self.send_digest(now, link, out);
     }
 
-    /// As the host: sends a new member the game along with its membership. A member may have to host at any moment.
+    /// As the host: queues the stage, the members and the profiles for a new member, which may have to take over as the
+    /// host at any moment.
     pub(super) fn welcome(&mut self, link: LinkId, view: &View) {
-        let (Some(guest), Some(peer)) = (self.remotes.get_mut(&link), view.peers.get(link)) else {
-            return;
-        };
+        let Some(guest) = self.remotes.get_mut(&link) else { return };
+        let Some(peer) = view.peers.get(link) else { return };
         for section in [Section::Stage, Section::Members, Section::Profiles] {
             guest.deltas.extend(&self.replicated.state().section(section));
         }
+
+        // A peer that knows a host may bring presses from another group, so it still counts as having been away.
         let has_played_elsewhere = peer.claim().is_some();
         if !has_played_elsewhere {
             self.absences.record_newcomer(peer.player());
@@ -294,11 +310,15 @@ impl Replication {
     pub(super) fn record_presence(&mut self, came: &[PlayerId], left: &[PlayerId], view: &View) {
         let now = view.clock.shared(view.now);
         let state = self.replicated.state();
+        // An absence counts up to the start of the running round. In a pause it counts up to now, for the next round.
         let (round, until) = match state.round_span() {
             Some(span) => (Some(span.round), span.starts_at),
             None => (state.stage().map(following_round), now),
         };
-        left.iter().for_each(|&player| self.absences.record_departure(player, now));
+
+        for &player in left {
+            self.absences.record_departure(player, now);
+        }
         for &player in came {
             if !view.role.is_host() && !self.absences.knows(player) {
                 self.absences.record_newcomer(player);

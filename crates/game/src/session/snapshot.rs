@@ -29,6 +29,7 @@ pub(super) struct View<'a> {
 }
 
 impl View<'_> {
+    /// Builds the snapshot. While no stage is known, the fields that depend on it have their defaults.
     pub(super) fn snapshot(&self) -> Snapshot {
         let record = self.state().stage();
         let tallies = record.map(|record| self.tallies(record)).unwrap_or_default();
@@ -36,11 +37,11 @@ impl View<'_> {
         let phase = record.map_or(Phase::Unknown, |record| self.phase(record, &scores));
         let teams = record.map(|record| self.teams(record)).unwrap_or_default();
         let players = self.players(&phase, &tallies, &scores.standings, &teams);
+        let invite_codes =
+            record.map_or(*self.room.membership.codes(), |record| record.invite_codes);
+
         Snapshot {
-            invitation: Invitation {
-                game: self.room.identity.room,
-                code: record.map_or(*self.room.membership.codes(), |it| it.invite_codes).present(),
-            },
+            invitation: Invitation { game: self.room.identity.room, code: invite_codes.present() },
             me: self.me(),
             connection: self.connection,
             host: self.state().host_term().map(|term| term.host.player),
@@ -92,14 +93,14 @@ impl View<'_> {
         players
     }
 
-    /// The number of late presses, according to the host. A host could omit its own late presses, so this page's own
-    /// check is a lower bound.
+    /// The number of late presses: those that the scores have beyond the total which the host announced with the stage.
     fn late(&self, record: &StageRecord, scores: &Scores) -> u64 {
-        let late = scores.presses().saturating_sub(record.presses);
+        let late_by_host = scores.presses().saturating_sub(record.presses);
         if !record.has_result(record.round) {
-            return late;
+            return late_by_host;
         }
-        late.max(self.rounds.late_presses(self.state(), record.round, self.me()))
+        // A host could conceal its own late presses, so this page's own check is a lower bound.
+        late_by_host.max(self.rounds.late_presses(self.state(), record.round, self.me()))
     }
 
     /// The tallies of the round that is shown. While it runs, they include what is not proved yet, and this player's
@@ -133,17 +134,24 @@ impl View<'_> {
     /// a second. `None` while there is nobody to play the next round with, and if the host has missed the
     /// deadline.
     fn next_in(&self, record: &StageRecord) -> Option<Duration> {
-        let at = record.next_at?;
-        let is_last =
+        let deadline = record.next_at?;
+        let is_last_result =
             record.stage == Stage::Result && record.round.round_no >= record.settings.rounds();
-        let is_lonely = !is_last && !stages::has_opponents(self.state(), self.presence(), record);
-        let game = self.room.clock.shared(self.room.now);
-        let is_late = game > at + Duration::from_secs(1);
-        let left = at.saturating_since(game);
-        let begun = u64::from(left.subsec_nanos() > 0);
-        (!is_lonely && !is_late).then(|| Duration::from_secs(left.as_secs().saturating_add(begun)))
+        // The podium follows the last result, and needs no opponents.
+        let lacks_opponents =
+            !is_last_result && !stages::has_opponents(self.state(), self.presence(), record);
+        let now = self.room.clock.shared(self.room.now);
+        let is_overdue = now > deadline + Duration::from_secs(1);
+        if lacks_opponents || is_overdue {
+            return None;
+        }
+
+        let left = deadline.saturating_since(now);
+        let partial_second = u64::from(left.subsec_nanos() > 0);
+        Some(Duration::from_secs(left.as_secs().saturating_add(partial_second)))
     }
 
+    /// Whether this player leads the match alone, and is still waiting for its late start in this round.
     fn starts_late(&self, record: &StageRecord, scores: &Scores, phase: &Phase) -> bool {
         let since_start = match *phase {
             Phase::Countdown { .. } => Duration::ZERO,
@@ -168,6 +176,7 @@ impl View<'_> {
         }
     }
 
+    /// The two teams with their scores: those of the whole match on the podium, and otherwise those of the round.
     fn team_snapshots(
         &self,
         record: &StageRecord,
@@ -182,8 +191,9 @@ impl View<'_> {
         let per_head =
             if is_over { match_per_head } else { scores.map(|score| rules::per_head([score])) };
         let won = rules::teams_won(per_head);
+
         Team::ALL.map(|team| {
-            let at = team as usize;
+            let index = team as usize;
             let score = |player: &PlayerSnapshot| {
                 if is_over { player.total_balanced } else { player.balanced }
             };
@@ -191,21 +201,24 @@ impl View<'_> {
             TeamSnapshot {
                 balanced: players.map(score).sum(),
                 members: teams.iter().filter(|(_, other)| *other == team).count(),
-                per_head: per_head[at],
-                match_per_head: match_per_head[at],
-                won: won[at],
+                per_head: per_head[index],
+                match_per_head: match_per_head[index],
+                won: won[index],
             }
         })
     }
 
+    /// Derives the phase from the stage and, in a round, from the time.
     fn phase(&self, record: &StageRecord, scores: &Scores) -> Phase {
         match record.stage {
             Stage::Lobby => Phase::Lobby,
             Stage::Round { starts_at, .. } => {
                 let now = self.room.clock.shared(self.room.now);
-                let own = self.replication.own_span().map(|own| (own.starts_at, own.ends_at));
-                let (starts_at, ends_at) =
-                    own.unwrap_or((starts_at, starts_at + record.settings.round_length()));
+                // After two partitioned groups have met, this player's times can differ from those of the stage.
+                let (starts_at, ends_at) = match self.replication.own_span() {
+                    Some(own) => (own.starts_at, own.ends_at),
+                    None => (starts_at, starts_at + record.settings.round_length()),
+                };
                 if now < starts_at {
                     Phase::Countdown { left: starts_at.saturating_since(now) }
                 } else if now < ends_at {
@@ -246,19 +259,20 @@ impl View<'_> {
         let plays = self.playing(phase, tallies, standings);
         let record = self.state().stage();
         let proved = record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
-        let shown = |player: &PlayerId| {
-            (self.presence().contains(*player)
+        let is_shown = |player: &PlayerId| {
+            let takes_part = self.presence().contains(*player)
                 || *player == self.me()
                 || tallies.contains_key(player)
-                || standings.contains_key(player))
-                && !self.state().room().is_display(*player)
+                || standings.contains_key(player);
+            takes_part && !self.state().room().is_display(*player)
         };
+
         let snapshot = |id: PlayerId| {
             let profile = self.state().profile(id)?;
             let standing = standings.get(&id).copied().unwrap_or_default();
             let tally = tallies.get(&id).copied().unwrap_or_default();
-            let [positive, negative] = [tally.positive, tally.negative]
-                .map(|count| i64::try_from(count).unwrap_or(i64::MAX));
+            let positive = i64::try_from(tally.positive).unwrap_or(i64::MAX);
+            let negative = i64::try_from(tally.negative).unwrap_or(i64::MAX);
             Some(PlayerSnapshot {
                 id,
                 name: profile.name.clone(),
@@ -282,15 +296,18 @@ impl View<'_> {
                 points: standing.points,
                 total_balanced: standing.balanced,
                 total_presses: standing.presses,
+                // `ranked` fills this in.
                 rank: 0,
             })
         };
-        let players = self.state().members().into_iter().filter(shown);
+
+        let players = self.state().members().into_iter().filter(is_shown);
         ranked(players.filter_map(snapshot).collect(), phase)
     }
 
     /// The players of the round that is shown: in the lobby those of the first round, and on the podium those of the
-    /// match. At a result, a player is included if it has a count or a seal in the round.
+    /// match. At a result, a player is included if it has a count or a seal in the round. A player can appear more than
+    /// once.
     fn playing(
         &self,
         phase: &Phase,
@@ -302,6 +319,7 @@ impl View<'_> {
         match phase {
             Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
+                // After two groups have met, the roster may lack this player and those who have already finished.
                 let me = self.replication.own_span().map(|_| self.me());
                 let finished = round.into_iter().flat_map(sealed);
                 self.state().roster().iter().copied().chain(me).chain(finished).collect()
@@ -338,6 +356,7 @@ fn ranked(mut snapshots: Vec<PlayerSnapshot>, phase: &Phase) -> Vec<PlayerSnapsh
             rules::ranks(&playing.map(tally).collect::<Vec<_>>())
         }
     };
+
     let playing = snapshots.iter_mut().filter(|snapshot| snapshot.plays);
     for (snapshot, rank) in playing.zip(ranks) {
         snapshot.rank = rank;

@@ -45,13 +45,13 @@ impl Absences {
         }
     }
 
-    /// A player has come to the game for the first time.
+    /// Records that a player has joined for the first time, and so has never been away.
     pub(super) fn record_newcomer(&mut self, player: PlayerId) {
         self.set(player, Attendance::Here(None));
     }
 
-    /// A player is connected now. It was away until `until`: the start of the round that runs, or now if
-    /// `round` is the next one.
+    /// Records that a player is connected, and how long it was away before `round`. The absence ends at `until`, which
+    /// is the round's start, or the present time if the round has not been called yet.
     pub(super) fn record_arrival(
         &mut self,
         player: PlayerId,
@@ -61,22 +61,22 @@ impl Absences {
         let away = match self.0.get(&player) {
             Some(Attendance::Here(_)) => return,
             Some(&Attendance::AwaySince(since)) => until.saturating_since(since),
+            // An unknown player counts as having always been away.
             None => Duration::MAX,
         };
         self.set(player, Attendance::Here(round.map(|round| (round, away))));
     }
 
-    /// A player is not connected any more.
+    /// Records that a player is away from `now` on.
     pub(super) fn record_departure(&mut self, player: PlayerId, now: GameTime) {
         self.set(player, Attendance::AwaySince(now));
     }
 
-    /// For how long a player was away before a round began here.
+    /// How long a player was away before a round began here. An unknown player counts as having always been away.
     pub(super) fn away(&self, player: PlayerId, span: Span) -> Duration {
         match self.0.get(&player) {
-            Some(&Attendance::Here(away)) => {
-                away.filter(|&(round, _)| round == span.round).map_or(Duration::ZERO, |(_, t)| t)
-            }
+            Some(&Attendance::Here(Some((round, away)))) if round == span.round => away,
+            Some(Attendance::Here(_)) => Duration::ZERO,
             Some(&Attendance::AwaySince(since)) => span.starts_at.saturating_since(since),
             None => Duration::MAX,
         }

@@ -1,4 +1,4 @@
-//! What is left out of a peer's delta before it is merged. A host asks the [`Guard`], and a guest its [`Belief`].
+//! Filters a peer's delta before it is merged. A host asks the [`Guard`], and a guest its [`Belief`].
 
 use core::time::Duration;
 
@@ -14,7 +14,7 @@ use room::Outbox;
 use room::RefusalReason;
 use room::View;
 
-/// How a delta has come.
+/// The link on which a delta arrived, and the kind of its delivery.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Origin {
     pub(crate) link: LinkId,
@@ -41,9 +41,9 @@ impl Replication {
     ) -> Result<Origin, RefusalReason> {
         let is_from_host = view.role.host_link() == Some(link);
         let max_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
-        let remote = self.remotes.get_mut(&link);
-        let delivery = remote.and_then(|it| it.anti_entropy.record_push(is_last, max_parts));
-        let delivery = delivery.ok_or(RefusalReason::OutOfPlace)?;
+        let remote = self.remotes.get_mut(&link).ok_or(RefusalReason::OutOfPlace)?;
+        let delivery =
+            remote.anti_entropy.record_push(is_last, max_parts).ok_or(RefusalReason::OutOfPlace)?;
         Ok(Origin {
             link,
             delivery,
@@ -51,18 +51,17 @@ impl Replication {
         })
     }
 
-    /// As a guest: leaves out of the host's delta the game's entries that can't be true. Returns whether the host is to
+    /// As a guest: drops the game's entries that can't be true from the host's delta. Returns whether the host is to
     /// blame for any.
     pub(crate) fn screen_from_host(&mut self, delta: &mut Delta, view: &View) -> bool {
-        let game_time = (view.clock.samples() > 0).then(|| view.clock.shared(view.now));
+        let knows_time = view.clock.samples() > 0;
+        let game_time = knows_time.then(|| view.clock.shared(view.now));
         let belief = Belief { held: self.replicated.state(), game_time, now: view.now };
         belief.admit(delta, &mut self.numbers)
     }
 
-    /// As the host: leaves out of a guest's delta what is not to be merged. Returns whether this host must call its
-    /// stage once more after the merge, or why the guest is to blame.
-    ///
-    /// A catch-up delta may hold what a partitioned group did. The incumbent drops its removals of connected players.
+    /// As the host: drops everything that must not be merged from a guest's delta. Returns whether this host must call
+    /// its stage again after the merge. An error says why the guest is to blame.
     pub(crate) fn screen_from_guest(
         &mut self,
         Origin { link, delivery, meets_incumbent }: Origin,
@@ -71,24 +70,36 @@ impl Replication {
         view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
+        // A catch-up may report what a partitioned group did.
         let mut has_lone_stage = false;
-        if let (Delivery::CatchUp, Some(guest)) = (delivery, view.peers.get(link)) {
-            has_lone_stage =
-                self.leave_out_lone_stage(delta, view.peers.has_any_besides(guest.player()));
-            delta.removals.retain(|it| !(meets_incumbent && view.presence().contains(it.player)));
+        if delivery == Delivery::CatchUp
+            && let Some(guest) = view.peers.get(link)
+        {
+            let has_other_guests = view.peers.has_any_besides(guest.player());
+            has_lone_stage = self.leave_out_lone_stage(delta, has_other_guests);
+            if meets_incumbent {
+                // Nobody else may remove the players who are connected to the incumbent.
+                delta.removals.retain(|removal| !view.presence().contains(removal.player));
+            }
         }
-        if !self.admit_from_guest(link, delta, delivery, is_waking, view, out)? {
+
+        let may_merge = self.admit_from_guest(link, delta, delivery, is_waking, view, out)?;
+        if !may_merge {
             *delta = Delta::default();
         }
-        // The guest chose its stage's tag. If that tag also belonged to another roster, guests that still hold that
-        // roster would take this host's live counts for false.
+
+        // A round that the guest reports is called again to give it a new tag. The guest could have chosen the tag of
+        // another roster, and guests that still hold that roster would then reject this host's live counts as false.
         let is_new_round =
-            |it: &StageRecord| !it.stage.is_pause() && Some(it) > self.state().stage();
-        Ok(has_lone_stage || (meets_incumbent && delta.stage.as_ref().is_some_and(is_new_round)))
+            |record: &StageRecord| !record.stage.is_pause() && Some(record) > self.state().stage();
+        let needs_new_tag = meets_incumbent && delta.stage.as_ref().is_some_and(is_new_round);
+        Ok(has_lone_stage || needs_new_tag)
     }
 
-    /// As the host: leaves out of a guest's delta what the guest may not write. Returns whether the rest may be
-    /// merged, or why the guest is to blame.
+    /// As the host: drops the entries that a guest may not write from its delta.
+    ///
+    /// Returns `Ok(true)` if the rest may be merged, and `Ok(false)` if the whole delta must be ignored although the
+    /// guest may be honest. An error says why the guest is to blame.
     pub(super) fn admit_from_guest(
         &mut self,
         link: LinkId,
@@ -99,16 +110,18 @@ impl Replication {
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
         let held = self.replicated.state();
-        let Some((peer, term)) = view.peers.get(link).zip(held.host_term()) else {
-            return Ok(false);
-        };
+        let Some(peer) = view.peers.get(link) else { return Ok(false) };
+        let Some(term) = held.host_term() else { return Ok(false) };
         let now = view.clock.latest(view.now);
+
+        // How much longer a player may have played the running round than this host's clock and stage suggest.
         let away = |player| {
             let Some(span) = held.round_span() else { return Duration::ZERO };
             let head_start = self.first_call.map(|first| first.head_start(span));
             // This host's clock may have stood still in its sleep, while its guests played the rest of the round.
             let overslept = is_waking.then(|| span.ends_at.saturating_since(now));
-            self.absences.away(player, span).max(head_start.max(overslept).unwrap_or_default())
+            let extra_for_everybody = head_start.max(overslept).unwrap_or_default();
+            self.absences.away(player, span).max(extra_for_everybody)
         };
         let guard = Guard {
             held,
@@ -118,6 +131,7 @@ impl Replication {
             has_others: view.peers.has_any_besides(peer.player()),
             away: &away,
         };
+
         match guard.admit(delta, delivery) {
             Ok(()) => {}
             // An honest guest that has followed another host may report what this host has yet to learn.
@@ -133,17 +147,20 @@ impl Replication {
             }
             Err(reason) => return Err(reason),
         }
-        let known = held.stage().map(|held| held.round.match_no);
-        let is_leap = |it: &mut StageRecord| !self.numbers.take(view.now, known, it.round.match_no);
-        if delta.stage.take_if(is_leap).is_some() {
-            // The rounds of the rejected match would displace the rounds being played.
-            delta.rounds.clear();
+
+        if let Some(record) = &delta.stage {
+            let known_match = held.stage().map(|held| held.round.match_no);
+            let is_within_limit = self.numbers.take(view.now, known_match, record.round.match_no);
+            if !is_within_limit {
+                delta.stage = None;
+                // The rounds of the rejected match would displace the rounds being played.
+                delta.rounds.clear();
+            }
         }
         Ok(true)
     }
 
-    /// As the host: prepares the catch-up of a new guest, which may have news if it knows a term. If the guest hosted
-    /// alone while this host had other guests or a held pause, the stages of that term do not count.
+    /// As the host: prepares the catch-up of a guest that has just arrived.
     pub(crate) fn expect_news(
         &mut self,
         link: LinkId,
@@ -151,18 +168,20 @@ impl Replication {
         holds_pause: bool,
         view: &View,
     ) {
-        let (Some(remote), Some(guest)) = (self.remotes.get_mut(&link), view.peers.get(link))
-        else {
-            return;
-        };
+        let Some(remote) = self.remotes.get_mut(&link) else { return };
+        let Some(guest) = view.peers.get(link) else { return };
+        // A guest that knows no term has not been in any group, so it has nothing to report.
         let Some(Claim { term, .. }) = guest.claim() else { return };
         remote.anti_entropy.expect_news(was_member);
+
+        // The stages that one player called alone must not override a group, or a pause that somebody holds.
         if guest.hosted_alone() && (holds_pause || view.peers.has_any_besides(guest.player())) {
             self.record_lone_term(term);
         }
     }
 
-    /// Somebody has hosted alone in this term, while this host's group went on.
+    /// Remembers a *lone term*, in which somebody hosted alone while this host's group went on. A full list forgets its
+    /// oldest term.
     pub(crate) fn record_lone_term(&mut self, term: Term) {
         if self.lone_terms.len() == limits::LONE_TERMS {
             self.lone_terms.remove(0);
@@ -170,17 +189,26 @@ impl Replication {
         self.lone_terms.push(term);
     }
 
-    /// As the host: drops a stage that was called in a lone term. Returns whether it would have won the merge. If so,
-    /// the present stage must be called again, and then wins unless the dropped stage is of a later round.
+    /// As the host: drops the delta's stage if it was called in a [lone term](Self::record_lone_term).
+    ///
+    /// Returns whether the dropped stage would have won the merge. If so, the caller must call the present stage again,
+    /// which then wins unless the dropped stage is of a later round.
     pub(crate) fn leave_out_lone_stage(&self, delta: &mut Delta, has_other_guests: bool) -> bool {
+        let Some(record) = &delta.stage else { return false };
+        if !self.lone_terms.contains(&record.term) {
+            return false;
+        }
+
         let held = self.state().stage();
-        // A round needs two players, so a term in which one began was not always a lone one.
-        let is_later = |it: &StageRecord| {
-            it.round.round_no > 0 && Some(it.round) > held.map(|held| held.round)
-        };
-        let lone = delta.stage.take_if(|it| {
-            self.lone_terms.contains(&it.term) && (has_other_guests || !is_later(it))
-        });
-        lone.as_ref() > held
+        let is_later_round =
+            record.round.round_no > 0 && Some(record.round) > held.map(|held| held.round);
+        if is_later_round && !has_other_guests {
+            // A round needs two players, so the host of that term was not alone all the time.
+            return false;
+        }
+
+        let would_have_won = Some(record) > held;
+        delta.stage = None;
+        would_have_won
     }
 }

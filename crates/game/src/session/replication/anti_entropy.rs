@@ -1,5 +1,5 @@
 //! Anti-entropy with one peer (Demers et al. 1987): checksums say whether the states differ, digests say in which
-//! sections, a pull asks for these, and pushes answer it. It repairs whatever a lost delta has left out.
+//! sections, a pull asks for these, and pushes answer it. It repairs the gaps that lost deltas leave.
 
 use core::time::Duration;
 
@@ -8,7 +8,7 @@ use protocol::time::Instant;
 use crate::guard::Delivery;
 use crate::limits;
 
-/// How far the comparison with one peer is.
+/// The progress of the comparison with one peer.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AntiEntropy {
     /// When the peer was last sent a checksum or a digest, apart from answers.
@@ -42,35 +42,41 @@ pub(crate) struct AntiEntropy {
 }
 
 impl AntiEntropy {
-    /// When the next checksum is due. The first one after a change waits for an interval, in which the deltas
-    /// arrive. `offset` shortens that interval.
+    /// Returns when the next checksum or digest is due. The interval is longer while the link is *settled*, which means
+    /// that both sides have reported the same state.
     pub(crate) fn next_comparison(&mut self, now: Instant, offset: Duration) -> Instant {
         let is_settled = self.has_told && self.has_heard;
-        if core::mem::replace(&mut self.was_settled, is_settled) && !is_settled {
+        if self.was_settled && !is_settled {
+            // Something has just changed. Restart the interval, shortened by `offset`, so that the deltas arrive first.
             self.compared_at = Some(now - offset);
         }
+        self.was_settled = is_settled;
+
         let interval =
             if is_settled { limits::SETTLED_DIGEST_INTERVAL } else { limits::DIGEST_INTERVAL };
         self.compared_at.map_or(now, |at| at + interval)
     }
 
-    /// A checksum or a digest is sent.
+    /// Records that the peer was sent a checksum or a digest of the present state.
     pub(crate) fn record_summary_sent(&mut self, now: Instant) {
         self.compared_at = Some(now);
         self.has_told = true;
     }
 
-    /// A checksum or a digest of the peer arrived. `is_equal` says whether it is that of this side's state.
-    /// `is_near` says whether nothing but the counts of the round that runs differs.
+    /// Records a checksum or a digest from the peer. `is_equal` says whether it matches this side's state, and
+    /// `is_near` whether it matches apart from the running round's counts.
     pub(crate) fn record_summary_received(&mut self, is_equal: bool, is_near: bool) {
         self.has_heard = is_equal;
-        if core::mem::replace(&mut self.is_near, is_near) && !is_near {
+        let was_near = self.is_near;
+        self.is_near = is_near;
+        if was_near && !is_near {
             // Until now the peer has had only checksums. It needs a digest to find out what it lacks.
             self.was_settled = false;
             self.compared_at = None;
         }
     }
 
+    /// Whether the peer's last checksum or digest matches the present state.
     pub(crate) const fn has_heard(&self) -> bool {
         self.has_heard
     }
@@ -80,20 +86,21 @@ impl AntiEntropy {
         self.is_near
     }
 
-    /// The peer holds something else, and is sent a digest.
+    /// Records that the peer's state differs in more than the running round's counts, so the next comparison needs a
+    /// digest.
     pub(crate) fn record_peers_change(&mut self) {
         self.has_heard = false;
         self.is_near = false;
     }
 
-    /// There is something new to compare.
+    /// Records a local change, which makes the checksums and digests exchanged so far out of date.
     pub(crate) fn record_change(&mut self) {
         self.has_told = false;
         self.has_heard = false;
     }
 
-    /// A digest of the peer was compared with this side's state. Returns whether to pull now: a second pull
-    /// waits until the first is answered.
+    /// Records whether a comparison found sections to pull. Returns `true` if the caller must now send a pull. Only one
+    /// pull is pending at a time.
     pub(crate) fn record_comparison(&mut self, differs: bool) -> bool {
         if self.is_pulling {
             return false;
@@ -101,6 +108,7 @@ impl AntiEntropy {
         if differs {
             self.start_pull();
         } else {
+            // The peer has nothing new, so its catch-up is complete.
             self.is_catching_up = false;
         }
         differs
@@ -116,7 +124,7 @@ impl AntiEntropy {
         is_due
     }
 
-    /// A pull is sent.
+    /// Records that a pull is sent, and whether its answer will be the peer's catch-up.
     pub(crate) fn start_pull(&mut self) {
         self.is_pulling = true;
         self.pulls_news = self.is_catching_up;
@@ -133,7 +141,10 @@ impl AntiEntropy {
         let delivery = if self.is_catching_up { Delivery::CatchUp } else { Delivery::Answer };
         if is_last {
             self.is_pulling = false;
-            self.is_catching_up &= !self.pulls_news;
+            // The answer to a pull from before the catch-up began does not complete it.
+            if self.pulls_news {
+                self.is_catching_up = false;
+            }
         }
         Some(delivery)
     }
@@ -150,8 +161,7 @@ impl AntiEntropy {
         is_too_long
     }
 
-    /// As the host: whether the first comparison on this link is not finished, with a peer that may
-    /// know what this host does not.
+    /// As the host: whether the peer has yet to finish its catch-up, and so may know entries that this host lacks.
     pub(crate) fn is_catching_up(&self) -> bool {
         self.is_catching_up
     }
@@ -167,9 +177,13 @@ impl AntiEntropy {
         self.may_catch_up_alone = !was_member;
     }
 
-    /// As the host: nobody else is connected, so a peer that had to wait for this may catch up.
+    /// As the host: starts the catch-up that [`expect_news`](Self::expect_news) has deferred, if there is one. Called
+    /// when no other peer is connected.
     pub(crate) fn catch_up_alone(&mut self) {
-        self.is_catching_up |= core::mem::take(&mut self.may_catch_up_alone);
+        if self.may_catch_up_alone {
+            self.may_catch_up_alone = false;
+            self.is_catching_up = true;
+        }
     }
 }
 

@@ -25,7 +25,7 @@ use room::View;
 /// Each message proves the counts of one in this many players.
 const TURNS: u8 = 10;
 
-/// A game has a group for every so many players, and one for the rest.
+/// The number of groups is the number of players divided by this, rounded up.
 const GROUP_SIZE: usize = 25;
 
 /// The counts that wait to be sent.
@@ -50,10 +50,12 @@ impl Broadcast {
     pub(super) fn take_counts(&mut self, state: &GameState, changes: &mut Changes) {
         let Some(span) = state.round_span() else { return };
         self.groups.resize_with(state.roster().len().div_ceil(GROUP_SIZE), Group::default);
-        changes.counts.retain(&mut |&key| {
-            let is_running = key.0 == span.round;
+        changes.counts.retain(&mut |&(round, replica)| {
+            let is_running = round == span.round;
             if is_running {
-                self.groups.iter_mut().for_each(|group| group.risen.insert(key));
+                for group in &mut self.groups {
+                    group.risen.insert((round, replica));
+                }
             }
             !is_running
         });
@@ -61,20 +63,30 @@ impl Broadcast {
 
     /// The index of the group that gets the next message, and when that is due. `None` if no counts wait.
     fn next(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
-        let index = (self.last + 1).checked_rem(self.groups.len())?;
-        let after = |index: usize, wait| Some(self.groups.get(index)?.sent_at? + wait);
-        // The gaps add up to half of the interval, so that late timers do not lengthen it.
+        if self.groups.is_empty() {
+            return None;
+        }
+        let index = (self.last + 1) % self.groups.len();
+        if self.groups[index].risen.is_empty() {
+            return None;
+        }
+
+        // A group waits for `interval` after its own last message, and for `gap` after the previous group's. The gaps
+        // add up to half of the interval, so that late timers do not lengthen it.
         let gap = interval / u32::try_from(2 * self.groups.len()).ok()?;
-        let due = after(index, interval).max(after(self.last, gap)).unwrap_or(now);
-        (!self.groups[index].risen.is_empty()).then_some((index, due))
+        let after_message_to = |group: usize, wait| Some(self.groups.get(group)?.sent_at? + wait);
+        let due = after_message_to(index, interval).max(after_message_to(self.last, gap));
+        Some((index, due.unwrap_or(now)))
     }
 }
 
 impl Group {
-    /// Takes the counts out, as a message. `None` if their round is over.
+    /// Drains the waiting counts into a message, with proofs for the players whose turn it is. `None` if their round is
+    /// over.
     fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Message> {
         self.sent_at = Some(now);
         self.turn = (self.turn + 1) % TURNS;
+
         let mut proved = ProvedCounts::new();
         let mut unproved = Vec::new();
         for (count, elements) in self.risen.drain().filter_map(|key| live_count(state, key)) {
@@ -84,6 +96,7 @@ impl Group {
                 unproved.push(count);
             }
         }
+
         let stage = running_stage(state)?.tag();
         let has_counts = !proved.is_empty() || !unproved.is_empty();
         has_counts.then_some(Message::Broadcast { stage, proved, unproved })
@@ -95,9 +108,12 @@ impl Replication {
     /// live message causes can wait until then. Such a host receives a thousand live messages a second, and checking
     /// all links after each would be most of its work.
     pub(crate) fn awaits_broadcast(&self, view: &View, wake: Option<Instant>) -> bool {
-        let next = self.broadcast.next(view.now, live_interval(view.presence().players().len()));
-        view.role.is_host()
-            && next.zip(wake).is_some_and(|((_, due), wake)| view.now < wake && wake <= due)
+        if !view.role.is_host() {
+            return false;
+        }
+        let interval = live_interval(view.presence().players().len());
+        let Some((_, due)) = self.broadcast.next(view.now, interval) else { return false };
+        wake.is_some_and(|wake| view.now < wake && wake <= due)
     }
 
     /// As the host: sends the counts that rose to the next group of guests, if they are due.
@@ -105,13 +121,15 @@ impl Replication {
         let broadcast = &mut self.broadcast;
         while let Some((index, due)) = broadcast.next(now, interval) {
             if due > now {
-                return out.wake_at(due);
+                out.wake_at(due);
+                return;
             }
+
             broadcast.last = index;
             let message = broadcast.groups[index].take_message(now, self.replicated.state());
-            let Some(bytes) = message.and_then(|message| out.encode(&message)) else {
-                continue;
-            };
+            let Some(message) = message else { continue };
+            let Some(bytes) = out.encode(&message) else { continue };
+
             for (&link, peer) in self.remotes.iter() {
                 let is_in_group = link.0 as usize % broadcast.groups.len() == index;
                 // Anti-entropy brings the counts to a peer whose link is congested.

@@ -23,13 +23,14 @@ impl Buffers {
         let mut delta = core::mem::take(&mut self.delta);
         let mut entries = delta.rounds.pop().unwrap_or(RoundDelta::new(round));
         entries.round = round;
+        // This empties the lists, but keeps their allocations.
         entries.retain_members(&|_| false);
         write(&mut entries);
         delta.rounds.push(entries);
         delta
     }
 
-    /// Keeps a delta of [`take_delta`](Self::take_delta), to which nothing was added since.
+    /// Stores a delta from [`take_delta`](Self::take_delta) for reuse. The caller must not have added anything to it.
     pub(super) fn give_back_delta(&mut self, delta: Delta) {
         self.delta = delta;
     }

@@ -37,9 +37,11 @@ impl StartedOver {
 }
 
 impl Replication {
-    /// There is something new to compare with every peer.
+    /// Marks every peer as possibly out of date, so that comparisons use the short interval again.
     pub(crate) fn compare_soon(&mut self) {
-        self.remotes.iter_mut().for_each(|(_, remote)| remote.anti_entropy.record_change());
+        for (_, remote) in self.remotes.iter_mut() {
+            remote.anti_entropy.record_change();
+        }
     }
 
     /// Whether the peer of a link has said that it holds the present state.
@@ -47,7 +49,8 @@ impl Replication {
         self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.has_heard())
     }
 
-    /// Whether a checksum or a digest is due on a link.
+    /// Returns whether a checksum or a digest is due on a link, and schedules a wake for the next one. Only a host and
+    /// its guest compare their states.
     pub(crate) fn is_comparison_due(
         &mut self,
         link: LinkId,
@@ -58,21 +61,29 @@ impl Replication {
             return false;
         }
         let Some(remote) = self.remotes.get_mut(&link) else { return false };
+
         let guest = if view.role.is_host() { remote.player } else { self.me };
         let offset = if has_many(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
         let due = remote.anti_entropy.next_comparison(view.now, offset);
-        out.wake_at(if due <= view.now { view.now + limits::DIGEST_INTERVAL } else { due });
-        due <= view.now
+        let is_due = due <= view.now;
+        let next_at = if is_due { view.now + limits::DIGEST_INTERVAL } else { due };
+        out.wake_at(next_at);
+        is_due
     }
 
     /// Sends a checksum, or a digest if more than counts differed the last time.
     pub(crate) fn compare(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
-        let remote = self.remotes.get_mut(&link).filter(|remote| remote.anti_entropy.is_near());
-        let Some(remote) = remote else { return self.send_digest(now, link, out) };
-        remote.anti_entropy.record_summary_sent(now);
-        out.send(link, Message::Checksum(self.replicated.checksum()));
+        if let Some(remote) = self.remotes.get_mut(&link)
+            && remote.anti_entropy.is_near()
+        {
+            remote.anti_entropy.record_summary_sent(now);
+            out.send(link, Message::Checksum(self.replicated.checksum()));
+        } else {
+            self.send_digest(now, link, out);
+        }
     }
 
+    /// Sends this replica's digest, and restarts the interval until the next comparison.
     pub(crate) fn send_digest(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
         out.send(link, Message::Digest(self.replicated.digest().clone()));
         if let Some(remote) = self.remotes.get_mut(&link) {
@@ -81,7 +92,8 @@ impl Replication {
     }
 
     /// Compares a peer's checksum with ours. If more than the running round's counts differ, sends our digest, from
-    /// which the peer learns what to pull. That does not postpone the next comparison.
+    /// which the peer learns what to pull. That does not postpone the next comparison. Otherwise continues with
+    /// [`pull`](Self::pull).
     pub(crate) fn receive_checksum(
         &mut self,
         link: LinkId,
@@ -92,15 +104,22 @@ impl Replication {
         let ours = self.replicated.checksum();
         if ours.rest != theirs.rest {
             out.send(link, Message::Digest(self.replicated.digest().clone()));
-            self.remotes.get_mut(&link)?.anti_entropy.record_peers_change();
+            if let Some(remote) = self.remotes.get_mut(&link) {
+                remote.anti_entropy.record_peers_change();
+            }
             return None;
         }
-        let round = if ours.counts == theirs.counts { None } else { self.state().round_span() };
-        let differing = round.map(|span| Section::Counts(span.round));
-        self.pull(link, [ours, theirs], differing.into_iter().collect(), view, out)
+
+        let mut differing = Vec::new();
+        if ours.counts != theirs.counts
+            && let Some(span) = self.state().round_span()
+        {
+            differing.push(Section::Counts(span.round));
+        }
+        self.pull(link, [ours, theirs], differing, view, out)
     }
 
-    /// The peer says what it holds in each section.
+    /// Compares a peer's digest with ours, and [pulls](Self::pull) the sections that differ.
     pub(crate) fn receive_digest(
         &mut self,
         link: LinkId,
@@ -115,7 +134,7 @@ impl Replication {
     }
 
     /// Records a comparison with a host or a guest, and pulls the differing sections that this peer may write. A guest
-    /// that has been ahead of its host for too long starts over instead.
+    /// that has been ahead of its host for too long discards its state instead, and only then is the result `Some`.
     fn pull(
         &mut self,
         link: LinkId,
@@ -126,36 +145,43 @@ impl Replication {
     ) -> Option<StartedOver> {
         let relation = view.role.relation_to(link);
         let state = self.replicated.state();
-        let is_alone = self.remotes.len() == 1;
+        let is_only_peer = self.remotes.len() == 1;
         if relation == Relation::Other {
             return None;
         }
+
         let peer = &mut self.remotes.get_mut(&link)?.anti_entropy;
         peer.record_summary_received(ours == theirs, ours.rest == theirs.rest);
-        if is_alone {
+        if is_only_peer {
             peer.catch_up_alone();
         }
-        let is_host = relation == Relation::Host;
-        if is_host
-            && peer.record_lead(sections.iter().any(|&it| is_written_by_hosts_only(state, it)))
-        {
-            self.replicated = Replicated::default();
-            self.first_call = None;
-            peer.start_pull();
-            return Some(StartedOver);
+
+        let is_peer_host = relation == Relation::Host;
+        if is_peer_host {
+            let may_be_ahead =
+                sections.iter().any(|&section| is_written_by_hosts_only(state, section));
+            let must_start_over = peer.record_lead(may_be_ahead);
+            if must_start_over {
+                self.replicated = Replicated::default();
+                self.first_call = None;
+                peer.start_pull();
+                return Some(StartedOver);
+            }
         }
-        let running = state.round_span().map(|span| Section::Counts(span.round));
-        if is_host
-            && has_many(view.presence())
-            && running.is_some_and(|it| sections.contains(&it))
-            && !peer.try_pull_counts(view.now)
-        {
-            sections.retain(|&section| Some(section) != running);
+
+        // In a large game the running round's counts differ all the time, so a guest pulls them less often.
+        let running_counts = state.round_span().map(|span| Section::Counts(span.round));
+        let counts_differ = running_counts.is_some_and(|counts| sections.contains(&counts));
+        if is_peer_host && has_many(view.presence()) && counts_differ {
+            let are_counts_due = peer.try_pull_counts(view.now);
+            if !are_counts_due {
+                sections.retain(|&section| Some(section) != running_counts);
+            }
         }
-        let is_trusted = is_host || peer.is_catching_up();
+
+        let is_trusted = is_peer_host || peer.is_catching_up();
         let current = state.stage().map(|record| record.round);
-        // Once a guest has caught up, it may write only counts, of rounds that have begun, and
-        // profiles.
+        // Once a guest has caught up, it may write only profiles and the entries of rounds that have begun.
         sections.retain(|&section| match section {
             Section::Stage | Section::Members => is_trusted,
             Section::Profiles => true,
@@ -164,14 +190,13 @@ impl Replication {
             }
         });
         sections.truncate(SECTIONS_IN_PULL);
-        if peer.record_comparison(!sections.is_empty()) {
-            // During a round, the connected players speak for themselves. Between rounds there is time to
-            // ask everybody for everything: another player may know more of a reloaded player's earlier
-            // incarnation.
-            out.send(
-                link,
-                Message::Pull { sections, everything: is_trusted || !state.is_in_round() },
-            );
+
+        let should_pull = peer.record_comparison(!sections.is_empty());
+        if should_pull {
+            // During a round, each connected player sends its own entries. Between rounds there is time to ask
+            // everybody for everything: another player may know more of a reloaded player's earlier incarnation.
+            let everything = is_trusted || !state.is_in_round();
+            out.send(link, Message::Pull { sections, everything });
         }
         None
     }
@@ -186,31 +211,30 @@ impl Replication {
         view: &View,
     ) -> Option<Vec<Message>> {
         let state = self.state();
-        let remote = self
-            .remotes
-            .get(&link)
-            .filter(|it| state.is_member(it.player) || view.role.host_link() == Some(link))?;
+        let remote = self.remotes.get(&link)?;
+        let may_read = state.is_member(remote.player) || view.role.host_link() == Some(link);
+        if !may_read {
+            return None;
+        }
+
         let mut keys = Changes::default();
         for &section in sections.iter().take(SECTIONS_IN_PULL) {
             keys.extend(&state.section(section));
         }
         if !everything {
+            // The other connected players send their own entries.
             keys =
                 keys.written_by(&|player| player == self.me || !view.presence().contains(player));
         }
+
         let parts =
             remote.features.readable(state.delta(&keys)).into_parts(limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
-        Some(
-            parts
-                .into_iter()
-                .enumerate()
-                .map(|(at, delta)| Message::Push { delta, last: at == last })
-                .collect(),
-        )
+        let push = |(index, delta)| Message::Push { delta, last: index == last };
+        Some(parts.into_iter().enumerate().map(push).collect())
     }
 
-    /// As the host: whether a guest may know what this host does not, and has not said it yet.
+    /// As the host: whether a guest has yet to finish its catch-up, and so may know entries that this host lacks.
     pub(crate) fn is_catching_up(&self, link: LinkId) -> bool {
         self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.is_catching_up())
     }
@@ -237,8 +261,8 @@ fn is_written_by_hosts_only(state: &GameState, section: Section) -> bool {
 /// An offset of up to one interval, derived from the guest's id. It spreads out the digests that follow a change in a
 /// large game, which would delay everything else if they all came at once.
 fn digest_offset(guest: PlayerId) -> Duration {
-    let [part, ..] = guest.to_bits().to_le_bytes();
-    limits::DIGEST_INTERVAL * part.into() / 256
+    let [low_byte, ..] = guest.to_bits().to_le_bytes();
+    limits::DIGEST_INTERVAL * low_byte.into() / 256
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ impl DeltaQueue {
         self.is_congested
     }
 
-    /// The changes that must not be lost are due now, even if [`limits::URGENT`] is used up.
+    /// Makes the changes for the control channel due now, even if [`limits::URGENT`] is used up.
     pub(crate) fn hurry(&mut self) {
         self.control_at = None;
     }
@@ -77,21 +77,26 @@ impl DeltaQueue {
     /// channel is congested.
     pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due<'_> {
         let mut due = Due::default();
-        let next = |last: Option<Instant>, interval| last.map_or(now, |at| at + interval);
-        let control_at = next(self.control_at, interval);
-        let needs_control = self.keys.needs_control();
-        if needs_control
-            && (control_at <= now || (self.keys.is_urgent() && self.urgent.take(now, 1)))
-        {
-            due.control = Some(self.keys.take_control());
-            self.control_at = Some(now);
-        } else if needs_control {
-            due.rest_at = Some(control_at);
+        let next_after = |last: Option<Instant>| last.map_or(now, |at| at + interval);
+
+        if self.keys.needs_control() {
+            let control_at = next_after(self.control_at);
+            let mut may_send = control_at <= now;
+            if !may_send && self.keys.is_urgent() {
+                may_send = self.urgent.take(now, 1);
+            }
+            if may_send {
+                due.control = Some(self.keys.take_control());
+                self.control_at = Some(now);
+            } else {
+                due.rest_at = Some(control_at);
+            }
         }
+
         if self.is_congested || self.keys.counts.is_empty() {
             return due;
         }
-        let live_at = next(self.live_at, interval);
+        let live_at = next_after(self.live_at);
         if live_at > now {
             due.rest_at = Some(due.rest_at.map_or(live_at, |at| at.min(live_at)));
             return due;

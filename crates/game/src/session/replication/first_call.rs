@@ -1,7 +1,7 @@
 //! The times at which a round was first called on this page.
 //!
-//! Two partitioned groups may play the same round at different times. When they meet, one stage replaces the other. Each
-//! player still plays at the times of its own group, so that nobody's round is cut short or prolonged.
+//! Two partitioned groups may play the same round at different times. When they meet, one stage replaces the other.
+//! Each player still plays at the times of its own group, so that nobody's round is cut short or prolonged.
 
 use core::time::Duration;
 
@@ -15,6 +15,7 @@ use crate::state::{GameState, Span};
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FirstCall {
     round: RoundId,
+    /// The earliest start of any stage of the round.
     of_anybody: GameTime,
     /// The earliest start of a stage that had this player in its roster. A player who is called to an earlier start
     /// than its own joins in at once, because nobody will wait for a later end.
@@ -22,17 +23,24 @@ pub(super) struct FirstCall {
 }
 
 impl FirstCall {
-    /// The first call of the round in `state`, given that of the state before. It outlasts the round's result, because
-    /// the host calls the round again if another group still plays it.
+    /// Updates the earliest known starts, `before`, with the stage in `state`. A different round starts afresh.
     pub(super) fn after(before: Option<Self>, state: &GameState, me: PlayerId) -> Option<Self> {
         let round = state.stage()?.round;
         let before = before.filter(|first| first.round == round);
+        // The starts outlast the round's result, because the host calls the round again if another group still plays
+        // it.
         let Some(Span { starts_at, .. }) = state.round_span() else { return before };
-        let called = state.roster().contains(&me).then_some(starts_at);
+
+        let own_before = before.and_then(|first| first.own);
+        let own = if state.roster().contains(&me) {
+            Some(own_before.map_or(starts_at, |own| own.min(starts_at)))
+        } else {
+            own_before
+        };
         Some(Self {
             round,
             of_anybody: before.map_or(starts_at, |first| first.of_anybody.min(starts_at)),
-            own: before.and_then(|first| first.own).into_iter().chain(called).min(),
+            own,
         })
     }
 
@@ -43,7 +51,7 @@ impl FirstCall {
         Some(Span { starts_at, ends_at, ..held })
     }
 
-    /// For how long a group has played before the start of the present stage.
+    /// How much earlier than the present stage, `held`, the first group started this round.
     pub(super) fn head_start(self, held: Span) -> Duration {
         held.starts_at.saturating_since(self.of_anybody)
     }

@@ -34,25 +34,32 @@ impl Replication {
         own: Option<(Replica, (u32, u32))>,
     ) -> LiteMap<PlayerId, Tally> {
         let state = self.state();
-        let unproved = &self.unproved;
         let mut tallies = state.tallies(round);
-        let reported =
-            (unproved.round == Some(round)).then(|| unproved.counts.iter()).into_iter().flatten();
-        for (replica, (positive, negative)) in reported.map(|(&of, &count)| (of, count)).chain(own)
-        {
+
+        // The tallies already have the proved part of each count, so only the rest is added.
+        let mut add_unproved = |replica: Replica, (positive, negative): (u32, u32)| {
             let proved = state.count(round, replica);
             if proved == (positive, negative) || !state.is_counted(round, replica) {
-                continue;
+                return;
             }
+            let (proved_positive, proved_negative) = proved;
             let tally = tallies.entry(replica.player).or_default();
-            tally.positive += u64::from(positive.saturating_sub(proved.0));
-            tally.negative += u64::from(negative.saturating_sub(proved.1));
+            tally.positive += u64::from(positive.saturating_sub(proved_positive));
+            tally.negative += u64::from(negative.saturating_sub(proved_negative));
+        };
+        if self.unproved.round == Some(round) {
+            for (&replica, &count) in &self.unproved.counts {
+                add_unproved(replica, count);
+            }
+        }
+        if let Some((replica, count)) = own {
+            add_unproved(replica, count);
         }
         tallies
     }
 }
 
-/// Sends the counts that changed on the live channel, and those of earlier rounds on the control
+/// Sends the counts with these keys: those of the running round on the live channel, and all others on the control
 /// channel.
 pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut Outbox) {
     let running = running_stage(state);
@@ -67,8 +74,9 @@ pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut
             }
         }
     }
-    let running = running.map(|record| record.round);
-    let counts = keys.iter().copied().filter(|key| Some(key.0) != running).collect();
+
+    let running_round = running.map(|record| record.round);
+    let counts = keys.iter().copied().filter(|&(round, _)| Some(round) != running_round).collect();
     out.send_delta(link, state.delta(&Changes { counts, ..Changes::default() }));
 }
 
@@ -83,7 +91,10 @@ pub(super) fn live_count(
     state: &GameState,
     (round, replica): EntryKey,
 ) -> Option<(LiveCount, [Element; 2])> {
-    running_stage(state).filter(|record| record.round == round)?;
+    let is_running = running_stage(state).is_some_and(|record| record.round == round);
+    if !is_running {
+        return None;
+    }
     let Count { positive, negative, elements, .. } = state.proved_count(round, replica)?;
     let replica = PlacedReplica::new(replica, state.roster())?;
     Some((LiveCount { replica, positive, negative }, elements))
@@ -101,10 +112,12 @@ impl Replication {
         view: &View,
     ) -> Result<Option<Delta>, RefusalReason> {
         let state = self.replicated.state();
-        let Some(&StageRecord { round, .. }) = running_stage(state).filter(|it| it.tag() == stage)
-        else {
-            return if view.role.is_host() { Err(RefusalReason::ClosedRound) } else { Ok(None) };
+        let round = match running_stage(state) {
+            Some(record) if record.tag() == stage => record.round,
+            _ if view.role.is_host() => return Err(RefusalReason::ClosedRound),
+            _ => return Ok(None),
         };
+
         let delta = self.buffers.take_delta(round, |entries| {
             for &(LiveCount { replica, positive, negative }, elements) in proved {
                 if let Some(replica) = replica.resolve(state.roster()) {
@@ -113,6 +126,7 @@ impl Replication {
             }
         });
         self.show_unproved(round, unproved, view);
+
         if delta.rounds.iter().all(RoundDelta::is_empty) {
             self.give_back(delta);
             return Ok(None);
@@ -120,31 +134,32 @@ impl Replication {
         Ok(Some(delta))
     }
 
-    /// Keeps the memory of a delta for the next counts.
+    /// Takes back a delta from [`receive_counts`](Self::receive_counts), to reuse its allocation.
     pub(crate) fn give_back(&mut self, delta: Delta) {
         self.buffers.give_back_delta(delta);
     }
 
-    /// Shows counts that the host will prove later, unless they are more than a person can press.
+    /// Stores counts that the host will prove later, for display only. Ignores this player's own counts, and those that
+    /// are more than a person can press.
     fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], view: &View) {
         let state = self.replicated.state();
         let stage = state.stage();
         let time =
             stage.and_then(|stage| pace::playing_time(stage, round, view.clock.shared(view.now)));
-        let most = pace::max_presses(time.unwrap_or_default());
+        let max_presses = pace::max_presses(time.unwrap_or_default());
         if self.unproved.round != Some(round) {
             self.unproved = UnprovedCounts { round: Some(round), ..UnprovedCounts::default() };
         }
+
         let held = &mut self.unproved.counts;
         for &LiveCount { replica, positive, negative } in counts {
             let Some(replica) = replica.resolve(state.roster()) else { continue };
-            let is_bounded = held.len() < limits::UNPROVED_COUNTS || held.contains_key(&replica);
-            if replica.player != self.me
-                && is_bounded
-                && u64::from(positive) + u64::from(negative) <= most
-            {
-                let known = held.entry(replica).or_default();
-                *known = (known.0.max(positive), known.1.max(negative));
+            let has_space = held.len() < limits::UNPROVED_COUNTS || held.contains_key(&replica);
+            let is_possible = u64::from(positive) + u64::from(negative) <= max_presses;
+            if replica.player != self.me && has_space && is_possible {
+                let (held_positive, held_negative) = held.entry(replica).or_default();
+                *held_positive = positive.max(*held_positive);
+                *held_negative = negative.max(*held_negative);
             }
         }
     }

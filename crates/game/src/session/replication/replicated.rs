@@ -27,6 +27,7 @@ impl Replicated {
         let outcome = self.state.merge_after(changes, delta);
         let changes = &outcome.changes;
         if !changes.is_empty() {
+            // Invalidate the cached digest. If only counts have changed, the other sections' hashes stay valid.
             if let Some(digest) = self.digest.take() {
                 self.hashes = digest.sections;
             }
@@ -38,6 +39,7 @@ impl Replicated {
         outcome
     }
 
+    /// The digest of the state, which is cached until the state changes.
     pub(super) fn digest(&mut self) -> &Digest {
         self.digest.get_or_insert_with(|| {
             let digest = self.state.digest_with(&self.hashes);
@@ -52,7 +54,8 @@ impl Replicated {
         self.checksum_of(&digest)
     }
 
-    /// The checksum of a replica with this digest.
+    /// Condenses a digest into two hashes: one of the running round's counts, which change with every press, and one of
+    /// all other sections.
     pub(super) fn checksum_of(&self, digest: &Digest) -> Checksum {
         let running = self.state.round_span().map(|span| Section::Counts(span.round));
         let mut checksum = Checksum { counts: 0, rest: 0 };
@@ -66,7 +69,7 @@ impl Replicated {
         checksum
     }
 
-    /// The sections of which a replica with this digest holds something else.
+    /// The sections of a peer's digest that differ from this replica's.
     pub(super) fn differing_from(&mut self, theirs: &Digest) -> Vec<Section> {
         let ours = self.digest().clone();
         self.state.differing(&ours, theirs)

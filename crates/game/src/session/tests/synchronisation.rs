@@ -253,13 +253,8 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
     press(&mut script);
     script.verifies = false;
     let link = script.link(0);
-    script.receive(
-        link,
-        Message::Delta(Delta {
-            stage: Some(StageRecord { step: 2, ..record(1, Stage::Result) }),
-            ..renaming(0)
-        }),
-    );
+    let result = StageRecord { step: 2, ..record(1, Stage::Result) };
+    script.receive(link, Message::Delta(Delta { stage: Some(result), ..renaming(0) }));
     script.receive(
         link,
         Message::Pull { sections: [Section::Counts(ROUND)].into(), everything: true },
