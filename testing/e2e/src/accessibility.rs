@@ -56,7 +56,7 @@ impl Browser {
         let script = env::var_os(PATH_VARIABLE).with_context(|| {
             format!(
                 "{PATH_VARIABLE} does not name axe.min.js; `cargo xtask e2e` obtains it and runs \
-                 stories"
+                 tests"
             )
         })?;
         if !self.script::<bool>("return 'axe' in window", Vec::new()).await? {

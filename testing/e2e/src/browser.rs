@@ -331,13 +331,13 @@ impl Browser {
         Ok(self.console.text())
     }
 
-    /// Ignores console messages that contain `text`, because the story injects the fault that
+    /// Ignores console messages that contain `text`, because the test injects the fault that
     /// causes them.
     pub fn ignore_console(&self, text: &'static str) {
         self.console.ignore(text);
     }
 
-    /// The errors and warnings on the console that the story does not ignore.
+    /// The errors and warnings on the console that the test does not ignore.
     pub async fn console_problems(&self) -> Result<Vec<String>> {
         self.read_console().await?;
         Ok(self.console.problems())

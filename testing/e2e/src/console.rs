@@ -1,4 +1,4 @@
-//! The messages of a browser's console. A story fails if there is an error or a warning among them
+//! The messages of a browser's console. A test fails if there is an error or a warning among them
 //! at its end, except those that it ignores because it injects the fault that causes them.
 
 use std::{cell::RefCell, fmt};

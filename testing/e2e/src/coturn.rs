@@ -1,4 +1,4 @@
-//! Runs a real TURN server, coturn, for a story, on a free port of this machine.
+//! Runs a real TURN server, coturn, for a test, on a free port of this machine.
 
 use std::{
     env,

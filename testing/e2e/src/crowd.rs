@@ -36,7 +36,7 @@ pub struct CrowdReport {
     pub host: Rate,
     /// The traffic from a bot to the host, each second.
     pub guest: Rate,
-    /// The processor time of the bots.
+    /// The CPU time of the bots.
     pub processor_seconds: f64,
 }
 

@@ -9,7 +9,7 @@ use crate::{
     wait::{Poll, until},
 };
 
-/// The kernel counts processor time in hundredths of a second, on every Linux that runs a browser.
+/// The kernel counts CPU time in hundredths of a second, on every Linux that runs a browser.
 const TICK: Duration = Duration::from_millis(10);
 
 /// Records when keys go down on this page, and when a count of presses on it was painted: a task that is
@@ -49,7 +49,7 @@ const RECORD_PRESSES: &str = "window.presses = { made: [], painted: {} };
 /// The work of a browser since its start.
 #[derive(Clone, Copy, Debug)]
 pub struct Work {
-    /// The processor time of all its processes.
+    /// The CPU time of all its processes.
     pub processor: Duration,
     /// The time for which the page's thread was busy.
     pub page: Duration,
@@ -80,7 +80,7 @@ impl Player {
     pub async fn work(&self) -> Result<Work> {
         let metric = self.browser().metrics().await?;
         Ok(Work {
-            processor: processor_time(self.browser().process_group())?,
+            processor: cpu_time(self.browser().process_group())?,
             page: Duration::from_secs_f64(metric("TaskDuration")?),
             layouts: whole(metric("LayoutCount")?),
             styles: whole(metric("RecalcStyleCount")?),
@@ -114,8 +114,8 @@ impl Player {
     }
 }
 
-/// The processor time that the processes of a group have used.
-pub(crate) fn processor_time(group: u32) -> Result<Duration> {
+/// The CPU time that the processes of a group have used.
+pub(crate) fn cpu_time(group: u32) -> Result<Duration> {
     let mut ticks = 0;
     for entry in fs::read_dir("/proc").context("only Linux tells the time of a process")? {
         let status = fs::read_to_string(entry?.path().join("stat"));

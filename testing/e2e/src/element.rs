@@ -218,7 +218,7 @@ impl Browser {
     }
 
     /// The elements that are laid out and can have this role, with their accessible names. Each question to the
-    /// driver takes milliseconds, so one script leaves out the many controls of closed sheets.
+    /// driver takes milliseconds, so one script filters out the many controls of closed sheets.
     async fn candidates(&self, role: Role) -> Result<Vec<(Element, String)>> {
         let script = "return [...document.querySelectorAll(arguments[0])]
             .filter(element => element.getClientRects().length > 0)";
@@ -261,10 +261,10 @@ impl fmt::Display for Locator<'_> {
 }
 
 /// `None` if the page has replaced the element that was asked about. The next poll finds the new one.
-fn unless_replaced<T>(answer: Result<T, WebDriverError>) -> Result<Option<T>> {
-    match answer {
+fn unless_replaced<T>(response: Result<T, WebDriverError>) -> Result<Option<T>> {
+    match response {
         Err(error) if is_being_drawn(&error) => Ok(None),
-        answer => Ok(Some(answer?)),
+        response => Ok(Some(response?)),
     }
 }
 

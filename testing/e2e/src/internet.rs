@@ -1,7 +1,7 @@
 //! An internet of Linux network namespaces, with routers, firewalls and a machine for each browser.
 //!
-//! A story that needs it runs in a process of its own, in new namespaces without a way out. The kernel removes them
-//! when that process ends. The story and the server are on the internet, and ChromeDriver speaks to each browser
+//! A test that needs it runs in a process of its own, in new namespaces without a way out. The kernel removes them
+//! when that process ends. The test and the server are on the internet, and ChromeDriver speaks to each browser
 //! through a pipe, which needs no route.
 
 use std::{
@@ -61,7 +61,7 @@ pub enum Site {
     Office,
 }
 
-/// The internet of a story.
+/// The internet of a test.
 #[derive(Debug, Default)]
 pub struct Internet {
     routers: std::cell::Cell<u8>,

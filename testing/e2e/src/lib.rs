@@ -1,19 +1,19 @@
-//! End-to-end tests with real browsers over WebDriver. Each test is a *story* about players, in
-//! `tests/stories`. This library provides what the stories are written with:
+//! End-to-end tests with real browsers over WebDriver. The tests are in `tests/end_to_end`, and this library provides
+//! their building blocks:
 //!
-//! - [`story()`] and [`story_alone`] run one story on a [`Testbed`] of its own, and keep screenshots and
+//! - [`run_test`] and [`run_test_alone`] run one test on a [`Testbed`] of its own, and save screenshots and
 //!   logs if it fails;
-//! - [`Testbed`] is the real server and the players of one story;
-//! - [`story_on_internet`] runs one whose players are behind routers of their own ([`Internet`]);
+//! - [`Testbed`] is the real server and the players of one test;
+//! - [`run_test_on_internet`] runs a test whose players are behind routers of their own ([`Internet`]);
 //! - [`Player`] is a person at a browser: what it does and sees, page by page ([`pages`]);
 //! - [`Browser`] is a Chromium, Firefox or WebKit process with its own profile and driver. It finds
 //!   elements by role and accessible name ([`Role`]), as a person or a screen reader does, and
 //!   operates them with the input devices that the player has ([`Device`]);
 //! - [`wait`] waits for a condition, never for a time, with one time limit for everything;
-//! - [`round_length`] holds the lengths of the rounds that stories play, with the reasons.
+//! - [`round_length`] holds the lengths of the rounds that tests play, with the reasons.
 //!
-//! `cargo xtask e2e <words>` runs the stories whose names contain one of the words, with everything that they need.
-//! `cargo xtask test` runs the main ones, which `xtask/src/stories.rs` lists, and `--all` runs every one. `CHROME`,
+//! `cargo xtask e2e <words>` runs the tests whose names contain one of the words, with everything that they need.
+//! `cargo xtask test` runs the main ones, which `xtask/src/e2e_tests.rs` lists, and `--all` runs every one. `CHROME`,
 //! `CHROMEDRIVER`, `FIREFOX`, `GECKODRIVER`, `WEBKIT_DRIVER` and `TURNSERVER` name programs that are not on `PATH`.
 //! `CHROME_FLAGS` adds flags of Chromium.
 //!
@@ -21,7 +21,7 @@
 //!
 //! Almost every function here is a command to a browser. It fails if the browser or its driver has
 //! ended or refuses the command, and a function that waits fails if its condition does not hold
-//! within [`wait::TIMEOUT`]; the error says what was there instead. An error ends the story, so
+//! within [`wait::TIMEOUT`]; the error says what was there instead. An error ends the test, so
 //! functions document only other causes.
 
 #![expect(clippy::missing_errors_doc, reason = "what all functions share is said above")]
@@ -31,6 +31,7 @@ mod bare_pages;
 mod browser;
 mod canvas;
 mod comparison;
+mod compat;
 mod console;
 mod coturn;
 mod crowd;
@@ -61,6 +62,7 @@ pub mod yjs;
 pub use bare_pages::connect_bare_pages;
 pub use browser::{Browser, ColorScheme, Device, Engine};
 pub use comparison::{Build, Comparison};
+pub use compat::{named_story, story, story_alone, story_on_internet};
 pub use coturn::Coturn;
 pub use crowd::{Crowd, CrowdReport};
 pub use drawing::Work;
@@ -78,4 +80,4 @@ pub use screenshot::{Area, Viewport};
 pub use server::Server;
 pub use slow_network::{Network, SlowNetwork};
 pub use static_site::StaticSite;
-pub use testbed::{Testbed, named_story, story, story_alone, story_on_internet};
+pub use testbed::{Testbed, run_scenario, run_test, run_test_alone, run_test_on_internet};

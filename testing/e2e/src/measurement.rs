@@ -13,7 +13,7 @@ pub fn percentile(numbers: &[f64], percent: usize) -> f64 {
 }
 
 /// Prints a table as a line of JSON, which `cargo xtask bench` reads. Each row is a list of cells, which
-/// are texts, numbers or null.
+/// are strings, numbers or null.
 pub fn print_table(columns: &[&str], rows: &[Value]) {
     println!("{}", json!({ "columns": columns, "rows": rows }));
 }

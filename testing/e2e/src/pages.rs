@@ -1,5 +1,5 @@
 //! The pages of the app as page objects: what a player can do and see on each. Elements are found
-//! by the English texts of the app; what is not text is read from data attributes.
+//! by the English strings of the app; what is not text is read from data attributes.
 
 mod failure;
 mod join;

@@ -1,4 +1,4 @@
-//! Runs the official `PeerServer` for a story, on a free port.
+//! Runs the official `PeerServer` for a test, on a free port.
 
 use std::{env, path::Path};
 

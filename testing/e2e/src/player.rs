@@ -15,7 +15,7 @@ use crate::{
 /// Where the screenshots of inspected pages are kept.
 const INSPECTED_PAGES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/artifacts/pages");
 
-/// A player of a story.
+/// A player of a test.
 pub struct Player {
     name: String,
     browser: Browser,

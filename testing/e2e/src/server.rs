@@ -1,4 +1,4 @@
-//! Runs the real server (`seesaw-server`) for a story, on a free port.
+//! Runs the real server (`seesaw-server`) for a test, on a free port.
 
 use std::{
     env,
@@ -12,7 +12,7 @@ use harness::{Process, http::Request};
 use tokio::net::TcpStream;
 
 use crate::{
-    drawing::processor_time,
+    drawing::cpu_time,
     wait::{Poll, until, until_line},
 };
 
@@ -57,17 +57,19 @@ impl Server {
         Ok(self.address.trim_end_matches('/').rsplit(':').next().unwrap_or_default().parse()?)
     }
 
-    /// The processor time that it has used.
+    /// The CPU time that it has used.
+    #[doc(alias = "cpu_time")]
     pub fn processor_time(&self) -> Result<Duration> {
-        processor_time(self.process.id())
+        cpu_time(self.process.id())
     }
 
     /// Waits until it is ready, which a node is when it has reached NATS.
     pub async fn wait_until_ready(&self) -> Result<()> {
         until("the server to be ready", async || {
             let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
-            let answer = Request::new("GET", "localhost", "/readyz").exchange(stream, b"").await?;
-            Ok(Poll::ready_if(answer.status == 200, answer.text()))
+            let response =
+                Request::new("GET", "localhost", "/readyz").exchange(stream, b"").await?;
+            Ok(Poll::ready_if(response.status == 200, response.text()))
         })
         .await
     }

@@ -1,5 +1,5 @@
 //! A TCP proxy in front of a server, with the delay and the bandwidth of a network. It also counts what the
-//! browser loads. Chromium's own emulation leaves out what a service worker loads.
+//! browser loads. Chromium's own emulation does not apply to what a service worker loads.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},

@@ -1,4 +1,4 @@
-//! The testbed of one story: the real server, and the players who connect to it.
+//! The testbed of one test: the real server, and the players who connect to it.
 
 use std::{
     any::Any,
@@ -26,59 +26,63 @@ use crate::{
     server::Server,
 };
 
-/// Where screenshots and logs of failed stories are kept.
+/// Where screenshots and logs of failed tests are saved.
 const ARTIFACTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/artifacts");
 
-/// The address of servers in stories without an internet.
+/// The address of servers in tests without an internet.
 const LOOPBACK: &str = "127.0.0.1";
 
-/// Lets three stories run at a time, which spend much of their time waiting. Each starts several
-/// browsers, so more would be too much for a small machine.
-static PERMITS: Semaphore = Semaphore::const_new(STORIES);
-const STORIES: usize = 3;
+/// Limits how many tests run at a time. Tests spend much of their time waiting, but each starts several browsers, so
+/// more than three would overload a small machine.
+static PERMITS: Semaphore = Semaphore::const_new(MAX_PARALLEL_TESTS);
+const MAX_PARALLEL_TESTS: usize = 3;
 
-/// Held by the story that is the next to run alone. The others that run alone ask for their permits after it has
-/// got them, so they follow each other at the end. Between other stories, each would wait for three to end.
+/// Held by the next test that runs alone, while it waits for all the permits. Other such tests queue for permits only
+/// after that, so they run back to back at the end. If they were spread among the parallel tests, each of them would
+/// have to wait for three tests to end.
 static NEXT_ALONE: Mutex<()> = Mutex::const_new(());
 
-/// Runs the story of the current test on a testbed of its own, beside others, and fails if a console shows a
-/// problem at the end. If the story fails, `artifacts/<name>` holds a screenshot, the HTML, the console and
-/// the driver's log of every player, and the server's log. In every case all processes end and their files
-/// are removed.
+/// Runs the body of the current test on a testbed of its own, in parallel with other tests. The test also fails if a
+/// browser's console shows a problem at the end.
+///
+/// If the test fails, `artifacts/<name>` holds the server's log, and each player's screenshot, HTML, console and driver
+/// log. In every case, all processes end and their files are removed.
 ///
 /// # Errors
-/// Those of the story.
+/// Any error that `run` returns.
 ///
 /// # Panics
-/// If the story panics.
-pub fn story(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
-    run_story(&test_name(), 1, run)
+/// If `run` panics.
+pub fn run_test(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
+    run_on_testbed(&test_name(), 1, run)
 }
 
-/// Like [`story`], with no other story beside it but those that only wait ([`Testbed::let_next_begin`]):
-/// for those that measure time, or in which players must act within the game's own time limits.
+/// Like [`run_test`], but no other test runs meanwhile, except those that only wait ([`Testbed::let_next_begin`]).
+/// Use it for tests that measure time, or in which players must act within the game's own time limits.
 ///
 /// # Errors
-/// Those of the story.
+/// Any error that `run` returns.
 ///
 /// # Panics
-/// If the story panics.
-pub fn story_alone(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
-    run_story(&test_name(), STORIES, run)
+/// If `run` panics.
+pub fn run_test_alone(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
+    run_on_testbed(&test_name(), MAX_PARALLEL_TESTS, run)
 }
 
-/// Like [`story`], on an [`Internet`] of its own, with the server on it. The story is skipped, with the reason, where
-/// no namespaces can be made.
+/// Like [`run_test`], but on a simulated [`Internet`], which also holds the server. The test is skipped, with the
+/// reason, on a machine that can't create namespaces.
 ///
 /// # Errors
-/// Those of the story.
+/// Any error that `run` returns.
 ///
 /// # Panics
-/// If the story panics.
-pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()>) -> Result<()> {
+/// If `run` panics.
+pub fn run_test_on_internet(
+    run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()>,
+) -> Result<()> {
     if Internet::is_inside() {
         let internet = Internet::build()?;
-        return story(async |testbed| run(testbed, &internet).await);
+        return run_test(async |testbed| run(testbed, &internet).await);
     }
     if let Some(reason) = Internet::obstacle() {
         skip::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
@@ -103,16 +107,16 @@ pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()
     Ok(())
 }
 
-/// Like [`story`], with a name of its own, and with a value that it returns: for programs, which are no
-/// tests. Its pages are [animated](Testbed::animate).
+/// Like [`run_test`], but for programs such as measurements: it takes a name, and returns the value of `run`.
+/// The pages are [animated](Testbed::animate).
 ///
 /// # Errors
-/// Those of the story.
+/// Any error that `run` returns.
 ///
 /// # Panics
-/// If the story panics.
-pub fn named_story<T>(name: &str, run: impl AsyncFnOnce(&Testbed) -> Result<T>) -> Result<T> {
-    run_story(name, 1, async |testbed| {
+/// If `run` panics.
+pub fn run_scenario<T>(name: &str, run: impl AsyncFnOnce(&Testbed) -> Result<T>) -> Result<T> {
+    run_on_testbed(name, 1, async |testbed| {
         testbed.animate();
         run(testbed).await
     })
@@ -125,14 +129,15 @@ fn test_name() -> String {
     name.expect("a test has a thread with its name").to_owned()
 }
 
-fn run_story<T>(
+/// Waits for this many of the [`PERMITS`], and calls `run` on a new testbed. Saves the artifacts if it fails or panics.
+fn run_on_testbed<T>(
     name: &str,
     permits: usize,
     run: impl AsyncFnOnce(&Testbed) -> Result<T>,
 ) -> Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
-        let turn = if permits == STORIES { Some(NEXT_ALONE.lock().await) } else { None };
+        let turn = if permits == MAX_PARALLEL_TESTS { Some(NEXT_ALONE.lock().await) } else { None };
         let permits = PERMITS.acquire_many(u32::try_from(permits)?).await?;
         drop(turn);
 
@@ -151,14 +156,14 @@ fn run_story<T>(
             return Ok(value);
         }
 
-        testbed.keep_artifacts(&artifacts).await;
+        testbed.save_artifacts(&artifacts).await;
         eprintln!("screenshots and logs are in {}", artifacts.display());
         drop(testbed);
         outcome.unwrap_or_else(|panic| resume_unwind(panic))
     })
 }
 
-/// The server and the players of a story.
+/// The server and the players of a test.
 #[derive(Debug)]
 pub struct Testbed {
     // Fields are dropped in this order: the processes write into the folder until they end.
@@ -169,7 +174,7 @@ pub struct Testbed {
     home: RefCell<String>,
     motion: Cell<Motion>,
     folder: TempDir,
-    /// While the story has them, few others run or none.
+    /// This test's share of [`PERMITS`], until the test ends or lets the next one begin.
     permits: RefCell<Option<SemaphorePermit<'static>>>,
 }
 
@@ -192,19 +197,19 @@ impl Testbed {
     }
 
     /// Lets the pages of further players in Chromium show their animations. Without this they prefer reduced motion,
-    /// which takes less processor time.
+    /// which takes less CPU time.
     pub fn animate(&self) {
         self.motion.set(Motion::Full);
     }
 
-    /// Lets the next story begin. For a story that from now on only waits, such as for the end of a
+    /// Lets the next test begin. For a test that from now on only waits, such as for the end of a
     /// round.
     pub fn let_next_begin(&self) {
         drop(self.permits.take());
     }
 
     /// Starts another server with these options, whose landing page further players open. It runs until
-    /// the end of the story.
+    /// the end of the test.
     pub async fn start_server(&self, options: &[String]) -> Result<Rc<Server>> {
         let folder = self.path(&format!("server-{}", self.programs.borrow().len()));
         let server = self.keep(Server::start(LOOPBACK, options, &folder).await?);
@@ -217,15 +222,15 @@ impl Testbed {
         url.clone_into(&mut self.home.borrow_mut());
     }
 
-    /// Keeps a program that the story has started, such as another server, until the consoles have been
-    /// checked. If it ended with the story, a page could report that in its console.
+    /// Keeps a program that the test has started, such as another server, until the consoles have been
+    /// checked. If it ended with the test, a page could report that in its console.
     pub fn keep<T: 'static>(&self, program: T) -> Rc<T> {
         let program = Rc::new(program);
         self.programs.borrow_mut().push(Rc::<T>::clone(&program));
         program
     }
 
-    /// A path in the story's own folder, for the files of a program that the story starts.
+    /// A path in the test's own folder, for the files of a program that the test starts.
     #[must_use]
     pub fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
@@ -325,10 +330,10 @@ impl Testbed {
         Ok(())
     }
 
-    /// Writes what helps to explain a failed story. An artifact that can't be had is reported and
-    /// left out, since the failure itself matters more. The text of each page is printed too, because the
+    /// Writes what helps to explain a failed test. An artifact that is unavailable is reported and
+    /// omitted, since the failure itself matters more. The text of each page is printed too, because the
     /// test's output may be all that a build server keeps.
-    async fn keep_artifacts(&self, folder: &Path) {
+    async fn save_artifacts(&self, folder: &Path) {
         let players = self.players.borrow().clone();
         if let Err(error) = fs::create_dir_all(folder) {
             return eprintln!("can't create {}: {error}", folder.display());

@@ -1,5 +1,5 @@
-//! Waiting for conditions. A story never waits for a time; it polls a condition until this holds,
-//! and fails after a time limit that only a fault reaches.
+//! Waiting for conditions. A test never waits for a time; it polls a condition until it holds.
+//! The wait fails after a time limit that is reached only if there is a bug.
 
 use std::{
     fmt::Display,
@@ -44,7 +44,7 @@ pub async fn until<T>(
     what: impl Display,
     mut poll: impl AsyncFnMut() -> Result<Poll<T>>,
 ) -> Result<T> {
-    let (shortest, longest) = POLL_INTERVALS;
+    let (min_interval, max_interval) = POLL_INTERVALS;
     let start = Instant::now();
     loop {
         match poll().await? {
@@ -52,7 +52,9 @@ pub async fn until<T>(
             Poll::Pending(seen) if start.elapsed() >= TIMEOUT => {
                 bail!("waited {TIMEOUT:?} for {what}; last seen: {seen}");
             }
-            Poll::Pending(_) => sleep((start.elapsed() / 8).clamp(shortest, longest)).await,
+            Poll::Pending(_) => {
+                sleep((start.elapsed() / 8).clamp(min_interval, max_interval)).await;
+            }
         }
     }
 }

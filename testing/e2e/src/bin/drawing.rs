@@ -6,8 +6,8 @@ use std::time::Duration;
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
-    Build, Comparison, Work, connect_bare_pages, for_each_player, gather_in_lobby, named_story,
-    percentile, print_table, round_length, start_match,
+    Build, Comparison, Work, connect_bare_pages, for_each_player, gather_in_lobby, percentile,
+    print_table, round_length, run_scenario, start_match,
 };
 use serde_json::{Value, json};
 use tokio::time::{interval, sleep};
@@ -57,7 +57,7 @@ fn main() -> Result<()> {
 
 /// Returns the numbers of [`ROWS`] for a build, or for bare pages.
 fn measure(build: Option<&Build>) -> Result<[f64; ROWS.len()]> {
-    named_story("drawing", async |testbed| {
+    run_scenario("drawing", async |testbed| {
         if let Some(build) = build {
             build.serve(testbed, &[]).await?;
         }

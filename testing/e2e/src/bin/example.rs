@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Player, Testbed, connect_bare_pages, example, for_each_player, named_story, percentile,
-    print_table, wait::until_page,
+    Player, Testbed, connect_bare_pages, example, for_each_player, percentile, print_table,
+    run_scenario, wait::until_page,
 };
 use serde_json::json;
 
@@ -43,7 +43,7 @@ const CASES: [(&str, Option<&[&str]>); 3] = [
 ];
 
 fn main() -> Result<()> {
-    let delays = named_story("example", async |testbed| {
+    let delays = run_scenario("example", async |testbed| {
         let players = testbed.players(NAMES).await?;
         let mut delays = CASES.map(|_| Vec::new());
         for _ in 0..TURNS {

@@ -9,7 +9,7 @@ use e2e::{
     Arrow::{Left, Right},
     Build, Comparison, Crowd,
     Device::{self, Desktop, Phone},
-    Frame, named_story, percentile, print_table,
+    Frame, percentile, print_table, run_scenario,
 };
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Resul
         Phone => ("360 × 640, touch", 25),
         _ => ("1440 × 900", 80),
     };
-    named_story("frames", async |testbed| {
+    run_scenario("frames", async |testbed| {
         let all = players.to_string();
         let options =
             ["--host", "--start-with", &all, "--round-length", ROUND_SECS, "--pause", "60"];

@@ -6,8 +6,8 @@ use std::{iter::repeat_n, rc::Rc, time::Duration};
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Arrow, Device, Player, connect_bare_pages, for_each_player, gather_in_lobby, named_story,
-    percentile, print_table, round_length, start_match,
+    Arrow, Device, Player, connect_bare_pages, for_each_player, gather_in_lobby, percentile,
+    print_table, round_length, run_scenario, start_match,
 };
 use futures_util::future::try_join_all;
 use serde_json::{Value, json};
@@ -83,7 +83,7 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-/// A row of the table, from delays in milliseconds and the processor time of all browsers in cores.
+/// A row of the table, from delays in milliseconds and the CPU time of all browsers in cores.
 fn row(name: &str, delays: &[f64], cores: Option<f64>) -> Value {
     json!([name, percentile(delays, 50), percentile(delays, 99), cores])
 }
@@ -91,7 +91,7 @@ fn row(name: &str, delays: &[f64], cores: Option<f64>) -> Value {
 /// A guest's page is loaded again and again, and proves each time to the host who it is. Without a relay that
 /// happens on a data channel, where it can be watched.
 fn measure_handshakes() -> Result<Value> {
-    named_story("latency", async |testbed| {
+    run_scenario("latency", async |testbed| {
         testbed.start_server(&["--no-relay".into()]).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ana.browser().add_preload_script(RECORD_HANDSHAKES).await?;
@@ -109,7 +109,7 @@ fn measure_handshakes() -> Result<Value> {
 /// A guest is told of its first round, which is as long as rounds can be.
 fn measure_chains() -> Result<Value> {
     let measure = |_| {
-        named_story("latency", async |testbed| {
+        run_scenario("latency", async |testbed| {
             let players @ [_, ben] = &testbed.players(["Ana", "Ben"]).await?;
             ben.browser().add_preload_script(RECORD_CHAINS).await?;
             gather_in_lobby(players).await?;
@@ -123,7 +123,7 @@ fn measure_chains() -> Result<Value> {
 
 /// Measures pages that play a part of a round, or pages without a game.
 fn measure_presses(players: usize, pages: Pages) -> Result<Vec<Value>> {
-    named_story("latency", async |testbed| {
+    run_scenario("latency", async |testbed| {
         if pages == Pages::Relayed {
             testbed.start_server(&["--relay-only".into()]).await?;
         }
@@ -148,14 +148,13 @@ fn measure_presses(players: usize, pages: Pages) -> Result<Vec<Value>> {
 /// which all go, and to the last one's.
 async fn press_and_watch(players: &[Rc<Player>], pages: &str) -> Result<Vec<Value>> {
     for_each_player(players, async |player| player.record_presses(NAMES[1]).await).await?;
-    let before = processor_time(players).await?;
+    let before = cpu_time(players).await?;
     let begun = tokio::time::Instant::now();
     for_each_player(players, async |player| {
         player.press_all(repeat_n([Arrow::Left, Arrow::Right], PAIRS).flatten()).await
     })
     .await?;
-    let cores =
-        (processor_time(players).await? - before).as_secs_f64() / begun.elapsed().as_secs_f64();
+    let cores = (cpu_time(players).await? - before).as_secs_f64() / begun.elapsed().as_secs_f64();
     let keys = players[1].keys_pressed().await?;
     ensure!(keys.len() == 2 * PAIRS, "{} keys were pressed", keys.len());
     let mut rows = Vec::new();
@@ -168,8 +167,8 @@ async fn press_and_watch(players: &[Rc<Player>], pages: &str) -> Result<Vec<Valu
     Ok(rows)
 }
 
-/// The processor time that all browsers have used up to now.
-async fn processor_time(players: &[Rc<Player>]) -> Result<Duration> {
+/// The CPU time that all browsers have used up to now.
+async fn cpu_time(players: &[Rc<Player>]) -> Result<Duration> {
     let work = try_join_all(players.iter().map(|player| player.work())).await?;
     Ok(work.iter().map(|work| work.processor).sum())
 }

@@ -3,7 +3,7 @@
 
 // - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
 //   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
-//   a checkbox is clicked 30 times, 107 ms apart. The figure is the processor time of the page's main thread until 0.6
+//   a checkbox is clicked 30 times, 107 ms apart. The figure is the CPU time of the page's main thread until 0.6
 //   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
 //   writes to the server.
 // - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
@@ -16,7 +16,7 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Device, Player, Testbed, example, named_story, percentile, print_table, wait::until_page, yjs,
+    Device, Player, Testbed, example, percentile, print_table, run_scenario, wait::until_page, yjs,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -99,13 +99,13 @@ struct List {
     /// The room of the last turn.
     address: String,
     calls: Vec<f64>,
-    /// The processor time of a tick in the main thread of its own page, and of the other page.
+    /// The CPU time of a tick in the main thread of its own page, and of the other page.
     work: [Vec<f64>; 2],
     from_server: Vec<f64>,
 }
 
 fn main() -> Result<()> {
-    let (sides, bytes_of_return) = named_story("library", measure)?;
+    let (sides, bytes_of_return) = run_scenario("library", measure)?;
     print(&sides, bytes_of_return);
     Ok(())
 }
@@ -260,7 +260,7 @@ fn boxes(property: &str) -> String {
     format!("Array.from(document.querySelectorAll('input'), box => {property}).join()")
 }
 
-/// The processor time that the page's main thread has used. Other programs hardly change it.
+/// The CPU time that the page's main thread has used. Other programs hardly change it.
 async fn thread_ms(player: &Player) -> Result<f64> {
     Ok(player.browser().metrics().await?("ThreadTime")? * 1_000.0)
 }

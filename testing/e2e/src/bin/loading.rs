@@ -5,7 +5,7 @@ use std::{iter, time::Duration};
 
 use anyhow::{Context, Result};
 use e2e::{
-    Build, Comparison, Device, Network, Player, SlowNetwork, named_story, percentile, print_table,
+    Build, Comparison, Device, Network, Player, SlowNetwork, percentile, print_table, run_scenario,
 };
 use serde_json::{Value, json};
 use tokio::time::sleep;
@@ -93,7 +93,7 @@ fn medians<const N: usize>(build: &Build, name: &str, runs: &[[f64; N]]) -> Valu
 
 /// The time from the button "Join" until the host and the new player show that player, in milliseconds.
 fn join(build: &Build, network: Network, slowdown: u8, option: Option<&str>) -> Result<[f64; 2]> {
-    named_story("loading", async |testbed| {
+    run_scenario("loading", async |testbed| {
         let server = build.serve(testbed, option.as_slice()).await?;
         let network = SlowNetwork::start(&server, network).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
@@ -117,7 +117,7 @@ fn join(build: &Build, network: Network, slowdown: u8, option: Option<&str>) -> 
 
 /// Visits the page with a new browser, and again when the service worker has cached it.
 fn visit_twice(build: &Build, network: Network, slowdown: u8) -> Result<[Visit; 2]> {
-    named_story("loading", async |testbed| {
+    run_scenario("loading", async |testbed| {
         let server = build.serve(testbed, &[]).await?;
         let network = SlowNetwork::start(&server, network).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
@@ -133,7 +133,7 @@ fn visit_twice(build: &Build, network: Network, slowdown: u8) -> Result<[Visit; 
 
 /// Opens an invitation with a new browser, and joins at once. Only the guest has the slow network.
 fn visit_invited(build: &Build, network: Network, slowdown: u8) -> Result<Visit> {
-    named_story("loading", async |testbed| {
+    run_scenario("loading", async |testbed| {
         let server = build.serve(testbed, &[]).await?;
         let network = SlowNetwork::start(&server, network).await?;
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;

@@ -3,7 +3,7 @@
 
 use anyhow::Result;
 use e2e::{
-    Crowd, Player, for_each_player, gather_in_lobby, named_story, print_table,
+    Crowd, Player, for_each_player, gather_in_lobby, print_table, run_scenario,
     wait::{Poll, until},
 };
 use serde_json::{Value, json};
@@ -32,7 +32,7 @@ const KEEP_MEMORIES: &str = "{
 }";
 
 fn main() -> Result<()> {
-    let rows = named_story("memory", async |testbed| {
+    let rows = run_scenario("memory", async |testbed| {
         let players @ [ana, _] = &testbed.players(["Ana", "Ben"]).await?;
         for_each_player(players, async |player| {
             player.browser().add_preload_script(KEEP_MEMORIES).await

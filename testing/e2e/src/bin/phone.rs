@@ -4,7 +4,7 @@
 use std::time::Instant;
 
 use anyhow::{Context, Result};
-use e2e::{Build, Comparison, Crowd, Device, Player, Testbed, named_story, print_table};
+use e2e::{Build, Comparison, Crowd, Device, Player, Testbed, print_table, run_scenario};
 use serde_json::{Value, json};
 
 use self::{
@@ -45,18 +45,18 @@ const TAPS: usize = 144;
 
 /// Counts the frames, the longest time without a message, and the signs that the game has come apart.
 const RECORD: &str = "{
-    let heardAt, deaf, frames;
+    let heardAt, maxSilence, frames;
     const hear = () => {
         const now = performance.now();
-        deaf = Math.max(deaf, now - heardAt);
+        maxSilence = Math.max(maxSilence, now - heardAt);
         heardAt = now;
     };
     window.beginRecord = () => {
         heardAt = performance.now();
-        deaf = 0;
+        maxSilence = 0;
         frames = 0;
     };
-    window.endRecord = () => (hear(), [deaf, frames]);
+    window.endRecord = () => (hear(), [maxSilence, frames]);
     window.seesawDrawn = name => { frames += name === 'Ana'; };
     const create = RTCPeerConnection.prototype.createDataChannel;
     RTCPeerConnection.prototype.createDataChannel = function (...options) {
@@ -81,7 +81,7 @@ const COLUMNS: [&str; 8] = [
     "processor",
     "its thread is busy, in %",
     "frames a second",
-    "deaf, in ms",
+    "stalled, in ms",
     "taps lost",
     "bots' presses lost",
     "players away, or hosts replaced",
@@ -92,7 +92,7 @@ fn main() -> Result<()> {
     let mut rows = Vec::new();
     for &case in comparison.choose(&CASES[..], &[CASES[0], CASES[2]]) {
         for build in &comparison.builds {
-            rows.push(named_story("phone", async |testbed| measure(testbed, build, case).await)?);
+            rows.push(run_scenario("phone", async |testbed| measure(testbed, build, case).await)?);
         }
     }
     print_table(&COLUMNS, &rows);
@@ -114,7 +114,7 @@ async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case)
     let began = Instant::now();
     browser.slow_processor_down(slowdown).await?;
     browser.tap_steadily(TAPS, TAPS_A_SECOND).await?;
-    let [deaf_ms, frames]: [f64; 2] = browser.script("return endRecord()", vec![]).await?;
+    let [stalled_ms, frames]: [f64; 2] = browser.script("return endRecord()", vec![]).await?;
     let busy = ana.work().await?.since(before).page;
     let time = began.elapsed();
 
@@ -127,7 +127,7 @@ async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case)
         if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") },
         100.0 * busy.div_duration_f64(time),
         frames / time.as_secs_f64(),
-        deaf_ms,
+        stalled_ms,
         (own.left + own.right).abs_diff(TAPS as u64),
         bots.made.abs_diff(bots.counted),
         browser.script::<u32>("return troubles", vec![]).await?,

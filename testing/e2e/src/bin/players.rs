@@ -4,7 +4,7 @@
 use std::time::Instant;
 
 use anyhow::Result;
-use e2e::{Build, Comparison, Crowd, CrowdReport, Device, named_story, print_table};
+use e2e::{Build, Comparison, Crowd, CrowdReport, Device, print_table, run_scenario};
 use serde_json::{Value, json};
 
 /// The numbers of bots.
@@ -46,7 +46,7 @@ fn main() -> Result<()> {
 
 /// A page in Chromium hosts a round, and does not press.
 fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
-    named_story("players", async |testbed| {
+    run_scenario("players", async |testbed| {
         build.serve(testbed, &[]).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let link = ana.start_game().await?;
@@ -69,7 +69,7 @@ fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
 
 /// One of the bots hosts a round.
 fn host_by_bot(bots: usize) -> Result<Value> {
-    named_story("players", async |testbed| {
+    run_scenario("players", async |testbed| {
         let all = bots.to_string();
         let length = ROUND_SECS.to_string();
         let options = ["--host", "--start-with", &all, "--round-length", &length, "--pause", "60"];

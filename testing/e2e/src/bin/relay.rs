@@ -1,7 +1,7 @@
 //! Measures what games cost the server when all their players are relayed, for `cargo xtask bench relay`.
 
 use anyhow::Result;
-use e2e::{Crowd, CrowdReport, named_story, print_table};
+use e2e::{Crowd, CrowdReport, print_table, run_scenario};
 use futures_util::future::try_join_all;
 use serde_json::{Value, json};
 
@@ -30,7 +30,7 @@ fn main() -> Result<()> {
 
 /// All of the server's work, from the first socket on, counts as that of the round.
 fn measure(games: usize, bots: usize) -> Result<Value> {
-    named_story("relay", async |testbed| {
+    run_scenario("relay", async |testbed| {
         let server = testbed.server();
         let all = bots.to_string();
         let length = ROUND_SECS.to_string();

@@ -4,12 +4,12 @@ use std::env;
 
 use anstream::println;
 use anyhow::{Context, Result};
-use e2e::{named_story, pages::ResultRow, round_length, start_match, wait_for_result};
+use e2e::{pages::ResultRow, round_length, run_scenario, start_match, wait_for_result};
 use tokio::try_join;
 
 fn main() -> Result<()> {
     let address = env::args().nth(1).context("name the address of the game's page")?;
-    named_story("round", async |testbed| {
+    run_scenario("round", async |testbed| {
         testbed.set_home(&address);
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         for player in players {

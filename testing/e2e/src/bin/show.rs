@@ -7,7 +7,7 @@ use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
     Build, Comparison, Crowd, Player, connect_bare_pages, for_each_player, gather_in_lobby,
-    named_story, percentile, print_table, round_length, start_match,
+    percentile, print_table, round_length, run_scenario, start_match,
 };
 use serde_json::{Value, json};
 use tokio::time::{Instant, interval};
@@ -34,7 +34,7 @@ const COLUMNS: [&str; 7] = [
 
 fn main() -> Result<()> {
     let comparison = Comparison::from_arguments();
-    let mut rows = vec![named_story("show", async |testbed| {
+    let mut rows = vec![run_scenario("show", async |testbed| {
         let players = &testbed.players(["Ana", "Ben"]).await?;
         connect_bare_pages(players).await?;
         Ok(row("bare pages", 2, 1, press(players).await?))
@@ -60,7 +60,7 @@ fn row(pages: &str, players: usize, slowdown: u8, numbers: [f64; 4]) -> Value {
 }
 
 fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 4]> {
-    named_story("show", async |testbed| {
+    run_scenario("show", async |testbed| {
         build.serve(testbed, &[]).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         gather_in_lobby(players).await?;

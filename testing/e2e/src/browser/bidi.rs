@@ -1,11 +1,11 @@
 //! A client of WebDriver BiDi (<https://w3c.github.io/webdriver-bidi>) with the two functions that
-//! stories in Firefox need: reading the console, and scripts that run before those of a page.
+//! tests in Firefox need: reading the console, and scripts that run before those of a page.
 //!
 //! It is written by hand because the `bidi` feature of thirtyfour 0.38 does not fit. That feature
 //! requires TLS for a connection that never leaves this machine: rustls, webpki-roots (whose
 //! licence `deny.toml` does not accept) and a second version of tokio-tungstenite. It also drops
 //! events without an error when a reader falls 1,024 behind, and a lost event could be the console
-//! error that a story has to report.
+//! error that a test has to report.
 //!
 //! The client sends one command at a time and collects the events that arrive before the response.
 

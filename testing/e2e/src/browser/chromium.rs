@@ -25,7 +25,7 @@ const FLAGS: [&str; 13] = [
     // A full Chromium loads the pop-ups of its address bar as pages, which is more than half of its start.
     "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
     // Chromium refuses to run as root inside its sandbox, and in containers everything is root. All
-    // pages of the stories are ours.
+    // pages of the tests are ours.
     "--no-sandbox",
     // Containers have a small /dev/shm, and a tab crashes when it is full.
     "--disable-dev-shm-usage",
@@ -34,7 +34,7 @@ const FLAGS: [&str; 13] = [
     "--host-resolver-rules=MAP seesaw.test 127.0.0.1",
     // The driver can't tell the role or the name of an element in a frame that has a process of its own.
     "--disable-site-isolation-trials",
-    // Stories find elements by their English names.
+    // Tests find elements by their English names.
     "--accept-lang=en",
 ];
 

@@ -124,8 +124,8 @@ impl Browser {
         let next_swipe = "const box = arguments[0].getBoundingClientRect();
             const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
             if (arguments[0].contains(document.elementFromPoint(x, y))) return null;
-            const most = innerHeight * 0.4;
-            const distance = Math.max(-most, Math.min(most, innerHeight / 2 - y));
+            const max = innerHeight * 0.4;
+            const distance = Math.max(-max, Math.min(max, innerHeight / 2 - y));
             const isNearMiddle = paddle => {
                 const { top, bottom } = paddle.getBoundingClientRect();
                 return top - 30 < innerHeight / 2 && innerHeight / 2 < bottom + 30;

@@ -69,7 +69,7 @@ impl Lobby<'_> {
     }
 
     /// As the host: sets the number of rounds, and their length in seconds. Results stand until the
-    /// host goes on, so that a story can look at them.
+    /// host goes on, so that a test can look at them.
     pub async fn choose(self, rounds: u8, seconds: u8) -> Result<()> {
         self.open_settings().await?;
         for (name, number) in [("Rounds", rounds), ("Seconds", seconds)] {

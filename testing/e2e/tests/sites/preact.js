@@ -1,5 +1,5 @@
 // A blog in Preact, which takes every property that begins with `on` for a listener.
-// @ts-expect-error Only the bundler of the stories has the package.
+// @ts-expect-error Only the bundler of the end-to-end tests has the package.
 import { h, render } from 'preact';
 
 /** @param {'a' | 'b'} id */

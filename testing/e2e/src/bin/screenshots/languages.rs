@@ -7,7 +7,7 @@ use e2e::{Arrow::Left, Player, Role, Testbed};
 
 use crate::{gallery::Gallery, players, stop_clocks_at};
 
-/// The texts by which the screenshots find their way in a language.
+/// The strings by which the screenshots find their way in a language.
 struct Language {
     /// The language's own name, which is on its button.
     name: &'static str,

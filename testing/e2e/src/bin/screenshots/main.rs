@@ -1,6 +1,6 @@
 //! Takes screenshots of every page in every state, in several sizes of viewport, in the light and in
 //! the dark colour scheme, into the folder that is its first argument. After `--readme` follows the
-//! folder for the images of the README, as WebP. With further arguments it tells only the stories
+//! folder for the images of the README, as WebP. With further arguments it runs only the scenarios
 //! whose names contain one of them. `cargo xtask screenshots` runs it with everything that it needs.
 //!
 //! A state that ends by itself is photographed with stopped clocks, so that no machine is too slow.
@@ -14,7 +14,7 @@ use std::{env, path::PathBuf, rc::Rc};
 
 use anstream::eprintln;
 use anyhow::{Context, Result, ensure};
-use e2e::{Device, Player, Testbed, named_story};
+use e2e::{Device, Player, Testbed, run_scenario};
 
 use crate::gallery::Gallery;
 
@@ -23,45 +23,46 @@ fn main() -> Result<()> {
     let folder = PathBuf::from(arguments.next().context("the first argument must be a folder")?);
     let readme = arguments.next_if_eq("--readme").and_then(|_| arguments.next());
     let gallery = Gallery::new(&folder, readme.map(PathBuf::from));
-    let mut stories = Stories { gallery, words: arguments.collect(), told: 0, failed: Vec::new() };
-    stories.tell("before a game", before::a_game);
-    stories.tell("a match", games::a_match);
-    stories.tell("one round", games::one_round);
-    stories.tell("teams", games::teams);
-    stories.tell("dialogs", games::dialogs);
-    stories.tell("a practice", games::practice);
-    stories.tell("a duel", games::duel);
-    stories.tell("many players", games::many_players);
-    stories.tell("without a server", before::without_a_server);
-    stories.tell("without WebRTC", before::without_web_rtc);
-    stories.tell("Spanish", languages::in_spanish);
-    stories.tell("German", languages::in_german);
-    stories.gallery.print();
-    let words = &stories.words;
-    ensure!(stories.told > 0, "no story has one of these words in its name: {words:?}");
-    ensure!(stories.failed.is_empty(), "these stories failed: {:?}", stories.failed);
+    let mut scenarios =
+        Scenarios { gallery, words: arguments.collect(), started: 0, failed: Vec::new() };
+    scenarios.run("before a game", before::a_game);
+    scenarios.run("a match", games::a_match);
+    scenarios.run("one round", games::one_round);
+    scenarios.run("teams", games::teams);
+    scenarios.run("dialogs", games::dialogs);
+    scenarios.run("a practice", games::practice);
+    scenarios.run("a duel", games::duel);
+    scenarios.run("many players", games::many_players);
+    scenarios.run("without a server", before::without_a_server);
+    scenarios.run("without WebRTC", before::without_web_rtc);
+    scenarios.run("Spanish", languages::in_spanish);
+    scenarios.run("German", languages::in_german);
+    scenarios.gallery.print();
+    let words = &scenarios.words;
+    ensure!(scenarios.started > 0, "no scenario has one of these words in its name: {words:?}");
+    ensure!(scenarios.failed.is_empty(), "these scenarios failed: {:?}", scenarios.failed);
     Ok(())
 }
 
-/// The stories in which the screenshots are taken. One that fails does not stop the others.
-struct Stories {
+/// The scenarios in which the screenshots are taken. One that fails does not stop the others.
+struct Scenarios {
     gallery: Gallery,
-    /// Parts of the names of the stories to tell; all if there are none.
+    /// Parts of the names of the scenarios to run; all if there are none.
     words: Vec<String>,
-    told: usize,
+    started: usize,
     failed: Vec<String>,
 }
 
-impl Stories {
-    fn tell(&mut self, name: &str, tell: impl AsyncFnOnce(&Testbed, &Gallery) -> Result<()>) {
+impl Scenarios {
+    fn run(&mut self, name: &str, scenario: impl AsyncFnOnce(&Testbed, &Gallery) -> Result<()>) {
         if !self.words.is_empty() && !self.words.iter().any(|word| name.contains(word.as_str())) {
             return;
         }
-        self.told += 1;
-        let told = named_story(&format!("screenshots, {name}"), async |testbed| {
-            tell(testbed, &self.gallery).await
+        self.started += 1;
+        let outcome = run_scenario(&format!("screenshots, {name}"), async |testbed| {
+            scenario(testbed, &self.gallery).await
         });
-        if let Err(error) = told {
+        if let Err(error) = outcome {
             eprintln!("{name}: {error:#}");
             self.failed.push(name.to_owned());
         }

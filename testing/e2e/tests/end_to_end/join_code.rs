@@ -1,0 +1,88 @@
+//! The code of six characters: who knocks, who is let in, and where a wrong code leads.
+
+use anyhow::{Result, ensure};
+use e2e::{Device, Role, round_length, run_test, start_match, wait::until_page};
+
+#[test]
+fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let cid = testbed.player("Cid", Device::Desktop).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+
+        let as_heard = format!(" {}-{} {}", &code[..2], &code[2..4], &code[4..]).to_lowercase();
+        // The question is answered with one tap, although the host has a sheet open.
+        ana.browser().click(Role::Button, "Menu").await?;
+        ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
+        ben.wait_for_text("Waiting for the host to let you in").await?;
+        until_page(&ben, "!document.body.innerText.includes('round')").await?;
+        ben.inspect("3-knocking").await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        ana.inspect("3-knock").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ana.browser().click(Role::Button, "Close").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+        ensure!(
+            ben.browser().address().await? == ana.browser().address().await?,
+            "Ben has no link"
+        );
+
+        // The code outlasts a change of host.
+        ana.lobby().await?.hand_over_to("Ben").await?;
+        ben.wait_for_announcement("You are the host now").await?;
+        ensure!(ben.lobby().await?.code().await? == code, "the code has changed");
+        cid.open_landing_page().await?.enter_code("Cid", &code).await?;
+        ben.browser().click(Role::Button, "Not now").await?;
+        cid.failure().await?.wait_for_heading("The host has not let you in").await?;
+
+        for admission in ["Nobody new", "Everybody with the link or the code"] {
+            ben.lobby().await?.choose_more(admission).await?;
+        }
+        cid.failure().await?.click("Try again").await?;
+        cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
+}
+
+#[test]
+fn a_host_who_started_too_early_ends_the_round_for_a_friend_who_knocks() -> Result<()> {
+    run_test(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let cid = testbed.player("Cid", Device::Phone).await?;
+        let code = ana.lobby().await?.code().await?;
+        let landing = cid.open_landing_page().await?;
+        start_match(players, 3, round_length::LONGEST).await?;
+        landing.enter_code("Cid", &code).await?;
+        cid.wait_for_text("A round is running").await?;
+        ana.browser().open_menu().await?;
+        ana.inspect("4-menu-of-the-host").await?;
+        ana.browser().click(Role::Button, "End the match").await?;
+        ana.browser().click(Role::Button, "End it").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
+}
+
+#[test]
+fn a_code_ends_with_its_game_and_a_text_that_is_none_is_refused() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.leave().await?;
+        ana.landing().await?;
+
+        let landing = ben.open_landing_page().await?;
+        landing.enter_code("Ben", &code[1..]).await?;
+        let script =
+            "return document.querySelector('.actions > form > [name=code]').validationMessage";
+        let message: String = ben.browser().script(script, vec![]).await?;
+        ensure!(message.starts_with("Enter the six characters"), "the field says “{message}”");
+
+        landing.enter_code("Ben", &code).await?;
+        ben.failure().await?.wait_for_heading("No game has this code").await?;
+        ben.failure().await?.click("Enter another code").await?;
+        ben.landing().await.map(drop)
+    })
+}

@@ -1,0 +1,169 @@
+//! Phones: one thing at a time without scrolling, and paddles at any size of the text.
+
+use anyhow::{Result, ensure};
+use e2e::{Device, Player, Role, Viewport, round_length, run_test, start_match};
+
+const SMALL: Viewport = Viewport { width: 360, height: 640, touch: true };
+
+/// The texts of the buttons and rows that overlap the place of the rest.
+const COVERED_BY_REST: &str = "const rest = document.querySelector('.rest')?.getBoundingClientRect();
+    return [...document.querySelectorAll('main :is(button, li, tr)')].filter(part => {
+        const { left, top, right, bottom } = part.getBoundingClientRect();
+        return rest && left < rest.right && right > rest.left && top < rest.bottom && bottom > rest.top;
+    }).map(part => part.textContent)";
+
+/// Checks that the page needs no scrolling, and has at most this many controls and one primary action.
+async fn check(player: &Player, max_controls: usize) -> Result<()> {
+    let script = "const shown = selector => [...document.querySelectorAll(selector)]
+            .filter(part => part.getClientRects().length > 0).length;
+        const page = document.documentElement;
+        return [page.scrollHeight - page.clientHeight, shown('a, button, input'), shown('.primary')]";
+    player.browser().wait_for_animations().await?;
+    let [scroll, controls, primary]: [usize; 3] = player.browser().script(script, vec![]).await?;
+    let name = player.name();
+    let page = player.page().await?;
+    ensure!(
+        scroll == 0 && controls <= max_controls && primary <= 1,
+        "{name}'s {page} scrolls by {scroll} px, and has {controls} controls, {primary} of them primary"
+    );
+    let covered: Vec<String> = player.browser().script(COVERED_BY_REST, vec![]).await?;
+    ensure!(covered.is_empty(), "on {name}'s {page} the rest covers {covered:?}");
+    player.check_fits_viewport(&page).await
+}
+
+#[test]
+fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let players @ [ana, ben] = &[ana, ben];
+        for player in players {
+            player.browser().set_viewport(SMALL).await?;
+        }
+        ana.open_landing_page().await?;
+        check(ana, 9).await?;
+        e2e::gather_in_lobby(players).await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        ben.browser().find(Role::Button, "Change team").await?;
+        check(ana, 10).await?;
+        check(ben, 8).await?;
+
+        ana.lobby().await?.choose_more("Two teams").await?;
+        start_match(players, 1, round_length::FEW_PRESSES).await?;
+        ana.press_alternately(3).await?;
+        ben.press_alternately(1).await?;
+        check(ben, 3).await?;
+        ben.result().await?.wait_for_heading("Ana wins round 1").await?;
+        check(ben, 4).await?;
+        ana.result().await?.to_the_podium().await?;
+        for player in players {
+            player.podium().await?;
+            check(player, 7).await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_round_has_its_paddles_and_its_clock_with_text_of_twice_the_size() -> Result<()> {
+    /// The parts that are not whole in the window, are tiny, or are covered.
+    const LOST: &str = "return ['h1', '.own', '.digits', '.play .seesaw', '.paddle:first-child', '.paddle:last-child']
+        .filter(selector => {
+            const part = document.querySelector(selector);
+            const { left, top, right, bottom, height } = part.getBoundingClientRect();
+            const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+            return left < 0 || top < 0 || right > innerWidth || bottom > innerHeight || !part.contains(onTop)
+                || height < (selector.startsWith('.paddle') ? 100 : 20);
+        })";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.make_clock_stoppable().await?;
+        ana.practise().await?;
+        ana.stop_clock().await?;
+        ana.browser().double_text_size().await?;
+        for (width, height) in [(740, 300), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            let lost: Vec<String> = ana.browser().script(LOST, vec![]).await?;
+            ensure!(lost.is_empty(), "at {width} × {height} these are lost: {lost:?}");
+            ana.inspect(&format!("4-large-text-{width}")).await?;
+        }
+        ana.stop_clock_at("result").await?;
+        ana.start_clock().await?;
+        ana.result().await?;
+        for (width, height) in [(740, 300), (568, 320), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            ana.check_fits_viewport("result").await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn the_last_to_join_a_lobby_of_thirty_sees_the_own_character() -> Result<()> {
+    /// Copies of the first player stand in for 28 more browsers. Returns whether the list hides some, and shows Ben.
+    const FILL: &str = "const list = document.querySelector('.crowd');
+        for (let copies = 0; copies < 28; copies++) list.prepend(list.firstElementChild.cloneNode(true));
+        list.dataset.size = 3;
+        list.scrollTop = 0;
+        const [all, own] = [list, list.querySelector('[data-player-name=Ben]')].map(it => it.getBoundingClientRect());
+        return [list.scrollHeight > list.clientHeight, own.top >= all.top && own.bottom <= all.bottom]";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        ben.join_game(&ana.start_game().await?).await?.wait_for_players(&["Ana", "Ben"]).await?;
+        let seen: [bool; 2] = ben.browser().script(FILL, vec![]).await?;
+        ensure!(seen == [true; 2], "the list scrolls, and shows Ben: {seen:?}");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_phone_shows_named_rivals_that_do_not_hide_each_other() -> Result<()> {
+    /// The number of lanes with a name and a score, and whether each lane begins below the one before it.
+    const LANES: &str = "const lanes = [...document.querySelectorAll('.lane')]
+            .filter(lane => ['.name', '.lane-score'].every(it => lane.querySelector(it)?.offsetWidth > 20))
+            .map(lane => lane.getBoundingClientRect()).sort((one, other) => one.top - other.top);
+        return [lanes.length, lanes.every((lane, at) => at === 0 || lane.top + 1 > lanes[at - 1].bottom)]";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.make_clock_stoppable().await?;
+        ana.start_practice(11).await?;
+        ana.round().await?;
+        ana.stop_clock().await?;
+        for (width, height) in [(740, 340), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            let seen: (u8, bool) = ana.browser().script(LANES, vec![]).await?;
+            ensure!(seen == (4, true), "at {width} × {height}: {seen:?}");
+            ana.wait_for_text("Seconds").await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_phones_menu_begins_with_the_sounds_and_keeps_its_heading_in_view() -> Result<()> {
+    const SCROLL: &str = "document.querySelector('dialog[open]').scrollTop = arguments[0]";
+    run_test(async |testbed| {
+        let players @ [ana, _] = &[
+            testbed.player("Ana", Device::Phone).await?,
+            testbed.player("Ben", Device::Desktop).await?,
+        ];
+        let browser = ana.browser();
+        browser.set_viewport(Viewport { width: 390, height: 664, touch: true }).await?;
+        e2e::gather_in_lobby(players).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        browser.open_menu().await?;
+        for (scroll, expected) in [(0, ["Close", "Sounds"]), (9_999, ["Close", "Leave"])] {
+            browser.script::<()>(SCROLL, vec![scroll.into()]).await?;
+            ensure!(browser.is_in_viewport(Role::Heading, "Menu").await?, "the heading is gone");
+            for button in ["Close", "Sounds", "Leave"] {
+                let is_seen = browser.is_in_viewport(Role::Button, button).await?;
+                ensure!(
+                    is_seen == expected.contains(&button),
+                    "at {scroll}, {button} is in view: {is_seen}"
+                );
+            }
+        }
+        Ok(())
+    })
+}
