@@ -26,7 +26,7 @@ use crate::match_numbers::MatchNumbers;
 use crate::state::GameState;
 use crate::{pace, plausible};
 
-/// The knowledge of a guest by which it checks what its host says.
+/// What a guest needs to know to check its host's deltas.
 pub(crate) struct Belief<'a> {
     /// The state before the delta.
     pub(crate) held: &'a GameState,
@@ -41,66 +41,80 @@ impl Belief<'_> {
     /// [screened](room::Room::screen_from_host). Returns whether the host is to blame; entries that merely arrived too
     /// early are removed without blame.
     pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut MatchNumbers) -> bool {
-        let mut refused = false;
-        let mut keeps = |is_kept: bool| {
-            refused |= !is_kept;
-            is_kept
-        };
+        let mut has_lied = false;
         let Delta { claim, stage, members, rounds, .. } = delta;
-        let highest = self.held.host_term().max(claim.map(|claim| claim.term));
-        stage.take_if(|record| !keeps(self.believes(record, highest, numbers)));
+        let highest_term = self.held.host_term().max(claim.map(|claim| claim.term));
+        if let Some(record) = stage {
+            let is_accepted = self.accept_stage(record, highest_term, numbers);
+            if !is_accepted {
+                *stage = None;
+                has_lied = true;
+            }
+        }
+
+        // The rounds are checked against the members and the stage that the state will have after the merge.
         let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
         let current = stage.as_ref().max(self.held.stage());
         for round in rounds {
-            self.retain(round, current, &is_member, &mut keeps);
+            let had_impossible_count = self.admit_round(round, current, &is_member);
+            if had_impossible_count {
+                has_lied = true;
+            }
         }
         delta.drop_empty_rounds();
-        refused
+        has_lied
     }
 
-    /// Whether a stage can be true: it was called in a term that is known, and its match is not too
-    /// far ahead.
-    fn believes(
+    /// Returns whether a stage can be true: it is plausible, it was called in a known term, and its match is not too
+    /// far ahead. A rise of the match number is charged to `numbers`.
+    fn accept_stage(
         &self,
         record: &StageRecord,
-        highest: Option<Term>,
+        highest_term: Option<Term>,
         numbers: &mut MatchNumbers,
     ) -> bool {
         let known = self.held.stage();
-        known >= Some(record)
-            || (plausible::is_stage_possible(record, self.game_time)
-                && Some(record.term) <= highest
-                && numbers.take(
-                    self.now,
-                    known.map(|known| known.round.match_no),
-                    record.round.match_no,
-                ))
+        if known >= Some(record) {
+            // The merge will ignore this stage, so it needs no check.
+            return true;
+        }
+        let is_term_known = Some(record.term) <= highest_term;
+        if !plausible::is_stage_possible(record, self.game_time) || !is_term_known {
+            return false;
+        }
+        let known_match = known.map(|known| known.round.match_no);
+        numbers.take(self.now, known_match, record.round.match_no)
     }
 
-    /// Keeps the humanly possible counts of members, and their commitments and seals. A guest does not know who has
-    /// played with another group, so it allows every player one extra round length of presses.
-    fn retain(
+    /// Keeps the humanly possible counts of members, and their commitments and seals. Returns whether a count was
+    /// impossible.
+    fn admit_round(
         &self,
         delta: &mut RoundDelta,
         stage: Option<&StageRecord>,
         is_member: &dyn Fn(PlayerId) -> bool,
-        keeps: &mut dyn FnMut(bool) -> bool,
-    ) {
+    ) -> bool {
         let round = delta.round;
+        // A guest that does not know the time assumes that the round has been played to its end.
         let now = self.game_time.unwrap_or(GameTime::from_micros(u64::MAX));
         let time = stage.and_then(|stage| {
+            // A guest does not know who has played with another group, so it allows everybody one extra round length.
             let length = stage.settings.round_length();
             pace::playing_time(stage, round, now).map(|time| time + length)
         });
-        let Some(most) = time.map(pace::max_presses) else {
+        let Some(max_presses) = time.map(pace::max_presses) else {
+            // The entries have arrived before the stage of their round, which is no sign of a lie.
             *delta = RoundDelta::new(round);
-            return;
+            return false;
         };
+
         delta.retain_members(is_member);
+        let received = delta.counts.len();
         pace::retain_counts(delta, &mut |count, kept| {
             let presses = pace::presses_with(self.held, round, count, kept);
-            keeps(presses.is_some_and(|presses| presses <= most))
+            presses.is_some_and(|presses| presses <= max_presses)
         });
+        delta.counts.len() < received
     }
 }
 

@@ -31,7 +31,7 @@ pub struct Changes {
 pub struct MergeOutcome {
     /// The keys of what the delta raised.
     pub changes: Changes,
-    /// How many counts and seals were left out because their proofs refute them. At most
+    /// How many counts and seals were dropped because their proofs refute them. At most
     /// [`FALSE_PROOFS_CHECKED`](crate::limits::FALSE_PROOFS_CHECKED).
     pub refuted: usize,
 }
@@ -68,13 +68,14 @@ impl Changes {
         self.sealed.extend(&other.sealed);
     }
 
-    /// The part that a player writes itself. A guest sends only this part to its host.
+    /// Keeps only the entries that `player` writes. A guest sends only these to its host.
     #[must_use]
     pub fn of(self, player: PlayerId) -> Self {
         self.written_by(&|writer| writer == player)
     }
 
-    /// The part that is written by the players for whom `writes` returns true.
+    /// Keeps only the entries of the players for whom `writes` returns true. The stage and the members are always
+    /// dropped, because hosts write those.
     #[must_use]
     pub fn written_by(mut self, writes: &dyn Fn(PlayerId) -> bool) -> Self {
         self.profiles.retain(&mut |&player| writes(player));
@@ -90,17 +91,21 @@ impl Changes {
         Self { counts: self.counts, ..Self::default() }
     }
 
-    /// Takes out everything that must be sent on the control channel. A player's counts go with its seal, so that no
-    /// replica holds a seal without the final count. They also go with its commitment, because they could not be sent
-    /// before it. If the stage changed, as for a result, all counts go.
+    /// Removes and returns everything that must be sent on the control channel. Only counts remain.
+    ///
+    /// A player's counts go with its seal, so that no replica holds a seal without the final count. They also go with
+    /// its commitment, because they could not be sent before it. If the stage changed, as for a result, all counts go.
     #[must_use]
     pub fn take_control(&mut self) -> Self {
         let counts = core::mem::take(&mut self.counts);
         let mut control = core::mem::take(self);
         for &(round, replica) in &counts {
-            let is_of_count =
-                |&(other, of): &EntryKey| other == round && of.player == replica.player;
-            if control.stage || control.sealed.iter().chain(&control.commitments).any(is_of_count) {
+            let has_same_round_and_player = |&(other_round, other): &EntryKey| {
+                other_round == round && other.player == replica.player
+            };
+            let needs_control = control.stage
+                || control.sealed.iter().chain(&control.commitments).any(has_same_round_and_player);
+            if needs_control {
                 control.counts.insert((round, replica));
             } else {
                 self.counts.insert((round, replica));

@@ -79,7 +79,7 @@ impl Delivery {
     }
 }
 
-/// The knowledge of the host by which a guest's delta is checked.
+/// What a host needs to know to check a guest's delta.
 pub struct Guard<'a> {
     /// The state before the delta.
     pub held: &'a GameState,
@@ -97,27 +97,33 @@ pub struct Guard<'a> {
 }
 
 impl Guard<'_> {
-    /// Leaves out of the delta what the guest may not write.
+    /// Drops the entries of the delta that the guest may not write.
     ///
     /// # Errors
     ///
     /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
     /// merged then.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let is_hosts = delta.claim.is_some()
+        let has_host_only_entries = delta.claim.is_some()
             || delta.stage.is_some()
             || !delta.members.is_empty()
             || !delta.removals.is_empty();
-        if is_hosts && delivery != Delivery::CatchUp {
+        if has_host_only_entries && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
         // A profile is signed by its player, so any guest may pass it on if it is asked.
-        if !delivery.is_asked() && delta.profiles.iter().any(|&(of, _)| of != self.guest.player) {
+        let is_foreign = |(player, _): &(PlayerId, _)| *player != self.guest.player;
+        if !delivery.is_asked() && delta.profiles.iter().any(is_foreign) {
             return Err(RefusalReason::ForeignProfile);
         }
+
         self.held.room().screen_from_guest(delta, self.term, self.guest.player);
         let Delta { stage, members, rounds, .. } = delta;
-        stage.take_if(|record| !self.is_credible(record));
+        if stage.as_ref().is_some_and(|record| !self.is_credible(record)) {
+            *stage = None;
+        }
+
+        // The rounds are checked against the members and the stage that the state will have after the merge.
         let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
         let Some(current) = stage.as_ref().max(self.held.stage()) else {
             rounds.clear();
@@ -130,6 +136,8 @@ impl Guard<'_> {
         Ok(())
     }
 
+    /// Checks the entries of one round. Drops those of a future round, those of non-members, and impossible counts.
+    /// Returns an error if the guest itself is to blame.
     fn admit_round(
         &self,
         stage: &StageRecord,
@@ -143,6 +151,8 @@ impl Guard<'_> {
             *delta = RoundDelta::new(round);
             return if is_asked { Ok(()) } else { Err(RefusalReason::ClosedRound) };
         }
+
+        // A guest may forward the entries of other players only if the host has asked for them.
         let is_own = |replica| self.is_guests_own(replica);
         let are_own = delta.commitments.iter().all(|commitment| is_own(commitment.replica))
             && delta.counts.iter().all(|count| is_own(count.replica))
@@ -150,28 +160,32 @@ impl Guard<'_> {
         if !is_asked && !are_own {
             return Err(RefusalReason::ForeignCount);
         }
+
         delta.retain_members(is_member);
         let mut verdict = Ok(());
         pace::retain_counts(delta, &mut |count, kept| {
             let checked = self.check_pace(stage, round, count, kept);
             // The guest is not to blame for a count that it only forwards. Nor is it to blame for its own count in a
             // catch-up: this host may have slept, which stops its clock.
-            if is_own(count.replica) && delivery != Delivery::CatchUp {
-                verdict = verdict.and(checked);
+            let is_responsible = is_own(count.replica) && delivery != Delivery::CatchUp;
+            if is_responsible && verdict.is_ok() {
+                verdict = checked;
             }
             checked.is_ok()
         });
         verdict
     }
 
-    /// Whether a stage that a guest reports can be an earlier host's. A host without other
-    /// guests may have slept through several matches, while its clock stood still.
+    /// Whether an earlier host could have called a stage that a guest reports.
     fn is_credible(&self, record: &StageRecord) -> bool {
         let match_no = self.held.stage().map_or(0, |held| held.round.match_no);
         let is_near = record.round.match_no <= match_no.saturating_add(limits::CATCH_UP_MATCHES);
+        // A host without other guests may have slept through several matches while its clock stood still. Such a host
+        // trusts neither its match number nor its time.
+        let trusted_time = self.has_others.then_some(self.now);
         record.term < self.term
             && (is_near || !self.has_others)
-            && plausible::is_stage_possible(record, self.has_others.then_some(self.now))
+            && plausible::is_stage_possible(record, trusted_time)
     }
 
     /// Whether a count is the guest's own: of its present incarnation, or of an earlier one, which it
@@ -192,8 +206,10 @@ impl Guard<'_> {
     ) -> Result<(), RefusalReason> {
         let presses = pace::presses_with(self.held, round, count, others);
         let presses = presses.ok_or(RefusalReason::OverBound)?;
+
         let mut time = pace::playing_time(stage, round, self.now).unwrap_or_default();
         if round == stage.round {
+            // While the player was away, it may have played this round with another group.
             let away = (self.away)(count.replica.player);
             time += away.min(stage.settings.round_length());
         }

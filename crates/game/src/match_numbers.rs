@@ -6,7 +6,7 @@ use room::TokenBucket;
 
 use crate::limits;
 
-/// How far the match number may still rise because of what others say.
+/// The rate limit on how far peers may raise the match number.
 #[derive(Clone, Debug)]
 pub(crate) struct MatchNumbers(TokenBucket);
 
@@ -15,7 +15,8 @@ impl MatchNumbers {
         Self(TokenBucket::new(limits::MATCHES, now))
     }
 
-    /// Accepts a match number and charges its rise to the allowance. Returns `false` if the rise is too large.
+    /// Returns whether the match number may rise from `known` to `number`, and if so charges the rise to the rate
+    /// limit. Without a known number there is no rise to measure, so a fixed bound applies.
     pub(crate) fn take(&mut self, now: Instant, known: Option<u16>, number: u16) -> bool {
         match known {
             Some(known) => self.0.take(now, number.saturating_sub(known).into()),

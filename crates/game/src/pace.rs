@@ -22,8 +22,8 @@ pub(crate) fn steady_presses(time: Duration) -> u64 {
     millis.saturating_mul(u64::from(PRESSES_PER_SECOND)) / 1_000
 }
 
-/// For how long a round has been played at `now`, by the stage that the match is in. `None` if the
-/// round has not begun.
+/// How long `round` has been played at `now`, given the match's current `stage`. A past round counts with its full
+/// length. `None` if the round has not been called yet.
 pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: GameTime) -> Option<Duration> {
     let length = stage.settings.round_length();
     match stage.stage {
@@ -42,32 +42,46 @@ pub(crate) fn presses_with(
     count: Count,
     others: &[Count],
 ) -> Option<u64> {
-    let mut merged = [(None, 0, 0); INCARNATIONS];
-    let others = others.iter().chain([&count]);
-    let others = others.map(|other| (other.replica, (other.positive, other.negative)));
-    for (replica, (positive, negative)) in state.counts(round).chain(others) {
-        if replica.player == count.replica.player {
-            let own = Some(replica.incarnation);
-            let most = merged.iter_mut().find(|most| most.0 == own || most.0.is_none())?;
-            *most = (own, most.1.max(positive), most.2.max(negative));
+    // One slot for each incarnation: its number, its highest P and its highest N. The array avoids an allocation.
+    let mut slots = [(None, 0, 0); INCARNATIONS];
+    let incoming = others
+        .iter()
+        .chain([&count])
+        .map(|other| (other.replica, (other.positive, other.negative)));
+    for (replica, (positive, negative)) in state.counts(round).chain(incoming) {
+        if replica.player != count.replica.player {
+            continue;
         }
+        // Use this incarnation's slot, or else the first free one. Without either, there are too many incarnations.
+        let incarnation = Some(replica.incarnation);
+        let (owner, max_positive, max_negative) =
+            slots.iter_mut().find(|(owner, ..)| *owner == incarnation || owner.is_none())?;
+        *owner = incarnation;
+        *max_positive = positive.max(*max_positive);
+        *max_negative = negative.max(*max_negative);
     }
-    Some(merged.iter().map(|most| u64::from(most.1) + u64::from(most.2)).sum())
+    Some(
+        slots
+            .iter()
+            .map(|&(_, positive, negative)| u64::from(positive) + u64::from(negative))
+            .sum(),
+    )
 }
 
-/// Keeps the counts for which `is_kept` returns true. It gets each count, and those that were kept before it.
-/// A dropped count takes its seal with it, or an older count would pass for final.
+/// Keeps the counts for which `is_kept` returns true. `is_kept` gets each count and the counts kept so far.
+///
+/// The seal of a dropped count is dropped too. Otherwise the seal would make an older count look final.
 pub(crate) fn retain_counts(
     RoundDelta { counts, seals, .. }: &mut RoundDelta,
     is_kept: &mut dyn FnMut(Count, &[Count]) -> bool,
 ) {
     let mut kept = 0;
-    for at in 0..counts.len() {
-        if is_kept(counts[at], &counts[..kept]) {
-            counts[kept] = counts[at];
+    for index in 0..counts.len() {
+        if is_kept(counts[index], &counts[..kept]) {
+            counts[kept] = counts[index];
             kept += 1;
         } else {
-            seals.retain(|seal| seal.replica != counts[at].replica);
+            seals.retain(|seal| seal.replica != counts[index].replica);
         }
     }
     counts.truncate(kept);

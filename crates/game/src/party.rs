@@ -81,8 +81,10 @@ impl RoundKind {
 /// [`Twist::HeadStart`]. Zero if all start at once.
 #[must_use]
 pub fn late_start(settings: Settings, round_no: u8) -> Duration {
+    if settings.twist() == Some(Twist::HeadStart) {
+        return Settings::HEAD_START;
+    }
     match RoundKind::of(settings, round_no) {
-        _ if settings.twist() == Some(Twist::HeadStart) => Settings::HEAD_START,
         RoundKind::Plain => Duration::ZERO,
         RoundKind::LeaderLate | RoundKind::Final => LATE_START.min(settings.round_length() / 5),
     }
@@ -110,10 +112,10 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
     let mut shares = halves(tallies, pot);
     let ranks = rules::ranks(tallies);
     let pressed = tallies.iter().zip(&ranks).filter(|&(&tally, _)| tally != Tally::default());
-    let pressed: Vec<u32> = pressed.map(|(_, &rank)| rank).collect();
-    if pressed.len() >= CROWD {
+    let pressed_ranks: Vec<u32> = pressed.map(|(_, &rank)| rank).collect();
+    if pressed_ranks.len() >= CROWD {
         for (share, rank) in shares.iter_mut().zip(ranks).filter(|(share, _)| **share > 0) {
-            let behind = pressed.iter().filter(|&&other| other > rank).count();
+            let behind = pressed_ranks.iter().filter(|&&other| other > rank).count();
             *share = (*share).max(1 + behind as u64);
         }
     }
@@ -129,23 +131,32 @@ pub(crate) fn sharing(settings: Settings) -> Sharing {
     if settings.graded() { shares } else { halves }
 }
 
-/// As [`shares`], without the further points in a crowd.
+/// Shares the pot so that each place gets half as much as the one before. Unlike [`shares`], this gives no further
+/// points in a crowd.
 fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
+    /// The places' weights sum to at most 2 to this power, so their product with any possible pot is below 2⁶⁴.
+    const WEIGHT_BITS: usize = 40;
+
     let pressed: Vec<Tally> =
-        tallies.iter().copied().filter(|&it| it != Tally::default()).collect();
+        tallies.iter().copied().filter(|&tally| tally != Tally::default()).collect();
     let ranks = rules::ranks(&pressed);
-    // The total weight of `place` (counted from 0) and all later places. Its product with any humanly possible pot is
-    // below 2⁶⁴.
-    let from = |place: usize| 1_u64 << 40_usize.saturating_sub(place);
-    let whole = from(0) - from(pressed.len());
-    let mut places = ranks.iter().map(|&rank| {
-        let first = rank as usize - 1;
-        let tied = ranks.iter().filter(|&&it| it == rank).count();
-        let weight = from(first) - from(first + tied);
-        let parts = whole * tied as u64;
-        (pot.saturating_mul(weight).saturating_add(parts / 2) / parts).max(1)
+
+    // The total weight of `place` (counted from 0) and all later places.
+    let weight_from = |place: usize| 1_u64 << WEIGHT_BITS.saturating_sub(place);
+    let total_weight = weight_from(0) - weight_from(pressed.len());
+    let mut pressed_shares = ranks.iter().map(|&rank| {
+        // Tied players occupy consecutive places, and split the weight of those places evenly.
+        let first_place = rank as usize - 1;
+        let tied = ranks.iter().filter(|&&other| other == rank).count();
+        let weight = weight_from(first_place) - weight_from(first_place + tied);
+        let divisor = total_weight * tied as u64;
+        let rounded = pot.saturating_mul(weight).saturating_add(divisor / 2) / divisor;
+        rounded.max(1)
     });
-    let share = |&tally| if tally == Tally::default() { 0 } else { places.next().unwrap_or(0) };
+
+    // Fill in a zero for each player who has not pressed, so that the shares line up with `tallies`.
+    let share =
+        |&tally| if tally == Tally::default() { 0 } else { pressed_shares.next().unwrap_or(0) };
     tallies.iter().map(share).collect()
 }
 
@@ -161,7 +172,7 @@ pub fn score(
 
 /// As [`score`], by the given rule for shares.
 pub(crate) fn score_with(
-    shares: Sharing,
+    sharing: Sharing,
     standings: &mut LiteMap<PlayerId, Standing>,
     tallies: &LiteMap<PlayerId, Tally>,
     kind: RoundKind,
@@ -169,7 +180,7 @@ pub(crate) fn score_with(
 ) -> Outcome {
     let mut outcome = rules::outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
     outcome.pot = pot(kind, outcome.pot, largest);
-    let shares = shares(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
+    let shares = sharing(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
     for ((&player, &tally), share) in tallies.iter().zip(shares) {
         standings.entry(player).or_default().add(tally, share);
     }

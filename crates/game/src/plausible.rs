@@ -6,26 +6,36 @@ use protocol::time::GameTime;
 
 use crate::limits;
 
-/// Whether a stage can have been called. `now` is the game's time, if it is known.
+/// Whether an honest host could have called this stage. `now` is the game's time. If it is unknown, the stage's times
+/// are not checked.
 pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
+    let is_within_bounds =
+        record.round.match_no > 0 && record.teams.len() <= PLAYERS && record.wins.len() <= PLAYERS;
+    if !is_within_bounds {
+        return false;
+    }
+
+    let is_too_far = |at: GameTime, max_ahead| now.is_some_and(|now| at > now + max_ahead);
+    let is_deadline_possible = record
+        .next_at
+        .is_none_or(|at| record.stage.is_pause() && !is_too_far(at, limits::DEADLINE_AHEAD));
+    if !is_deadline_possible {
+        return false;
+    }
+
     let round = record.round.round_no;
-    let is_round = (1..=record.settings.rounds()).contains(&round);
-    let is_ahead = |at: GameTime, most| now.is_some_and(|now| at > now + most);
-    record.round.match_no > 0
-        && record.teams.len() <= PLAYERS
-        && record.wins.len() <= PLAYERS
-        && record
-            .next_at
-            .is_none_or(|at| record.stage.is_pause() && !is_ahead(at, limits::DEADLINE_AHEAD))
-        && match &record.stage {
-            Stage::Lobby => round == 0,
-            Stage::Round { starts_at, roster } => {
-                is_round && roster.len() <= PLAYERS && !is_ahead(*starts_at, limits::START_AHEAD)
-            }
-            Stage::Result => is_round,
-            // The last round may have been broken off.
-            Stage::Podium { last } => is_round && (*last == round || *last == round - 1),
+    let is_round_of_match = (1..=record.settings.rounds()).contains(&round);
+    match &record.stage {
+        Stage::Lobby => round == 0,
+        Stage::Round { starts_at, roster } => {
+            is_round_of_match
+                && roster.len() <= PLAYERS
+                && !is_too_far(*starts_at, limits::START_AHEAD)
         }
+        Stage::Result => is_round_of_match,
+        // If the host ended the match during a round, that round does not count.
+        Stage::Podium { last } => is_round_of_match && (*last == round || *last == round - 1),
+    }
 }
 
 #[cfg(test)]

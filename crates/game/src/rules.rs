@@ -5,7 +5,8 @@
 //! use game::rules::{self, Tally};
 //! use protocol::id::PlayerId;
 //!
-//! let (a, b) = (PlayerId::from_random(1), PlayerId::from_random(2));
+//! let a = PlayerId::from_random(1);
+//! let b = PlayerId::from_random(2);
 //! let tallies = [(a, Tally { positive: 2, negative: 4 }), (b, Tally { positive: 5, negative: 4 })];
 //! let outcome = rules::outcome_of(tallies);
 //! assert_eq!((outcome.winners, outcome.pot), (vec![b], 7));
@@ -66,6 +67,7 @@ pub fn outcome_of(tallies: impl IntoIterator<Item = (PlayerId, Tally)>) -> Outco
         total.positive = total.positive.saturating_add(tally.positive);
         total.negative = total.negative.saturating_add(tally.negative);
         if tally.balanced() == 0 {
+            // The presses add to the pot, but a player without a score can't win it.
             continue;
         }
         if winners.is_empty() || tally.rank_key() < best.rank_key() {
@@ -92,6 +94,7 @@ pub struct Standing {
 }
 
 impl Standing {
+    /// Adds one round, in which the player made this tally and earned these points.
     pub(crate) fn add(&mut self, tally: Tally, points: u64) {
         self.points = self.points.saturating_add(points);
         self.balanced = self.balanced.saturating_add(tally.balanced());
@@ -115,8 +118,9 @@ pub fn score(
 /// The players with the most points. Several may share the win, and nobody wins without points.
 #[must_use]
 pub fn leaders(standings: &LiteMap<PlayerId, Standing>) -> Vec<PlayerId> {
-    let most = most_points(standings.values());
-    let leads = |&(_, standing): &(&PlayerId, &Standing)| standing.points == most && most > 0;
+    let top_points = most_points(standings.values());
+    let leads =
+        |&(_, standing): &(&PlayerId, &Standing)| standing.points == top_points && top_points > 0;
     standings.iter().filter(leads).map(|(&player, _)| player).collect()
 }
 
@@ -135,10 +139,15 @@ pub fn ranks(tallies: &[Tally]) -> Vec<u32> {
 /// first rank, whatever else they did.
 #[must_use]
 pub fn match_ranks(standings: &[Standing]) -> Vec<u32> {
-    let most = most_points(standings.iter());
+    let top_points = most_points(standings.iter());
     ranks_of(standings, |&standing| {
-        let has_won = standing.points == most && most > 0;
-        Reverse(if has_won { Standing { points: most, ..Standing::default() } } else { standing })
+        let has_won = standing.points == top_points && top_points > 0;
+        if has_won {
+            // Clearing the tie-breakers makes all winners equal.
+            Reverse(Standing { points: top_points, ..Standing::default() })
+        } else {
+            Reverse(standing)
+        }
     })
 }
 
@@ -156,13 +165,16 @@ pub struct TeamScore {
 /// millionths.
 #[must_use]
 pub fn per_head(rounds: impl IntoIterator<Item = TeamScore>) -> u64 {
+    /// Keeps the arithmetic from overflowing. No real team reaches it.
+    const MAX_BALANCED: u64 = 1 << 24;
+
     // The sum is kept as an exact fraction. A match has at most 9 rounds with 128 players each, so the denominator is
-    // at most 2⁶³. No real team reaches the cap on `balanced`.
+    // at most 2⁶³.
     let mut numerator = 0_u128;
     let mut denominator = 1_u128;
     for TeamScore { heads, balanced } in rounds {
         if heads > 0 {
-            let balanced = u128::from(balanced.min(1 << 24));
+            let balanced = u128::from(balanced.min(MAX_BALANCED));
             numerator = numerator * u128::from(heads) + balanced * denominator;
             denominator *= u128::from(heads);
         }
@@ -186,8 +198,8 @@ pub fn team_scores(tallies: impl IntoIterator<Item = (Team, Tally)>) -> [TeamSco
 /// without a score.
 #[must_use]
 pub fn teams_won(per_head: [u64; 2]) -> [bool; 2] {
-    let most = per_head[0].max(per_head[1]);
-    per_head.map(|score| score == most && most > 0)
+    let best = per_head[0].max(per_head[1]);
+    per_head.map(|score| score == best && best > 0)
 }
 
 /// Deals players to two teams. Each player comes with the team that it has or chose, if any, and with its
@@ -195,15 +207,17 @@ pub fn teams_won(per_head: [u64; 2]) -> [bool; 2] {
 /// strongest to the weakest, each to the smaller team, and to the weaker one if both have the same size.
 #[must_use]
 pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> {
+    // Each team's size and total strength. Comparing these pairs compares the sizes first.
     let mut sides = [(0, 0_u64); 2];
     let mut dealt = Vec::new();
     let mut undecided = Vec::new();
     let mut join = |player, team: Team, strength, sides: &mut [(u32, u64); 2]| {
-        let (heads, sum) = &mut sides[team as usize];
+        let (heads, total_strength) = &mut sides[team as usize];
         *heads += 1;
-        *sum = sum.saturating_add(strength);
+        *total_strength = total_strength.saturating_add(strength);
         dealt.push((player, team));
     };
+
     for &(player, team, strength) in players {
         if let Some(team) = team {
             join(player, team, strength, &mut sides);
@@ -211,6 +225,7 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
             undecided.push((player, strength));
         }
     }
+
     undecided.sort_by_key(|&(_, strength)| Reverse(strength));
     for (player, strength) in undecided {
         let team = if sides[1] < sides[0] { Team::Right } else { Team::Left };
@@ -341,8 +356,8 @@ mod tests {
         let right = [(3, 101), (3, 101), (3, 101)];
         assert_eq!([sum(left), sum(right)], [101_000_000; 2]);
         assert_eq!(sum([(3, 1), (6, 1), (0, 0)]), 500_000, "players came and went");
-        let most = [TeamScore { heads: 128, balanced: u64::MAX }; 11];
-        assert_eq!(per_head(most), 11 * (1 << 24) * 1_000_000 / 128);
+        let largest = [TeamScore { heads: 128, balanced: u64::MAX }; 11];
+        assert_eq!(per_head(largest), 11 * (1 << 24) * 1_000_000 / 128);
     }
 
     #[test]

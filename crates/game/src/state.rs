@@ -44,9 +44,10 @@ pub(crate) use span::{Span, following_round};
 /// let round = RoundId { match_no: 1, round_no: 1 };
 /// let me = Replica { player: PlayerId::from_random(1), incarnation: 0 };
 /// let mut writer = Writer::new(round, me, &Secret([7; 32]), Duration::from_secs(15));
-/// let (mut here, mut there) = (GameState::default(), GameState::default());
+/// let mut here = GameState::default();
+/// let mut there = GameState::default();
 ///
-/// // Before others believe a count, its player signs what proves it. A session has that done.
+/// // Others accept a count only after its player has signed the commitment. A session asks its shell to sign.
 /// let signature = Signature::from([0; 64]);
 /// writer.sign(SignedBy { key: proof::ideal::key(1), signature });
 ///
@@ -203,7 +204,7 @@ impl GameState {
         sealed.map(|replica| replica.player)
     }
 
-    /// The replicas that have contradicted themselves in a round, in order. Their counts are left out.
+    /// The replicas that have contradicted themselves in a round, in order. Their counts are excluded from the tallies.
     pub fn contradicted(&self, round: RoundId) -> impl Iterator<Item = Replica> {
         self.rounds.get(&round).into_iter().flat_map(Round::contradicted)
     }
@@ -222,10 +223,10 @@ impl GameState {
         tallies
     }
 
-    /// Whether the presses of a replica in a round count.
+    /// Whether the presses of a replica in a round count: its player is a member, and it has not contradicted itself.
     pub(crate) fn is_counted(&self, round: RoundId, replica: Replica) -> bool {
         let round = self.rounds.get(&round);
-        self.is_member(replica.player) && !round.is_some_and(|it| it.is_contradicted(replica))
+        self.is_member(replica.player) && !round.is_some_and(|round| round.is_contradicted(replica))
     }
 
     /// The rounds in which anybody has made a commitment, in order.
@@ -243,28 +244,39 @@ impl GameState {
 
     /// Merges a delta into the state, and adds the keys of what it raises to `changes`.
     pub(crate) fn merge_after(&mut self, mut changes: Changes, delta: &Delta) -> MergeOutcome {
-        let mut refuted = 0;
         let raised = self.room.merge(delta);
-        changes.stage |= raised.claim;
+        if raised.claim {
+            changes.stage = true;
+        }
         changes.members.extend(&raised.members);
         changes.profiles.extend(&raised.profiles);
+
+        // The stage is merged before the rounds, because it decides which rounds are too old to keep.
         if self.stage.value() < &delta.stage {
-            changes.stage |= self.stage.raise(delta.stage.clone());
+            let has_risen = self.stage.raise(delta.stage.clone());
+            if has_risen {
+                changes.stage = true;
+            }
             self.prune();
         }
+
+        let mut refuted = 0;
         for round in &delta.rounds {
             self.merge_round(round, &mut changes, &mut refuted);
         }
         MergeOutcome { changes, refuted }
     }
 
-    /// Merges the commitments first, since counts and seals are checked against them. False proofs are the most
-    /// expensive to check, so the rest is skipped after [`limits::FALSE_PROOFS_CHECKED`] of them.
+    /// Merges the entries of one round, and counts false proofs in `refuted`.
+    ///
+    /// The commitments come first, since counts and seals are checked against them. False proofs are the most expensive
+    /// to check, so the rest is skipped after [`limits::FALSE_PROOFS_CHECKED`] of them.
     fn merge_round(&mut self, delta: &RoundDelta, changes: &mut Changes, refuted: &mut usize) {
         let id = delta.round;
         for commitment in &delta.commitments {
             let Some(round) = self.round_mut(id) else { return };
-            if round.commit(commitment) == Merged::Changed {
+            let merged = round.commit(commitment);
+            if merged == Merged::Changed {
                 let replica = commitment.replica;
                 changes.commitments.insert((id, replica));
                 // A count that was made before the signature can be sent now.
@@ -273,6 +285,7 @@ impl GameState {
                 }
             }
         }
+
         let Some(round) = self.rounds.get_mut(&id) else { return };
         for count in &delta.counts {
             if *refuted == limits::FALSE_PROOFS_CHECKED {
@@ -284,6 +297,7 @@ impl GameState {
                 Merged::Unchanged => {}
             }
         }
+
         for seal in &delta.seals {
             if *refuted == limits::FALSE_PROOFS_CHECKED {
                 return;
@@ -296,19 +310,20 @@ impl GameState {
         }
     }
 
-    /// The entry of a round, which is added if missing. Returns `None` for an invalid round number and for a round of
-    /// an earlier match. At the bound the latest rounds are kept, so it also returns `None` for a round before all of
-    /// those.
+    /// The entry of a round, which is added if missing. If the state is full, that evicts the oldest round.
+    ///
+    /// Returns `None` for an invalid round number, for a round of an earlier match, and for a round that is older than
+    /// all rounds of a full state.
     fn round_mut(&mut self, id: RoundId) -> Option<&mut Round> {
         if !(1..=ROUNDS).contains(&id.round_no) || self.is_past(id) {
             return None;
         }
         if !self.rounds.contains_key(&id) && self.rounds.len() >= limits::ROUNDS_HELD {
-            let first = self.rounds.first().map(|(&first, _)| first)?;
-            if id < first {
+            let (&oldest, _) = self.rounds.first()?;
+            if id < oldest {
                 return None;
             }
-            self.rounds.remove(&first);
+            self.rounds.remove(&oldest);
         }
         Some(self.rounds.entry(id).or_insert_with(|| Round::new(id)))
     }
@@ -319,6 +334,7 @@ impl GameState {
         self.stage().is_some_and(|stage| round.match_no < stage.round.match_no)
     }
 
+    /// Drops the rounds of earlier matches.
     fn prune(&mut self) {
         if let Some(match_no) = self.stage().map(|stage| stage.round.match_no) {
             self.rounds.retain(|id, _| id.match_no >= match_no);

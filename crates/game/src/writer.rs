@@ -33,7 +33,7 @@ pub struct Writer {
     progress: Progress,
 }
 
-/// How far a count is.
+/// Whether a count is final, and whether its seal is revealed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {
     /// Presses count.
@@ -50,11 +50,11 @@ impl Writer {
     /// time, which costs 2,400 hashes for 15 seconds.
     #[must_use]
     pub fn new(round: RoundId, replica: Replica, secret: &Secret, length: Duration) -> Self {
-        let most_presses = u32::try_from(pace::max_presses(length)).unwrap_or(u32::MAX);
+        let max_presses = u32::try_from(pace::max_presses(length)).unwrap_or(u32::MAX);
         let chains =
-            ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, most_presses));
+            ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, max_presses));
         let roots = chains.each_ref().map(Chain::root);
-        let commitment = Commitment { replica, most_presses, roots, signed_by: None };
+        let commitment = Commitment { replica, most_presses: max_presses, roots, signed_by: None };
         Self { round, chains, commitment, presses: [0; 2], shown: [0; 2], progress: Progress::Open }
     }
 
@@ -77,7 +77,7 @@ impl Writer {
         self.commitment.signed_by.is_none().then(|| self.commitment.statement(self.round))
     }
 
-    /// The player has signed the statement.
+    /// Attaches the player's signature of the [statement](Self::unsigned) to the commitment.
     pub const fn sign(&mut self, signed_by: SignedBy) {
         self.commitment.signed_by = Some(signed_by);
     }
@@ -94,12 +94,15 @@ impl Writer {
         let me = self.commitment.replica;
         let (mut positive, mut negative) = self.presses();
         let on_this_page = u64::from(positive + negative);
-        for (replica, count) in state.counts(self.round) {
+
+        // The limit applies to the player, so the presses of its other incarnations count too.
+        for (replica, (other_positive, other_negative)) in state.counts(self.round) {
             if replica.player == me.player && replica != me {
-                positive = positive.saturating_add(count.0);
-                negative = negative.saturating_add(count.1);
+                positive = positive.saturating_add(other_positive);
+                negative = negative.saturating_add(other_negative);
             }
         }
+
         let raises_score = match direction {
             Direction::Right => positive < negative,
             Direction::Left => negative < positive,
@@ -107,11 +110,14 @@ impl Writer {
         // The last free press is kept for the side that is behind. Otherwise one of two alternating keys could get
         // every press.
         let needed = if raises_score { 1 } else { 2 };
+
         let in_all = u64::from(positive) + u64::from(negative);
+        if in_all + needed > pace::max_presses(played.saturating_sub(PACE_MARGIN)) {
+            return false;
+        }
         // After a crash, the state may lack presses of the player's earlier page. That page can have used up its own
         // time, so this page has only the time since it was loaded, and the margin that the earlier page has left.
-        in_all + needed <= pace::max_presses(played.saturating_sub(PACE_MARGIN))
-            && on_this_page + needed <= pace::steady_presses(page_age + PACE_MARGIN)
+        on_this_page + needed <= pace::steady_presses(page_age + PACE_MARGIN)
     }
 
     /// Counts one press, unless the count is final or has reached the most that a person can press.
@@ -171,7 +177,7 @@ impl Writer {
         self.is_closed().then(|| SealHash::new(self.round, (positive, negative), seal))
     }
 
-    /// Whether a state has all of these entries.
+    /// Whether `state` already has this writer's commitment, its revealed count and, if revealed, its seal.
     #[must_use]
     pub fn is_known_to(&self, state: &GameState) -> bool {
         let replica = self.commitment.replica;
@@ -180,7 +186,7 @@ impl Writer {
             && (self.progress != Progress::Sealed || state.is_sealed(self.round, replica.player))
     }
 
-    /// The present entries.
+    /// A delta with the commitment and everything that is revealed so far.
     #[must_use]
     pub fn entries(&self) -> Delta {
         let mut entries = RoundDelta::new(self.round);
@@ -188,13 +194,17 @@ impl Writer {
         Delta { rounds: Vec::from([entries]), ..Delta::default() }
     }
 
-    /// Adds the present entries to those of the round.
+    /// Appends the commitment, the revealed count and, if revealed, the seal to `entries`.
     pub(crate) fn write(&self, entries: &mut RoundDelta) {
         let [positive, negative] = self.shown;
         entries.commitments.push(self.commitment);
-        entries.counts.extend(self.count(positive, negative));
-        if self.progress == Progress::Sealed {
-            entries.seals.extend(self.seal(positive, negative));
+        if let Some(count) = self.count(positive, negative) {
+            entries.counts.push(count);
+        }
+        if self.progress == Progress::Sealed
+            && let Some(seal) = self.seal(positive, negative)
+        {
+            entries.seals.push(seal);
         }
     }
 
@@ -202,7 +212,10 @@ impl Writer {
     /// person can press.
     #[must_use]
     pub fn count(&self, positive: u32, negative: u32) -> Option<Count> {
-        self.unused(positive, negative)?;
+        let is_within_limit = self.unused(positive, negative).is_some();
+        if !is_within_limit {
+            return None;
+        }
         let [increments, decrements, _] = &self.chains;
         let elements = [increments.proof(positive)?.element, decrements.proof(negative)?.element];
         Some(Count { replica: self.commitment.replica, positive, negative, elements })
@@ -217,7 +230,7 @@ impl Writer {
         Some(Seal { replica: self.commitment.replica, unused, element })
     }
 
-    /// How many presses are left after these.
+    /// How many more presses the commitment allows after these. `None` if these already exceed it.
     fn unused(&self, positive: u32, negative: u32) -> Option<u32> {
         self.commitment.most_presses.checked_sub(positive.checked_add(negative)?)
     }

@@ -18,17 +18,20 @@ impl Fouls {
     /// For how long each press on red holds the player back once the light is green.
     pub const COST: Duration = Duration::from_secs(1);
 
-    /// The most that one stop can cost: the shortest green.
+    /// The maximum penalty for one stop. It equals the shortest green phase.
     pub const MAX_COST: Duration = Duration::from_secs(2);
 
-    /// Judges a press, and returns whether it counts.
+    /// Returns whether a press counts. A press on red does not, and extends the penalty that starts when the light
+    /// turns green. A press during that penalty does not count either.
     pub fn judge(&mut self, lights: Lights, since_start: Duration) -> bool {
         let signal = lights.at(since_start);
         if signal.light != Light::Red {
             return self.held_for(since_start).is_none();
         }
+
         let green = since_start + signal.left;
         if self.hold.start != green {
+            // This is the first foul of this stop.
             self.hold = green..green;
         }
         let end = (self.hold.end + Self::COST).min(green + Self::MAX_COST);

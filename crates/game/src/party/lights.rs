@@ -74,12 +74,14 @@ impl Lights {
         let mut random = self.seed;
         let mut green = Duration::ZERO;
         core::iter::from_fn(move || {
-            let go = draw(&mut random, GREEN_MS);
-            let wait = draw(&mut random, RED_MS);
-            let latest = last_green.saturating_sub(AMBER + wait);
-            let amber = if green.is_zero() { go.min(latest) } else { green + go };
-            green = amber + AMBER + wait;
-            (amber <= latest).then_some(Stop { amber, red: amber + AMBER, green })
+            let green_length = draw(&mut random, GREEN_MS);
+            let red_length = draw(&mut random, RED_MS);
+            let latest_amber = last_green.saturating_sub(AMBER + red_length);
+            // The first stop is moved forward if necessary, so that it fits into a short round.
+            let amber =
+                if green.is_zero() { green_length.min(latest_amber) } else { green + green_length };
+            green = amber + AMBER + red_length;
+            (amber <= latest_amber).then_some(Stop { amber, red: amber + AMBER, green })
         })
     }
 
@@ -96,12 +98,13 @@ impl Lights {
     }
 }
 
-/// The next time of a sequence, between two numbers of milliseconds. The sequence is a linear congruential one, with
-/// the constants of Knuth's MMIX.
-fn draw(random: &mut u64, (shortest, longest): (u64, u64)) -> Duration {
+/// Advances the generator `random`, and returns a duration from `min_ms` to `max_ms`. The generator is linear
+/// congruential, with the constants of Knuth's MMIX.
+fn draw(random: &mut u64, (min_ms, max_ms): (u64, u64)) -> Duration {
     *random =
         random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-    Duration::from_millis(shortest + (*random >> 33) % (longest - shortest + 1))
+    // The low bits of such a generator are the least random.
+    Duration::from_millis(min_ms + (*random >> 33) % (max_ms - min_ms + 1))
 }
 
 #[cfg(test)]

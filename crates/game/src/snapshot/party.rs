@@ -33,8 +33,8 @@ impl Snapshot {
     #[must_use]
     pub fn next_round_kind(&self) -> Option<RoundKind> {
         let is_over = matches!(self.phase, Phase::Podium { .. });
-        (self.round < self.settings.rounds() && !is_over)
-            .then(|| RoundKind::of(self.settings, self.round + 1))
+        let has_next_round = self.round < self.settings.rounds() && !is_over;
+        has_next_round.then(|| RoundKind::of(self.settings, self.round + 1))
     }
 
     /// For how long the round has been played, while presses count.
@@ -56,7 +56,10 @@ impl Snapshot {
         let by = party::late_start(self.settings, round);
         let left = by.saturating_sub(self.since_start().unwrap_or_default());
         let players = self.sole_leaders();
-        (!left.is_zero() && !players.is_empty()).then_some(LateStart { players, by, left })
+        if left.is_zero() || players.is_empty() {
+            return None;
+        }
+        Some(LateStart { players, by, left })
     }
 
     /// The light, while a final is played.
@@ -70,13 +73,20 @@ impl Snapshot {
     /// the round, the points that each would get if it ended now. Works for both the Party and the classic rules.
     #[must_use]
     pub fn shares(&self) -> Vec<u64> {
-        let tally = |it: &PlayerSnapshot| Tally { positive: it.positive, negative: it.negative };
+        let tally = |player: &PlayerSnapshot| Tally {
+            positive: player.positive,
+            negative: player.negative,
+        };
         if self.settings.party() {
             let tallies: Vec<Tally> = self.players.iter().map(tally).collect();
             return party::sharing(self.settings)(&tallies, self.pot);
         }
-        let winners = rules::outcome_of(self.players.iter().map(|it| (it.id, tally(it)))).winners;
-        self.players.iter().map(|it| if winners.contains(&it.id) { self.pot } else { 0 }).collect()
+        let winners =
+            rules::outcome_of(self.players.iter().map(|player| (player.id, tally(player)))).winners;
+        self.players
+            .iter()
+            .map(|player| if winners.contains(&player.id) { self.pot } else { 0 })
+            .collect()
     }
 
     /// Whether the match is over and was one-sided: one player took all the points, and scored a tenth more than
@@ -88,26 +98,31 @@ impl Snapshot {
             let [left, right] = teams.map(|team| team.match_per_head);
             return left != right && left.abs_diff(right) >= left.min(right) / 4;
         }
+
         let &[winner] = winners.as_slice() else { return false };
         let best = self.player(winner).map_or(0, |winner| winner.total_balanced);
-        let others = self.players.iter().filter(|it| it.plays && it.id != winner);
-        let is_beaten = |it: &PlayerSnapshot| {
-            it.points == 0 && it.total_balanced.saturating_add(it.total_balanced / 10) < best
+        let mut others = self.players.iter().filter(|player| player.plays && player.id != winner);
+        let is_beaten = |player: &PlayerSnapshot| {
+            player.points == 0
+                && player.total_balanced.saturating_add(player.total_balanced / 10) < best
         };
-        others.clone().next().is_some() && others.clone().all(is_beaten)
+        let has_opponent = others.clone().next().is_some();
+        has_opponent && others.all(is_beaten)
     }
 
-    /// The player who alone leads the match, or the players of the team that does.
+    /// The player who alone leads the match, or the players of the team that does. Empty if the lead is tied.
     fn sole_leaders(&self) -> Vec<PlayerId> {
-        let ids = |leads: &dyn Fn(&PlayerSnapshot) -> bool| -> Vec<PlayerId> {
-            self.players.iter().filter(|it| leads(it)).map(|it| it.id).collect()
+        let players_where = |leads: &dyn Fn(&PlayerSnapshot) -> bool| -> Vec<PlayerId> {
+            self.players.iter().filter(|player| leads(player)).map(|player| player.id).collect()
         };
-        if let Some([left, right]) = self.teams.map(|it| it.map(|team| team.match_per_head)) {
+        if let Some(teams) = self.teams {
+            let [left, right] = teams.map(|team| team.match_per_head);
             let leading = if left > right { Team::Left } else { Team::Right };
-            return ids(&|it| left != right && it.team == Some(leading));
+            return players_where(&|player| left != right && player.team == Some(leading));
         }
-        let most = self.players.iter().map(|it| it.points).max().unwrap_or(0);
-        let leaders = ids(&|it| it.points == most && most > 0);
+
+        let top_points = self.players.iter().map(|player| player.points).max().unwrap_or(0);
+        let leaders = players_where(&|player| player.points == top_points && top_points > 0);
         if leaders.len() == 1 { leaders } else { Vec::new() }
     }
 }

@@ -49,8 +49,11 @@ impl GameState {
         for (round, replica) in changes.commitments.iter().chain(&changes.sealed) {
             counts.extend(&self.section(Section::Counts(*round)).of(replica.player));
         }
-        let result = self.stage().filter(|record| changes.stage && record.stage.is_pause());
-        if let Some(record) = result {
+
+        if changes.stage
+            && let Some(record) = self.stage()
+            && record.stage.is_pause()
+        {
             let is_open = |player| !self.is_sealed(record.round, player);
             counts.extend(&self.section(Section::Counts(record.round)).written_by(&is_open));
         }
@@ -115,16 +118,20 @@ impl GameState {
 
     /// The sections that a replica with digest `theirs` holds, and in which it differs from this one. A
     /// section that only this replica holds is not among them, because there is nothing to ask for. `own`
-    /// is this replica's digest, which the caller keeps so that it is not computed each time.
+    /// is this replica's digest, which the caller caches so that it is not computed each time.
     #[must_use]
     pub fn differing(&self, own: &Digest, theirs: &Digest) -> Vec<Section> {
-        let held = |section| own.sections.iter().find(|(own, _)| *own == section);
-        let differs = |&&(section, hash): &&(Section, u64)| {
+        let own_hash = |section| match own.sections.iter().find(|(held, _)| *held == section) {
+            Some(&(_, hash)) => hash,
+            None => self.hash(section),
+        };
+        let differs = |&&(section, their_hash): &&(Section, u64)| {
             let is_past = match section {
                 Section::Commitments(round) | Section::Counts(round) => self.is_past(round),
                 _ => false,
             };
-            !is_past && held(section).map_or_else(|| self.hash(section), |&(_, hash)| hash) != hash
+            // A merge would drop the rounds of an earlier match, so they are not worth asking for.
+            !is_past && own_hash(section) != their_hash
         };
         theirs.sections.iter().filter(differs).map(|&(section, _)| section).collect()
     }
@@ -141,9 +148,12 @@ impl GameState {
 
 /// The part of a delta that belongs to a round; it is added if the delta has none.
 fn round_delta(delta: &mut Delta, round: RoundId) -> &mut RoundDelta {
-    let at = delta.rounds.iter().position(|held| held.round == round).unwrap_or_else(|| {
-        delta.rounds.push(RoundDelta::new(round));
-        delta.rounds.len() - 1
-    });
-    &mut delta.rounds[at]
+    let index = match delta.rounds.iter().position(|held| held.round == round) {
+        Some(index) => index,
+        None => {
+            delta.rounds.push(RoundDelta::new(round));
+            delta.rounds.len() - 1
+        }
+    };
+    &mut delta.rounds[index]
 }

@@ -4,7 +4,7 @@
 //! that relays them, or hosts, can't invent, raise or forge them.
 //!
 //! A replica can still contradict itself: it signs two commitments, or proves more presses than its seal allows. Either
-//! is evident from the entries, which replicate as usual. Every replica then leaves that count out.
+//! is evident from the entries, which replicate as usual. Every replica then excludes that count.
 
 use alloc::vec::Vec;
 
@@ -41,6 +41,7 @@ struct Proofs {
 }
 
 impl Proofs {
+    /// The proofs of a replica without presses or a seal. `commitments` must not be empty.
     fn new(commitments: Vec<Commitment>) -> Self {
         let [positive, negative, seal] = commitments[0].roots;
         Self { commitments, elements: [positive, negative], unused: Proof::of_zero(seal) }
@@ -70,7 +71,7 @@ impl Proofs {
 /// The outcome of merging an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Merged {
-    /// The entry is news.
+    /// The entry has changed the round.
     Changed,
     /// The entry is known, or the commitment that it needs is not.
     Unchanged,
@@ -131,7 +132,7 @@ impl Round {
 
 /// Merging.
 impl Round {
-    /// Takes in a commitment. A replica that has made two has no count.
+    /// Merges a commitment. A second, different commitment of a replica is a contradiction, and erases its count.
     pub(super) fn commit(&mut self, commitment: &Commitment) -> Merged {
         let replica = commitment.replica;
         let new = *commitment;
@@ -144,16 +145,19 @@ impl Round {
         if held.commitments.contains(&new) {
             return Merged::Unchanged;
         }
+
         let mut commitments = held.commitments.clone();
         // A player merges its own commitment before it is signed, and the signed one replaces it.
         commitments.retain(|held| *held != Commitment { signed_by: None, ..new });
         commitments.insert(commitments.partition_point(|held| *held < new), new);
         if commitments.len() > 2 {
+            // Keeping the least and the greatest gives the same pair in any order of arrival.
             commitments.remove(1);
         }
         if commitments == held.commitments {
             return Merged::Unchanged;
         }
+
         if commitments.len() > 1 {
             *held = Proofs::new(commitments);
             self.retain_counts(|counted| counted != replica);
@@ -167,19 +171,21 @@ impl Round {
     /// one for each press of the whole count if the proof is false.
     pub(super) fn raise(&mut self, count: &Count) -> Merged {
         let Count { replica, positive, negative, elements } = *count;
-        let Some(held) = self.proofs.get_mut(&replica).filter(|held| !held.has_two_commitments())
-        else {
+        let Some(held) = self.proofs.get_mut(&replica) else { return Merged::Unchanged };
+        if held.has_two_commitments() {
             return Merged::Unchanged;
-        };
+        }
+
+        // Both sides are checked before either is stored, so a refuted count changes nothing.
         let (held_positive, held_negative) = self.counts.counts(&replica);
         let sides = [
             (ChainKind::Positive, held_positive, positive),
             (ChainKind::Negative, held_negative, negative),
         ];
         let mut raised = held.elements;
-        for (side, (kind, known, count)) in sides.into_iter().enumerate() {
-            let known = Proof { count: known, element: held.elements[side] };
-            let new = Proof { count, element: elements[side] };
+        for (side, (kind, held_count, new_count)) in sides.into_iter().enumerate() {
+            let known = Proof { count: held_count, element: held.elements[side] };
+            let new = Proof { count: new_count, element: elements[side] };
             if new <= known {
                 continue;
             }
@@ -191,6 +197,7 @@ impl Round {
         if raised == held.elements {
             return Merged::Unchanged;
         }
+
         held.elements = raised;
         self.counts.raise(replica, positive, negative);
         Merged::Changed
@@ -198,11 +205,11 @@ impl Round {
 
     /// Merges a seal if its proof holds. A seal lowers the bound on the replica's total presses.
     pub(super) fn seal(&mut self, seal: &Seal) -> Merged {
-        let Some(held) =
-            self.proofs.get_mut(&seal.replica).filter(|held| !held.has_two_commitments())
-        else {
+        let Some(held) = self.proofs.get_mut(&seal.replica) else { return Merged::Unchanged };
+        if held.has_two_commitments() {
             return Merged::Unchanged;
-        };
+        }
+
         let unused = Proof { count: seal.unused, element: seal.element };
         if unused <= held.unused {
             return Merged::Unchanged;
@@ -215,16 +222,17 @@ impl Round {
         Merged::Changed
     }
 
-    /// After a player's new commitment: drops its highest incarnation if it has too many, or the player with the
-    /// highest id if there are too many players.
+    /// Enforces the size limits after a new commitment of `player`. Drops that player's highest incarnation if it has
+    /// too many, or else the player with the highest id if there are too many players.
     fn drop_excess(&mut self, player: PlayerId) {
-        let own: Vec<Replica> = self.committed().filter(|held| held.player == player).collect();
+        let incarnations: Vec<Replica> =
+            self.committed().filter(|held| held.player == player).collect();
         let mut players: Vec<PlayerId> = self.committed().map(|held| held.player).collect();
         players.dedup();
-        if let Some(&last) = own.get(INCARNATIONS) {
-            self.retain(|held| held != last);
-        } else if let Some(&last) = players.get(limits::MEMBERS) {
-            self.retain(|held| held.player != last);
+        if let Some(&excess) = incarnations.get(INCARNATIONS) {
+            self.retain(|held| held != excess);
+        } else if let Some(&excess) = players.get(limits::MEMBERS) {
+            self.retain(|held| held.player != excess);
         }
     }
 
@@ -234,8 +242,8 @@ impl Round {
         self.retain_counts(is_kept);
     }
 
-    /// Drops the counts for which the condition does not hold. That is rare, so the counter needs no
-    /// operation for it.
+    /// Drops the counts for which the condition does not hold. The counter can't remove entries, so this rebuilds it,
+    /// which is rarely needed.
     fn retain_counts(&mut self, is_kept: impl Fn(Replica) -> bool) {
         let entries =
             self.counts.iter().map(|(&replica, positive, negative)| (replica, positive, negative));
@@ -243,7 +251,7 @@ impl Round {
     }
 }
 
-/// Writing deltas. A commitment that this player has not signed yet is left out, and so are its count and seal.
+/// Writing deltas. A commitment that this player has not signed yet is omitted, and so are its count and seal.
 impl Round {
     /// Adds the commitment of a replica, or both of them.
     pub(super) fn write_commitment(&self, replica: Replica, delta: &mut RoundDelta) {
@@ -253,19 +261,24 @@ impl Round {
 
     /// Adds the count of a replica, if it has one.
     pub(super) fn write_count(&self, replica: Replica, delta: &mut RoundDelta) {
-        delta.counts.extend(self.proved_count(replica));
+        if let Some(count) = self.proved_count(replica) {
+            delta.counts.push(count);
+        }
     }
 
     /// The count of a replica with its proofs, if it has one.
     pub(super) fn proved_count(&self, replica: Replica) -> Option<Count> {
         let (positive, negative) = self.counts.counts(&replica);
         let elements = self.published(replica)?.elements;
-        ((positive, negative) != (0, 0)).then_some(Count { replica, positive, negative, elements })
+        let has_pressed = (positive, negative) != (0, 0);
+        has_pressed.then_some(Count { replica, positive, negative, elements })
     }
 
     /// Adds the seal of a replica, if it has one.
     pub(super) fn write_seal(&self, replica: Replica, delta: &mut RoundDelta) {
-        delta.seals.extend(self.proved_seal(replica));
+        if let Some(seal) = self.proved_seal(replica) {
+            delta.seals.push(seal);
+        }
     }
 
     /// The seal of a replica, if it has one.
@@ -275,6 +288,7 @@ impl Round {
         Some(Seal { replica, unused: count, element })
     }
 
+    /// The proofs of a replica, if its commitment is signed and so may be sent to peers.
     fn published(&self, replica: Replica) -> Option<&Proofs> {
         self.proofs.get(&replica).filter(|proofs| proofs.commitments[0].signed_by.is_some())
     }

@@ -42,7 +42,8 @@ impl GameState {
     }
 }
 
-/// The round that follows on a pause, unless the host ends the match before.
+/// The next round to be played after the pause `record`. After a match's last round or its podium, that is the first
+/// round of the next match.
 pub(crate) fn following_round(record: &StageRecord) -> RoundId {
     let RoundId { match_no, round_no } = record.round;
     let is_podium = matches!(record.stage, Stage::Podium { .. });

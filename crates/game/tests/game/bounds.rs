@@ -108,7 +108,8 @@ proptest! {
         prop_assert!(is_within_bounds(&here));
         prop_assert_eq!(&merged(&shuffled), &here, "in another order");
         let cut = cut.min(shuffled.len());
-        let (one, other) = (merged(&shuffled[..cut]), merged(&shuffled[cut..]));
+        let one = merged(&shuffled[..cut]);
+        let other = merged(&shuffled[cut..]);
         let joined = merged([&one.whole(), &other.whole()]);
         prop_assert_eq!(&joined, &here, "as two halves");
         prop_assert_eq!(&merged([&other.whole(), &one.whole()]), &joined, "the other way round");

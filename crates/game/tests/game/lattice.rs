@@ -135,7 +135,8 @@ proptest! {
     ) {
         let mut shuffled: Vec<&Delta> = order.iter().map(|&at| &deltas[at]).collect();
         shuffled.extend(deltas.iter().rev());
-        let (there, here) = (merged(shuffled), merged(&deltas));
+        let there = merged(shuffled);
+        let here = merged(&deltas);
         prop_assert_eq!(there.digest(), here.digest());
         prop_assert_eq!(there.whole(), here.whole());
     }
@@ -146,7 +147,9 @@ proptest! {
         b in prop::collection::vec(delta(), 0..4),
         c in prop::collection::vec(delta(), 0..4),
     ) {
-        let (x, y, z) = (merged(&a), merged(&b), merged(&c));
+        let x = merged(&a);
+        let y = merged(&b);
+        let z = merged(&c);
         let left = merged([&merged([&x.whole(), &y.whole()]).whole(), &z.whole()]);
         let right = merged([&x.whole(), &merged([&y.whole(), &z.whole()]).whole()]);
         prop_assert_eq!(left.whole(), right.whole(), "associative");
@@ -181,7 +184,8 @@ proptest! {
         base in prop::collection::vec(delta(), 0..4),
         new in delta(),
     ) {
-        let (mut here, mut there) = (merged(&base), merged(&base));
+        let mut here = merged(&base);
+        let mut there = merged(&base);
         let changes = here.merge(&new).changes;
         let MergeOutcome { changes: onward, refuted } = there.merge(&here.delta(&changes));
         prop_assert_eq!(here.whole(), there.whole());
@@ -195,7 +199,8 @@ proptest! {
         base in prop::collection::vec(delta(), 0..4),
         new in delta(),
     ) {
-        let (mut here, there) = (merged(&base), merged(&base));
+        let mut here = merged(&base);
+        let there = merged(&base);
         prop_assert!(here.differing(&here.digest(), &there.digest()).is_empty());
         here.merge(&new);
         let mut pulled = there;

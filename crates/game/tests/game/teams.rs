@@ -51,7 +51,8 @@ proptest! {
     fn the_higher_average_wins(players in players()) {
         let [left, right] = team_scores(players.iter().copied());
         prop_assume!(left.heads > 0 && right.heads > 0);
-        let (ours, theirs) = (left.balanced * right.heads, right.balanced * left.heads);
+        let ours = left.balanced * right.heads;
+        let theirs = right.balanced * left.heads;
         let expected = [ours >= theirs && ours > 0, theirs >= ours && theirs > 0];
         prop_assert_eq!(won(&players), expected);
     }
@@ -72,7 +73,8 @@ proptest! {
         prop_assume!(!players.is_empty());
         let mut better = players.clone();
         let (team, tally) = index.get_mut(&mut better);
-        (tally.positive, tally.negative) = (tally.positive + more, tally.negative + more);
+        tally.positive += more;
+        tally.negative += more;
         let team = *team as usize;
         prop_assert!(won(&better)[team] || !won(&players)[team]);
     }
