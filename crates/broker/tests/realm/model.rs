@@ -250,7 +250,8 @@ proptest! {
                     (realm.close(pick(nth)), Vec::new())
                 }
                 Step::Undelivered { nth, src, is_gone } => {
-                    let socket = pick(nth); let message = relayed(Kind::Offer, IDS[src], "bob", 0);
+                    let socket = pick(nth);
+                    let message = relayed(Kind::Offer, IDS[src], "bob", 0);
                     let failure =
                         if is_gone { DeliveryFailure::Gone } else { DeliveryFailure::Full };
                     let input = Input::Undelivered { socket: SocketId(socket), message, failure };
