@@ -74,7 +74,7 @@ enum Measurement {
     Relay,
     /// The memory of a tab in which ten matches are played (2 minutes)
     Memory,
-    /// The traffic and the processor time of the proofs of counts (1 minute)
+    /// The traffic and the CPU time of the proofs of counts (1 minute)
     Proofs,
     /// The CRDTs beside other counters (7 minutes)
     Crdt,
@@ -118,7 +118,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             if options.record && !is_recorded {
                 println!("Copy the headline figures of `{name}` into docs/PERFORMANCE.md.");
             }
-            report::keep(&workspace, name, &tables, is_recorded.then_some(CRDT_PAGE))
+            report::save(&workspace, name, &tables, is_recorded.then_some(CRDT_PAGE))
         });
     }
     suite.finish()

@@ -26,7 +26,7 @@ const WEBDIS: Counterpart = (&["webdis"], "webdis");
 const FOR_SERVER: [Counterpart; 5] =
     [NATS, (&["nginx"], "nginx nginx-light"), PEBBLE, (&["promtool"], "prometheus"), IP];
 
-/// The programs with which stories build networks.
+/// The programs with which end-to-end tests build networks.
 const FOR_NETWORKS: [Counterpart; 3] = [IP, (&["nft"], "nftables"), (&["sysctl"], "procps")];
 
 /// Where Debian has programs that only administrators usually run.
@@ -50,7 +50,7 @@ pub(crate) fn obtain_coturn(step: &Step) -> Result<PathBuf> {
     find("TURNSERVER", &[]).map_or_else(|| obtain(step, COTURN), Ok)
 }
 
-/// Obtains the programs with which stories build networks.
+/// Obtains the programs with which end-to-end tests build networks.
 ///
 /// # Errors
 /// A [`Skip`], if one can't be obtained.

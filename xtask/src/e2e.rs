@@ -1,5 +1,5 @@
 //! Runs the programs of the package `e2e` in real browsers: its measurements and its pictures. Like the
-//! [stories](crate::stories), they find the server, the browser and axe-core through environment variables.
+//! [tests](crate::e2e_tests), they find the server, the browser and axe-core through environment variables.
 
 use std::{path::PathBuf, process::Command};
 
@@ -22,7 +22,7 @@ pub(crate) struct ScreenshotOptions {
     /// Also retake the pictures in the README, in docs/images
     #[arg(long)]
     readme: bool,
-    /// Take only the pictures of stories whose names contain one of these words
+    /// Take only the pictures of scenarios whose names contain one of these words
     words: Vec<String>,
 }
 

@@ -39,7 +39,7 @@ const FLAGS: [&str; 8] = [
 
 /// The longest input in bytes, which is more than any target reads. Inputs are long from the start,
 /// because a short one makes few events in a session.
-const LONGEST_INPUT: usize = 4_096;
+const MAX_INPUT_BYTES: usize = 4_096;
 
 /// An input that takes longer than this many seconds is reported like a crash.
 const SLOW_SECONDS: u32 = 20;
@@ -133,7 +133,7 @@ fn targets_of(program: &Path) -> Result<Vec<Target>> {
 fn fuzzing(target: &Target, corpus: &Path, seconds: u32) -> Result<Command> {
     fs::create_dir_all(corpus)?;
     let arguments = format!(
-        ". -artifact_prefix=../{}- -max_total_time={seconds} -max_len={LONGEST_INPUT} \
+        ". -artifact_prefix=../{}- -max_total_time={seconds} -max_len={MAX_INPUT_BYTES} \
          -len_control=0 -timeout={SLOW_SECONDS} -verbosity=0 -print_final_stats=1",
         target.name
     );

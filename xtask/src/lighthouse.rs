@@ -26,12 +26,12 @@ const SPEED: &str = "performance";
 /// The audited categories: all that Lighthouse has for any page.
 const CATEGORIES: [&str; 4] = [SPEED, "accessibility", "best-practices", "seo"];
 
-/// The least score of each category, out of 100.
-const LEAST: u64 = 95;
+/// The minimum score of each category, out of 100.
+const MIN_SCORE: u64 = 95;
 
 /// The minimum benchmark index at which a machine's speed score counts. Lighthouse slows every machine down four times,
 /// and by its slowdown calculator a machine with this index then matches an average phone.
-const LEAST_BENCHMARK: f64 = 1_533.0;
+const MIN_BENCHMARK: f64 = 1_533.0;
 
 /// Whether the score of speed must be high too.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,13 +96,13 @@ fn audit(
 
 fn measures_speed(report: &Value) -> bool {
     let benchmark = report["environment"]["benchmarkIndex"].as_f64();
-    benchmark.is_some_and(|index| index >= LEAST_BENCHMARK)
+    benchmark.is_some_and(|index| index >= MIN_BENCHMARK)
 }
 
 /// The scores, one per line, and the failed audits behind those that are too low.
 ///
 /// # Errors
-/// A score is too low. The score of speed is excused on a machine that is too slow to measure it.
+/// A score is too low. The score of speed is ignored on a machine that is too slow to measure it.
 fn verdict(report: &Value, speed: Speed) -> Result<String> {
     let measures_speed = measures_speed(report);
     let mut lines = Vec::new();
@@ -113,7 +113,7 @@ fn verdict(report: &Value, speed: Speed) -> Result<String> {
             format!("Lighthouse has no score for {name}: {}", report["runtimeError"])
         })?;
         lines.push(format!("{name:15} {score:>3}"));
-        if score < LEAST {
+        if score < MIN_SCORE {
             lines.extend(imperfect_audits(report, category));
             low |= name != SPEED || speed == Speed::Required && measures_speed;
         }
@@ -123,7 +123,7 @@ fn verdict(report: &Value, speed: Speed) -> Result<String> {
     }
     let scores = lines.join("\n");
     if low {
-        bail!("the landing page scores below {LEAST}\n{scores}");
+        bail!("the landing page scores below {MIN_SCORE}\n{scores}");
     }
     Ok(scores)
 }
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_score_of_speed_is_excused_on_a_slow_machine() {
+    fn only_the_score_of_speed_is_ignored_on_a_slow_machine() {
         assert!(verdict(&report(0.94, 1.0, 1_533), Speed::Required).is_err());
         assert!(verdict(&report(0.94, 1.0, 1_533), Speed::Ignored).is_ok());
         let scores = verdict(&report(0.94, 1.0, 1_532), Speed::Required).unwrap();

@@ -3,7 +3,7 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `test`, `stories`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup` | the commands |
+//! | `test`, `e2e_tests`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup` | the commands |
 //! | `packages`, `browser`, `counterparts` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
 //! | `suite`, `table`, `report` | shared helpers |
@@ -15,6 +15,7 @@ mod browser;
 mod counterparts;
 mod dist;
 mod e2e;
+mod e2e_tests;
 mod example;
 mod fuzz;
 mod installations;
@@ -28,7 +29,6 @@ mod report;
 mod setup;
 mod sim;
 mod size;
-mod stories;
 mod suite;
 mod table;
 mod test;
@@ -55,7 +55,7 @@ enum Command {
     /// Check the rules about dependencies, sources and links, in a second
     Invariants,
     /// Run the end-to-end tests in real browsers
-    E2e(stories::Options),
+    E2e(e2e_tests::Options),
     /// Measure speed, memory and traffic; the numbers depend on the machine
     Bench(bench::Options),
     /// Take pictures of every page in every state
@@ -74,7 +74,7 @@ enum Command {
     Dist,
     /// Install the game in each way, and let two browsers play a round on it
     Installations(installations::Options),
-    /// Audit the landing page with Lighthouse, and enforce the least scores
+    /// Audit the landing page with Lighthouse, and enforce the minimum scores
     Lighthouse,
     /// Render the icons and the preview picture from their drawings
     Icons,
@@ -87,7 +87,7 @@ fn main() -> Result<()> {
         Command::Game(command) => command.run(),
         Command::Test(options) => test::run(options),
         Command::Invariants => invariants::check(&Workspace::load()?),
-        Command::E2e(options) => stories::run(options),
+        Command::E2e(options) => e2e_tests::run(options),
         Command::Bench(options) => bench::run(options),
         Command::Screenshots(options) => e2e::take_screenshots(options),
         Command::Sim(options) => sim::run(options),

@@ -38,7 +38,7 @@ const PROPTEST: [(&str, &str); 3] = [
 
 #[derive(Args)]
 pub(crate) struct Options {
-    /// Try only the mutants whose file or name contains one of these texts
+    /// Try only the mutants whose file or name contains one of these strings
     filters: Vec<String>,
     /// Try only the mutants in the lines that `git diff COMMIT` shows
     #[arg(long, value_name = "COMMIT", num_args = 0..=1, default_missing_value = "HEAD")]
@@ -46,7 +46,7 @@ pub(crate) struct Options {
     /// Run only the tests of the mutant's own package, without optimisation
     #[arg(long)]
     quick: bool,
-    /// Leave out the mutants that xtask/survivors.toml explains
+    /// Skip the mutants that xtask/survivors.toml explains
     #[arg(long)]
     unexplained: bool,
     /// Options of cargo-mutants, such as --list
@@ -138,7 +138,7 @@ fn explained(survivors: &str) -> Result<String> {
     Ok(lines)
 }
 
-/// Takes a mutant apart, and leaves out its line and column, which every edit changes.
+/// Takes a mutant apart, and omits its line and column, which every edit changes.
 fn file_and_name(mutant: &str) -> (&str, &str) {
     let (place, name) = mutant.split_once(": ").unwrap_or_default();
     (place.split(':').next().unwrap_or(place), name)

@@ -1,4 +1,4 @@
-//! The last release, and what is built from its commit. The results are kept in the cache of the tools, because a
+//! The last release, and what is built from its commit. The results are stored in the cache of the tools, because a
 //! commit never changes.
 
 // To make a release:
@@ -69,16 +69,16 @@ impl<'a> Release<'a> {
     /// # Errors
     /// It can't be built.
     pub(crate) fn bot(&self, step: &Step) -> Result<PathBuf> {
-        let kept = self.cache.join(format!("{}{EXE_SUFFIX}", BOT.1));
-        if !kept.exists() {
+        let cached = self.cache.join(format!("{}{EXE_SUFFIX}", BOT.1));
+        if !cached.exists() {
             let sources = self.unpack()?;
             let manifest = sources.path().join("Cargo.toml");
             // Cargo writes both bots to the same path. Today's bot is put back, because the caller may have its path.
             let built = build::program(step, self.workspace, Some(&manifest), BOT)?;
-            self.keep(&kept, &fs::read(built)?)?;
+            self.write_to_cache(&cached, &fs::read(built)?)?;
             build::program(step, self.workspace, None, BOT)?;
         }
-        Ok(kept)
+        Ok(cached)
     }
 
     /// Rustdoc's description of each released library with its hidden items, by the name of its package.
@@ -86,11 +86,11 @@ impl<'a> Release<'a> {
     /// # Errors
     /// The libraries can't be documented, or a [`Skip`] if this Rust describes them in another format.
     pub(crate) fn libraries(&self, step: &Step) -> Result<BTreeMap<String, Crate>> {
-        let kept = self.cache.join("api.json");
-        if !kept.exists() {
-            self.keep(&kept, &serde_json::to_vec(&self.document(step)?)?)?;
+        let cached = self.cache.join("api.json");
+        if !cached.exists() {
+            self.write_to_cache(&cached, &serde_json::to_vec(&self.document(step)?)?)?;
         }
-        Ok(serde_json::from_slice(&fs::read(kept)?)?)
+        Ok(serde_json::from_slice(&fs::read(cached)?)?)
     }
 
     /// Builds each released example twice, and returns a folder with a folder for each: `released.html` has the
@@ -110,15 +110,15 @@ impl<'a> Release<'a> {
             Ok(())
         };
 
-        let kept = self.cache.join("examples");
-        if !kept.exists() {
+        let cached = self.cache.join("examples");
+        if !cached.exists() {
             let fresh = TempDir::new_in(&self.cache)?;
             build("released", sources.path(), fresh.path())?;
-            fs::rename(fresh.keep(), &kept)?;
+            fs::rename(fresh.keep(), &cached)?;
         }
 
         let sites = self.workspace.scratch().join("released-examples");
-        files::copy_below(&kept, &sites)?;
+        files::copy_below(&cached, &sites)?;
         build("today", self.workspace.root(), &sites)
             .context("a released example does not compile with today's crates")?;
         Ok(sites)
@@ -164,7 +164,7 @@ impl<'a> Release<'a> {
     }
 
     /// Writes a file of the cache in one step, so that an interrupted run leaves no half of it.
-    fn keep(&self, path: &Path, content: &[u8]) -> Result<()> {
+    fn write_to_cache(&self, path: &Path, content: &[u8]) -> Result<()> {
         let mut file = NamedTempFile::new_in(&self.cache)?;
         file.write_all(content)?;
         files::permit(file.path(), 0o755)?;

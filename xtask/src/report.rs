@@ -38,11 +38,11 @@ pub(crate) fn print(tables: &[Table]) {
     println!("\n{}", markdown(tables));
 }
 
-/// Keeps the tables of a section, and writes them into `page` if there is one.
+/// Saves the tables of a section, and writes them into `page` if there is one.
 ///
 /// # Errors
 /// A file can't be written, or the page lacks the section.
-pub(crate) fn keep(
+pub(crate) fn save(
     workspace: &Workspace,
     section: &str,
     tables: &[Table],
@@ -56,7 +56,7 @@ pub(crate) fn keep(
     let mut report: Map<String, Value> = serde_json::from_str(&report).unwrap_or_default();
     report.insert(section.to_owned(), json!({ "conditions": conditions, "tables": tables }));
     fs::write(&file, format!("{:#}\n", Value::from(report)))?;
-    println!("Kept in {}.", file.display());
+    println!("Saved in {}.", file.display());
     if let Some(page) = page {
         let file = workspace.root().join(page);
         let text = format!("{}\n{conditions}", markdown(tables));

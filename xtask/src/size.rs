@@ -24,7 +24,7 @@ const LOBBY_BUDGET: u64 = 560_000;
 /// worker fetches the larger icons after the page was drawn, and the preview is for other sites.
 const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 
-/// The only text file that is not the texts of a language.
+/// The only text file that is not the strings of a language.
 const ROBOTS: &str = "robots.txt";
 
 /// The beginnings of the names of code that a lobby does not need. The app installs the service worker only when both of
@@ -41,7 +41,7 @@ enum Stage {
     FirstPage,
     /// After that, and before the lobby.
     Lobby,
-    /// Later, or only if it is needed: the service worker, the texts of a language, Ed25519 for browsers that lack
+    /// Later, or only if it is needed: the service worker, the strings of a language, Ed25519 for browsers that lack
     /// it, the script of the world counter, the lab, and the page for wrong addresses.
     Optional,
 }

@@ -76,7 +76,7 @@ impl<'a> Suite<'a> {
     }
 
     /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](skip) of those that
-    /// are left out, and each of them gets a row of its own.
+    /// are skipped, and each of them gets a row of its own.
     pub(crate) fn tests(&mut self, name: &str, work: impl FnOnce(&Path) -> Result<()>) {
         let mut listed = String::new();
         self.open(name, || {
@@ -92,21 +92,21 @@ impl<'a> Suite<'a> {
     }
 
     /// The names of the steps and tests that did not run, with the reasons.
-    pub(crate) fn left_out(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn skipped(&self) -> impl Iterator<Item = (&str, &str)> {
         self.rows.iter().filter_map(|row| match &row.outcome {
             Outcome::Skipped(Skip(reason)) => Some((row.name.as_str(), reason.as_str())),
             Outcome::Passed(_) | Outcome::Failed(_) => None,
         })
     }
 
-    /// Like [`finish`](Self::finish), for a run that must leave nothing out.
+    /// Like [`finish`](Self::finish), for a run that must skip nothing.
     ///
     /// # Errors
-    /// A step failed, or something was left out.
+    /// A step failed, or something was skipped.
     pub(crate) fn finish_strictly(self) -> Result<()> {
-        let is_complete = self.left_out().next().is_none();
+        let is_complete = self.skipped().next().is_none();
         self.finish()?;
-        ensure!(is_complete, "this run must leave nothing out");
+        ensure!(is_complete, "this run must skip nothing");
         Ok(())
     }
 
@@ -116,8 +116,8 @@ impl<'a> Suite<'a> {
     /// A step failed; the error names all that did.
     pub(crate) fn finish(self) -> Result<()> {
         println!("\n{}", self.summary());
-        if let count @ 1.. = self.left_out().count() {
-            println!("\nLeft out, and so not passed: {count}, marked with `-` above.");
+        if let count @ 1.. = self.skipped().count() {
+            println!("\nSkipped, and so not passed: {count}, marked with `-` above.");
         }
         let failed = self.rows.iter().filter(|row| matches!(row.outcome, Outcome::Failed(_)));
         let failed: Vec<_> = failed.map(|row| row.name.as_str()).collect();
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_was_left_out_is_listed_once_and_fails_a_strict_run() {
+    fn a_test_that_was_skipped_is_listed_once_and_fails_a_strict_run() {
         let workspace = Workspace::load().unwrap();
         let mut suite = Suite::new(&workspace);
         suite.tests("unit", |list| {

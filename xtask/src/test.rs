@@ -33,9 +33,9 @@ use crate::{
     browser::Chromium,
     counterparts,
     e2e::Setup,
-    installations, invariants,
+    e2e_tests, installations, invariants,
     lighthouse::{self, Speed},
-    load, sim, size, stories,
+    load, sim, size,
     suite::Suite,
 };
 
@@ -51,19 +51,19 @@ pub(crate) struct Options {
     /// Run only these parts
     #[arg(value_name = "PART", value_delimiter = ',', conflicts_with = "quick")]
     parts: Vec<TestPart>,
-    /// Add the slow checks: every package, story and browser, the released builds, installations, sizes and licences
+    /// Add the slow checks: every package, test and browser, the released builds, installations, sizes and licences
     #[arg(long)]
     all: bool,
     /// Add clippy, as CI does
     #[arg(long)]
     lint: bool,
-    /// Leave out the browsers
+    /// Skip the browsers
     #[arg(long, conflicts_with = "all")]
     quick: bool,
     /// Run nothing beside the tests
     #[arg(long)]
     serial: bool,
-    /// Fail if anything is left out because this machine lacks what it needs
+    /// Fail if anything is skipped because this machine lacks what it needs
     #[arg(long)]
     strict: bool,
 }
@@ -86,8 +86,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let parts = TestPart::in_order(&parts);
 
     // The end-to-end tests mostly wait, so the parts without a time limit run in the background beside them.
-    let overlaps =
-        parts.contains(&TestPart::Stories) && !options.serial && Background::is_possible();
+    let overlaps = parts.contains(&TestPart::E2e) && !options.serial && Background::is_possible();
     let (beside, parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| overlaps && part.has_no_time_limit());
 
@@ -102,9 +101,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::App => build_app(suite, workspace),
             TestPart::Docs => check_documentation(suite, workspace, all),
             TestPart::Simulation => simulate(suite),
-            TestPart::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
-            TestPart::Stories if all => tell_stories(suite, workspace, &[], &beside),
-            TestPart::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
+            TestPart::Browser => run_e2e_tests(suite, workspace, &["web_tests::"], &[]),
+            TestPart::E2e if all => run_e2e_tests(suite, workspace, &[], &beside),
+            TestPart::E2e => run_e2e_tests(suite, workspace, &e2e_tests::CORE, &beside),
             TestPart::Dependencies => check_dependencies(suite, workspace),
             TestPart::Windows => {
                 suite.quiet("Windows", |step| lints::check_for_windows(step, workspace));
@@ -125,7 +124,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 
     // A run in the background reports what it has skipped to the run that started it.
     if let Some(list) = env::var_os(skip::LIST) {
-        for (name, reason) in suite.left_out() {
+        for (name, reason) in suite.skipped() {
             skip::append(list.as_ref(), name, reason)?;
         }
     }
@@ -176,7 +175,7 @@ const fn packages(all: bool) -> &'static str {
     if all { "--workspace" } else { USUAL_PACKAGES }
 }
 
-/// Many tests wait or use one core, so with `builds_app` the app for the stories is built while they run.
+/// Many tests wait or use one core, so with `builds_app` the app for the end-to-end tests is built while they run.
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds_app: bool) {
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
     if all {
@@ -205,7 +204,7 @@ fn build_app(suite: &mut Suite<'_>, workspace: &Workspace) {
     let app = suite.open("plain app", || app::build_plain(workspace));
     suite.quiet("the app's tests", |step| {
         app.get()?;
-        stories::build_web_tests(step, workspace)
+        e2e_tests::build_web_tests(step, workspace)
     });
 }
 
@@ -242,30 +241,35 @@ fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
 }
 
-/// Runs the stories with one of these `words` in their names on the plain app, or without words all stories on the
-/// released app. The parts `beside` run in the background meanwhile.
-fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[TestPart]) {
+/// Runs the end-to-end tests whose names contain one of the `words`, on the plain app. Without words, runs all of them
+/// on the released app. The parts `beside` run in the background meanwhile.
+fn run_e2e_tests(
+    suite: &mut Suite<'_>,
+    workspace: &Workspace,
+    words: &[&str],
+    beside: &[TestPart],
+) {
     let all = words.is_empty();
 
     // Prepare everything before the background process takes the locks of cargo and of the package manager.
     let mut prepared = None;
-    let is_prepared = suite.open("preparation of the stories", || {
+    let is_prepared = suite.open("setup of the end-to-end tests", || {
         let setup = Setup::obtain(workspace, server(workspace)?)?;
         if all {
             app::build(workspace)?;
         } else {
             app::build_plain(workspace)?;
         }
-        prepared = Some(stories::prepare(workspace, &setup, words)?);
+        prepared = Some(e2e_tests::prepare(workspace, &setup, words)?);
         Ok(())
     });
 
     let background =
         if beside.is_empty() { None } else { Some(Background::start(workspace, beside, all)) };
-    suite.tests("stories", |list| {
+    suite.tests("end-to-end tests", |list| {
         is_prepared.get()?;
         match prepared {
-            Some(stories) => stories.run(list),
+            Some(tests) => tests.run(list),
             None => Ok(()),
         }
     });

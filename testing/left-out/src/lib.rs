@@ -2,6 +2,8 @@
 //!
 //! Rust's test harness can't skip a test at run time, and counts one that returns early as passed. So such a test adds
 //! itself to a list, which `cargo xtask test` shows in its closing table, and which must stay empty with `--strict`.
+//!
+//! The workspace imports this package as `skip`, so a test calls `skip::because("…")`.
 
 use std::fs::OpenOptions;
 use std::io::{self, Write};
@@ -11,7 +13,7 @@ use std::{env, thread};
 /// The environment variable that names the file of the list.
 pub const LIST: &str = "LEFT_OUT_LIST";
 
-/// Reports that the current test is left out. Call it on the test's own thread, which has the test's name.
+/// Reports that the current test is skipped. Call it on the test's own thread, which has the test's name.
 ///
 /// # Panics
 /// If the report can't be written, so that the test does not pass unnoticed.
@@ -19,7 +21,7 @@ pub fn because(reason: &str) {
     let thread = thread::current();
     let test = thread.name().unwrap_or("a test");
     // The harness shows the output of `println!` only if a test fails.
-    writeln!(io::stdout().lock(), "\nLEFT OUT {test}: {reason}").expect("standard output is open");
+    writeln!(io::stdout().lock(), "\nSKIPPED {test}: {reason}").expect("standard output is open");
     if let Some(list) = env::var_os(LIST) {
         append(list.as_ref(), test, reason).expect("the list is writable");
     }

@@ -75,9 +75,9 @@ fn describe(tree: &Tree, templates: &Path) -> Result<&'static str> {
     }
     let control = fs::read_to_string(templates.join("control"))?;
     let size = bytes.div_ceil(1_024);
-    let facts =
+    let fields =
         format!("Version: {VERSION}\nArchitecture: {architecture}\nInstalled-Size: {size}\n");
-    tree.write("DEBIAN/control", control + &facts, READABLE)?;
+    tree.write("DEBIAN/control", control + &fields, READABLE)?;
     tree.write("DEBIAN/conffiles", "/etc/seesaw/server.env\n", READABLE)?;
     for script in ["postinst", "prerm", "postrm"] {
         tree.copy(&format!("DEBIAN/{script}"), templates.join(script), EXECUTABLE)?;

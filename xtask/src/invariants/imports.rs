@@ -1,8 +1,7 @@
-//! The walls between the folders of the app: a table of what each may import, and a check that
-//! compares it with the sources. Some crates are searched for [`circles`] of imports too, and the
-//! session for breaches of the walls between its [`owners`].
+//! Checks the imports between the folders of the app against a table of what each folder may import. It also searches
+//! some crates for import [`cycles`], and checks the imports between the session's [`owners`].
 
-mod circles;
+mod cycles;
 mod owners;
 mod reader;
 
@@ -220,7 +219,7 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
     }
     Ok([
         compare(ROWS, &sources),
-        circles::check(workspace.root())?,
+        cycles::check(workspace.root())?,
         owners::check(workspace.root())?,
     ]
     .concat())

@@ -96,7 +96,7 @@ impl Repository {
         }
     }
 
-    /// Whether the path of a file ends in `name`. Prose often leaves the folder out.
+    /// Whether the path of a file ends in `name`. Prose often omits the folder.
     fn has_document(&self, name: &str) -> bool {
         self.0.keys().any(|file| Path::new(file).ends_with(name))
     }

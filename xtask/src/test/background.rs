@@ -1,4 +1,4 @@
-//! Runs parts of the test command in a second process, on the processor time that nothing else wants. The
+//! Runs parts of the test command in a second process, on the CPU time that nothing else wants. The
 //! end-to-end tests spend most of their time waiting for rounds to end.
 
 use std::{
@@ -24,7 +24,7 @@ const LOWEST_PRIORITY: [(&str, &str); 2] = [("chrt", "--idle 0"), ("nice", "-n 1
 pub(super) struct Background {
     child: Child,
     log: PathBuf,
-    left_out: NamedTempFile,
+    skipped: NamedTempFile,
 }
 
 impl Background {
@@ -49,23 +49,23 @@ impl Background {
         if all {
             test.arg("--all");
         }
-        let left_out = NamedTempFile::new()?;
-        test.env(skip::LIST, left_out.path());
+        let skipped = NamedTempFile::new()?;
+        test.env(skip::LIST, skipped.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
 
         println!("Meanwhile: {}, with the output in {}", TestPart::names(parts), log.display());
         let child = test.spawn().context("can't start the second process")?;
-        Ok(Self { child, log, left_out })
+        Ok(Self { child, log, skipped })
     }
 
-    /// Waits for the parts, prints their output, and writes what they left out to `list`.
+    /// Waits for the parts, prints their output, and writes what they skipped to `list`.
     ///
     /// # Errors
     /// One of their steps failed.
     pub(super) fn finish(mut self, list: &Path) -> Result<()> {
         let status = self.child.wait()?;
         print!("{}", String::from_utf8_lossy(&fs::read(&self.log)?));
-        fs::write(list, fs::read(self.left_out.path())?)?;
+        fs::write(list, fs::read(self.skipped.path())?)?;
         ensure!(status.success(), "the table above names the steps ({status})");
         Ok(())
     }

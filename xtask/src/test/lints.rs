@@ -26,7 +26,7 @@ pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
     for (name, packages, targets) in [
         ("clippy", "--workspace", "--all-targets"),
-        // `--all-targets` leaves the stories out, because only `--test stories` runs them.
+        // `--all-targets` skips the end-to-end tests, because only `--test stories` runs them.
         ("clippy for the end-to-end tests", "--workspace", "--test stories"),
         (
             "clippy for the browser",

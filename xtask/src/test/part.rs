@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-/// A group of steps. They run in this order, in which they find faults cheaply.
+/// A group of steps. The groups run in this order, so that the cheap checks find bugs first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum TestPart {
     /// Formatting, and the rules about dependencies and sources
@@ -22,7 +22,8 @@ pub(super) enum TestPart {
     /// The app's own tests that need a browser
     Browser,
     /// The main end-to-end tests; with --all, every one, on the app as it is released
-    Stories,
+    #[value(alias = "stories")]
+    E2e,
     /// Licences, sources and advisories of dependencies (--all)
     Dependencies,
     /// Whether everything compiles for Windows (--all)
@@ -51,10 +52,10 @@ impl TestPart {
     /// The parts of `--quick`, which need no browser.
     pub(super) const QUICK: [Self; 4] = [Self::Text, Self::Scripts, Self::Unit, Self::Docs];
 
-    /// The parts that run if none is named. The stories include [`Self::App`] and [`Self::Browser`], and
+    /// The parts that run if none is named. [`Self::E2e`] includes [`Self::App`] and [`Self::Browser`], and
     /// [`Self::Released`] includes [`Self::Api`].
     pub(super) fn defaults(all: bool) -> Vec<Self> {
-        let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::Stories;
+        let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::E2e;
         let is_included = |part: &Self| [Self::App, Self::Browser, Self::Api].contains(part);
         let is_wanted = |part: &Self| is_usual(part) || all && !is_included(part);
         Self::value_variants().iter().copied().filter(is_wanted).collect()
@@ -65,7 +66,7 @@ impl TestPart {
         Self::value_variants().iter().copied().filter(|part| named.contains(part)).collect()
     }
 
-    /// Whether the part passes even with very little processor time, so that it can run in the background.
+    /// Whether the part passes even with very little CPU time, so that it can run in the background.
     pub(super) const fn has_no_time_limit(self) -> bool {
         use TestPart::{Clippy, Counts, Crdt, Docs, Packages, Simulation};
         matches!(self, Clippy | Docs | Simulation | Crdt | Packages | Counts)
@@ -93,11 +94,16 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_run_ends_with_the_stories_and_all_leaves_nothing_out() {
-        assert_eq!(
-            TestPart::defaults(false),
-            [&TestPart::QUICK[..], &[TestPart::Stories]].concat()
-        );
+    fn the_e2e_part_is_also_accepted_as_stories() {
+        assert_eq!(TestPart::E2e.name(), "e2e");
+        for name in ["e2e", "stories"] {
+            assert_eq!(TestPart::from_str(name, false), Ok(TestPart::E2e));
+        }
+    }
+
+    #[test]
+    fn the_usual_run_ends_with_the_e2e_tests_and_all_skips_nothing() {
+        assert_eq!(TestPart::defaults(false), [&TestPart::QUICK[..], &[TestPart::E2e]].concat());
         assert_eq!(TestPart::defaults(true).len(), TestPart::value_variants().len() - 3);
     }
 }

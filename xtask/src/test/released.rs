@@ -16,9 +16,9 @@ use xtask_play::{
 use self::round::Route;
 use crate::{
     e2e::Setup,
+    e2e_tests,
     invariants::version,
     release::{Release, build},
-    stories,
     suite::Suite,
 };
 
@@ -47,7 +47,7 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.tests("the released page beside today's", |list| {
         let [server, _] = programs.get()?;
         let setup = Setup::obtain(workspace, server.clone())?;
-        stories::prepare(workspace, &setup, &[stories::OF_TWO_VERSIONS])?.run(list)
+        e2e_tests::prepare(workspace, &setup, &[e2e_tests::TWO_VERSIONS])?.run(list)
     });
 }
 

@@ -10,7 +10,7 @@
 //! | `impl Trait for Type` | requires it, with its associated types; also `Send`, `Sync` and the other automatic traits |
 //! | trait | calls its methods, and implements it with only the methods that were required |
 //!
-//! No program can write a signature or a bound with a name that is not exported, so such uses are left out.
+//! No program can write a signature or a bound with a name that is not exported, so such uses are omitted.
 
 use std::collections::BTreeMap;
 
@@ -206,7 +206,7 @@ fn has_public_inputs(syntax: Syntax<'_>, function: &Function) -> bool {
     function.sig.inputs.iter().all(|(_, type_)| is_public(syntax, type_))
 }
 
-/// The bounds in a type's declaration. Rustdoc leaves them out of the implementations of automatic traits.
+/// The bounds in a type's declaration. Rustdoc omits them from the implementations of automatic traits.
 fn bounds_of_type(syntax: Syntax<'_>, type_: &Type) -> Vec<String> {
     let Type::ResolvedPath(path) = type_ else { return Vec::new() };
     match syntax.library.index.get(&path.id).map(|item| &item.inner) {

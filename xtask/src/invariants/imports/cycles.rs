@@ -110,25 +110,25 @@ mod tests {
     }
 
     #[test]
-    fn each_arrow_of_a_circle_of_files_is_a_violation() {
+    fn each_arrow_of_a_cycle_of_files_is_a_violation() {
         let a = ("a.rs", "use crate::b::B;");
         let b = ("b.rs", "use super::c;");
         let outside = ("d.rs", "use crate::a::A;");
         assert_eq!(found(&[a, b, ("c.rs", ""), outside]), [""; 0]);
-        let circle = found(&[a, b, ("c.rs", "\nfn f() { crate::a::g() }"), outside]);
-        assert_eq!(circle.len(), 3, "{circle:?}");
-        assert_eq!(circle[2], "c.rs:2: crate::c imports crate::a, which leads back to it");
+        let cycle = found(&[a, b, ("c.rs", "\nfn f() { crate::a::g() }"), outside]);
+        assert_eq!(cycle.len(), 3, "{cycle:?}");
+        assert_eq!(cycle[2], "c.rs:2: crate::c imports crate::a, which leads back to it");
     }
 
     #[test]
-    fn folders_form_a_circle_although_their_files_do_not() {
-        let circle = found(&[
+    fn folders_form_a_cycle_although_their_files_do_not() {
+        let cycle = found(&[
             ("a.rs", ""),
             ("a/high.rs", "use crate::b::B;"),
             ("a/low.rs", ""),
             ("b.rs", "use crate::a::low::L;"),
         ]);
-        assert_eq!(circle.len(), 2, "{circle:?}");
+        assert_eq!(cycle.len(), 2, "{cycle:?}");
     }
 
     #[test]

@@ -1,5 +1,4 @@
-//! Runs the stories: the end-to-end tests of the package `e2e`. Only the programs that the selected stories need are
-//! obtained.
+//! Runs the end-to-end tests of the package `e2e`. Only the programs that the selected tests need are obtained.
 
 use std::{
     path::{Path, PathBuf},
@@ -31,7 +30,7 @@ use crate::{
     zip,
 };
 
-/// The stories of `cargo xtask test`, by a part of their names. They guard what only a browser shows, and must pass
+/// Parts of the names of the tests that `cargo xtask test` runs. These guard what only a browser shows, and must pass
 /// on the plain build of the app. `--all` runs the others too.
 pub(crate) const CORE: [&str; 10] = [
     "web_tests::",
@@ -46,102 +45,102 @@ pub(crate) const CORE: [&str; 10] = [
     "released::",
 ];
 
-/// The stories in which a page of the last release meets today's.
-pub(crate) const OF_TWO_VERSIONS: &str = "two_versions::";
+/// The tests in which a page of the last release meets today's.
+pub(crate) const TWO_VERSIONS: &str = "two_versions::";
 
-/// More threads than stories, so that all stories start at once and the testbed can schedule them itself.
+/// More threads than tests, so that all tests start at once and the testbed can schedule them itself.
 const THREADS: &str = "--test-threads 512";
 
-/// Obtains a prerequisite of some stories, and passes its location to the stories' command.
+/// Obtains a prerequisite of some tests, and passes its location to the tests' command.
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
-/// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
+/// What some tests need besides Chromium: its name, parts of those tests' names, and how it is provided.
 const NEEDS: [(&str, &[&str], Provide); 13] = [
-    ("Firefox", &["firefox"], |step, workspace, stories| {
-        Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
+    ("Firefox", &["firefox"], |step, workspace, command| {
+        Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(command))
     }),
-    ("WebKit", &["webkit"], |step, _, stories| {
-        WebKit::obtain(step).map(|webkit| webkit.pass_to(stories))
+    ("WebKit", &["webkit"], |step, _, command| {
+        WebKit::obtain(step).map(|webkit| webkit.pass_to(command))
     }),
-    ("coturn", &["turn::"], |step, _, stories| {
-        stories.env("TURNSERVER", counterparts::obtain_coturn(step)?);
+    ("coturn", &["turn::"], |step, _, command| {
+        command.env("TURNSERVER", counterparts::obtain_coturn(step)?);
         Ok(())
     }),
     ("nftables", &["networks::"], |step, _, _| counterparts::obtain_for_networks(step)),
-    ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, stories| {
-        stories.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
-        stories.env("PEERJS", tools::PEERJS.obtain(step, workspace)?);
+    ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, command| {
+        command.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
+        command.env("PEERJS", tools::PEERJS.obtain(step, workspace)?);
         Ok(())
     }),
-    ("Dark Reader", &["with_dark_reader"], |step, workspace, stories| {
-        stories.env("DARK_READER", tools::DARK_READER.obtain(step, workspace)?);
+    ("Dark Reader", &["with_dark_reader"], |step, workspace, command| {
+        command.env("DARK_READER", tools::DARK_READER.obtain(step, workspace)?);
         Ok(())
     }),
-    ("frameworks", &["counter_sites::"], |step, workspace, stories| {
-        stories.env("SEESAW_SITES", bundle_sites(step, workspace)?);
+    ("frameworks", &["counter_sites::"], |step, workspace, command| {
+        command.env("SEESAW_SITES", bundle_sites(step, workspace)?);
         Ok(())
     }),
-    ("zip", &["static_hosting::", "links::"], |_, workspace, stories| {
-        stories.env("SEESAW_ZIP", zip::pack(workspace, &zip::Options::default())?);
+    ("zip", &["static_hosting::", "links::"], |_, workspace, command| {
+        command.env("SEESAW_ZIP", zip::pack(workspace, &zip::Options::default())?);
         Ok(())
     }),
-    ("the example", &["shared_counter::"], |step, workspace, stories| {
-        stories.env("SEESAW_EXAMPLE", example::build(step, workspace, example::SHARED_COUNTER)?);
+    ("the example", &["shared_counter::"], |step, workspace, command| {
+        command.env("SEESAW_EXAMPLE", example::build(step, workspace, example::SHARED_COUNTER)?);
         Ok(())
     }),
-    ("the shopping list", &["shopping_list::"], |step, workspace, stories| {
-        stories
+    ("the shopping list", &["shopping_list::"], |step, workspace, command| {
+        command
             .env("SEESAW_SHOPPING_LIST", example::build(step, workspace, example::SHOPPING_LIST)?);
         Ok(())
     }),
     ("NATS", &["three_nodes"], |step, _, _| counterparts::obtain_nats(step).map(drop)),
-    ("the released examples", &[OF_TWO_VERSIONS], |step, workspace, stories| {
-        stories.env("SEESAW_RELEASED_EXAMPLES", Release::find(workspace)?.examples(step)?);
+    ("the released examples", &[TWO_VERSIONS], |step, workspace, command| {
+        command.env("SEESAW_RELEASED_EXAMPLES", Release::find(workspace)?.examples(step)?);
         Ok(())
     }),
-    ("the app's tests", &["web_tests::"], |step, workspace, stories| {
-        stories.env("SEESAW_WEB_TESTS", build_web_tests(step, workspace)?);
+    ("the app's tests", &["web_tests::"], |step, workspace, command| {
+        command.env("SEESAW_WEB_TESTS", build_web_tests(step, workspace)?);
         Ok(())
     }),
 ];
 
-/// The selection of stories.
+/// The selection of tests.
 #[derive(Args)]
 pub(crate) struct Options {
-    /// Use the app as it is released, which a run of all stories does too. The stories about loading its second
+    /// Use the app as it is released, which a run of all tests does too. The tests about loading its second
     /// part need that
     #[arg(long)]
     release: bool,
-    /// Run only stories whose names contain one of these words
+    /// Run only tests whose names contain one of these words
     words: Vec<String>,
 }
 
-/// Stories that are ready to run.
-pub(crate) struct Stories {
+/// Tests that are ready to run.
+pub(crate) struct E2eTests {
     /// Runs the test binary directly, so that it does not wait for cargo's build lock.
     command: Command,
-    /// The stories that lack a program, each with a sentence that says how to get it.
-    left_out: Vec<(String, String)>,
+    /// The tests that lack a program, each with a sentence that says how to get it.
+    skipped: Vec<(String, String)>,
 }
 
-impl Stories {
-    /// Runs the stories, and adds those that are left out to `list`.
+impl E2eTests {
+    /// Runs the tests, and adds those that are skipped to `list`.
     ///
     /// # Errors
-    /// A story fails.
+    /// A test fails.
     pub(crate) fn run(mut self, list: &Path) -> Result<()> {
-        for (story, reason) in &self.left_out {
-            skip::append(list, story, reason)?;
+        for (test, reason) in &self.skipped {
+            skip::append(list, test, reason)?;
         }
         self.command.env(skip::LIST, list);
         run_openly(self.command)
     }
 }
 
-/// Builds the app and the server, and runs the selected stories.
+/// Builds the app and the server, and runs the selected tests.
 ///
 /// # Errors
-/// Something can't be installed or built, or a story fails.
+/// Something can't be installed or built, or a test fails.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
     if options.release || options.words.is_empty() {
@@ -151,47 +150,52 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     }
     let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
     let words: Vec<_> = options.words.iter().map(String::as_str).collect();
-    let stories = prepare(&workspace, &setup, &words)?;
+    let tests = prepare(&workspace, &setup, &words)?;
     let mut suite = Suite::new(&workspace);
-    suite.tests("stories", |list| stories.run(list));
+    suite.tests("end-to-end tests", |list| tests.run(list));
     suite.finish_strictly()
 }
 
-/// Builds the stories whose names contain one of the `words`, or all of them, and obtains what they need.
+/// Builds the tests whose names contain one of the `words`, or all of them, and obtains what they need.
 ///
 /// # Errors
 /// They do not compile, or a word selects none.
-pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> Result<Stories> {
+pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> Result<E2eTests> {
+    // `stories` is the name of the cargo target in testing/e2e/tests/end_to_end.
     let cargo = workspace.cargo(&format!("test {USUAL_PACKAGES} --test stories"));
-    let built = progress::step("stories", |step| test_programs(step, cargo))?;
-    let program = built.first().context("cargo has not named the program of the stories")?;
-    let mut list = command(program, "--list --format terse");
-    list.args(words);
-    let list = capture(list)?;
+    let built = progress::step("end-to-end tests", |step| test_programs(step, cargo))?;
+    let program = built.first().context("cargo has not named the program of the tests")?;
+
+    let mut list_tests = command(program, "--list --format terse");
+    list_tests.args(words);
+    let list = capture(list_tests)?;
     for word in words {
-        ensure!(list.contains(word), "no story has “{word}” in its name");
+        ensure!(list.contains(word), "no end-to-end test has “{word}” in its name");
     }
+
     let mut command = command(program, THREADS);
-    let mut left_out = Vec::new();
     command
         .current_dir(workspace.root().join("testing/e2e"))
         .args(words)
         .env("PATH", counterparts::path()?);
     setup.pass_to(&mut command);
-    for (name, users, provide) in NEEDS {
-        let stories = list.lines().filter_map(|line| line.strip_suffix(": test"));
-        let needy: Vec<_> =
-            stories.filter(|it| users.iter().any(|user| it.contains(user))).collect();
-        if needy.is_empty() {
+
+    let mut skipped = Vec::new();
+    for (name, patterns, provide) in NEEDS {
+        let tests = list.lines().filter_map(|line| line.strip_suffix(": test"));
+        let dependents: Vec<_> =
+            tests.filter(|test| patterns.iter().any(|pattern| test.contains(pattern))).collect();
+        if dependents.is_empty() {
             continue;
         }
         if let Err(error) = progress::step(name, |step| provide(step, workspace, &mut command)) {
+            // If this machine can't have the prerequisite, its tests are skipped. Any other error is returned.
             let progress::Skip(reason) = error.downcast()?;
-            left_out.extend(needy.into_iter().map(|story| (story.to_owned(), reason.clone())));
-            command.args(users.iter().flat_map(|user| ["--skip", user]));
+            skipped.extend(dependents.into_iter().map(|test| (test.to_owned(), reason.clone())));
+            command.args(patterns.iter().flat_map(|pattern| ["--skip", pattern]));
         }
     }
-    Ok(Stories { command, left_out })
+    Ok(E2eTests { command, skipped })
 }
 
 /// Bundles the sites that embed the counter, each with its framework, and returns the folder with their scripts.
