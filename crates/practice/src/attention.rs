@@ -40,10 +40,12 @@ impl Attention {
     pub fn wait(&mut self, lights: Lights, since_start: Duration) -> Option<Duration> {
         let stop = lights.stops().take_while(|stop| stop.amber <= since_start).last()?;
         if self.rest.is_none_or(|(known, ..)| known != stop) {
+            // The reaction times are drawn once for each stop.
             let to_stop = if self.rng.percent(self.carelessness) { LAPSE_MS } else { REACTION_MS };
-            let [stops, goes] =
-                [to_stop, REACTION_MS].map(|(low, high)| self.rng.millis(low, high));
-            self.rest = Some((stop, stop.amber + stops, stop.green + goes));
+            let mut draw = |(min_ms, max_ms)| self.rng.millis(min_ms, max_ms);
+            let stops_at = stop.amber + draw(to_stop);
+            let resumes_at = stop.green + draw(REACTION_MS);
+            self.rest = Some((stop, stops_at, resumes_at));
         }
         let (_, from, until) = self.rest?;
         (from..until).contains(&since_start).then(|| until - since_start)

@@ -104,34 +104,39 @@ impl Bot {
         [self.session.next_wake(), self.press_at].into_iter().flatten().min()
     }
 
+    /// Makes all presses that are due at `now`, and schedules the next one.
     fn play(&mut self, now: Instant) {
         let record = self.session.state().stage();
-        let Some(StageRecord { round, settings, stage: Stage::Round { starts_at, .. }, .. }) =
+        let Some(&StageRecord { round, settings, stage: Stage::Round { starts_at, .. }, .. }) =
             record
         else {
             self.press_at = None;
             return;
         };
-        let (round, starts_at, ends_at) =
-            (*round, *starts_at, *starts_at + settings.round_length());
-        if self.round.replace(round) != Some(round) {
+        let ends_at = starts_at + settings.round_length();
+        if self.round != Some(round) {
+            self.round = Some(round);
             let starts = now + starts_at.saturating_since(self.session.game_time(now));
             self.press_at = self.hands.start_round().map(|wait| starts + wait);
             if let Some(pacer) = &mut self.pacer {
                 pacer.start_round();
             }
         }
+
         // Each press keeps its scheduled time, so a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
             let since_start = self.session.game_time(at).saturating_since(starts_at);
-            if let Some(wait) =
-                self.session.lights().and_then(|it| self.attention.wait(it, since_start))
+            if let Some(lights) = self.session.lights()
+                && let Some(wait) = self.attention.wait(lights, since_start)
             {
                 self.press_at = Some(at + wait);
                 continue;
             }
-            let is_in_time = self.session.game_time(at) < ends_at;
-            let Some((direction, pause)) = is_in_time.then(|| self.hands.press()).flatten() else {
+            if self.session.game_time(at) >= ends_at {
+                self.press_at = None;
+                return;
+            }
+            let Some((direction, pause)) = self.hands.press() else {
                 self.press_at = None;
                 return;
             };
@@ -144,8 +149,9 @@ impl Bot {
     fn paced(&mut self, round: RoundId, since_start: Duration) -> Option<Duration> {
         let pacer = self.pacer.as_mut()?;
         let tallies = self.session.state().tallies(round);
-        let [own, players] = [self.session.replica().player, pacer.player()]
-            .map(|player| tallies.get(&player).map_or(0, |tally| tally.balanced()));
-        Some(pacer.pause(since_start, own, players))
+        let score_of = |player| tallies.get(&player).map_or(0, |tally| tally.balanced());
+        let own_score = score_of(self.session.replica().player);
+        let players_score = score_of(pacer.player());
+        Some(pacer.pause(since_start, own_score, players_score))
     }
 }

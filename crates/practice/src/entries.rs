@@ -76,16 +76,24 @@ pub fn live(state: &GameState, delta: &Delta) -> Message {
 #[must_use]
 pub fn bytes_without_proofs(message: &Message) -> usize {
     let mut message = message.clone();
-    // An element can't be left out, so its bytes are subtracted.
+    // An element can't be omitted, so its bytes are subtracted.
     let elements = match &mut message {
         Message::Counts { counts: proved, .. } | Message::Broadcast { proved, .. } => {
             2 * proved.len()
         }
         Message::Delta(delta) | Message::Push { delta, .. } => {
-            delta.claim.iter_mut().for_each(|claim| claim.signed_by = None);
-            delta.members.iter_mut().for_each(|member| member.request = None);
-            delta.profiles.iter_mut().for_each(|(_, profile)| profile.signed_by = None);
-            delta.rounds.iter_mut().for_each(|round| round.commitments.clear());
+            if let Some(claim) = &mut delta.claim {
+                claim.signed_by = None;
+            }
+            for member in &mut delta.members {
+                member.request = None;
+            }
+            for (_, profile) in &mut delta.profiles {
+                profile.signed_by = None;
+            }
+            for round in &mut delta.rounds {
+                round.commitments.clear();
+            }
             delta.rounds.iter().map(|round| 2 * round.counts.len() + round.seals.len()).sum()
         }
         _ => 0,

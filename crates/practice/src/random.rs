@@ -133,7 +133,8 @@ mod tests {
     fn a_fork_does_not_shift_the_sequence_that_it_came_from() {
         let mut used = Rng::new(3);
         let mut unused = Rng::new(3);
-        let (mut fork, _) = (used.fork(), unused.fork());
+        let mut fork = used.fork();
+        let _ = unused.fork();
         fork.bits();
         assert_eq!(used.bits(), unused.bits());
     }

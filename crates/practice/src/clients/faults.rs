@@ -133,8 +133,8 @@ impl Clients {
         self.offline.remove(&client);
     }
 
-    /// Partitions the network: from now on no message passes between `group` and the other clients. All of them still reach
-    /// the signalling server. An empty group ends the partition.
+    /// Partitions the network: from now on no message passes between `group` and the other clients. All of them still
+    /// reach the signalling server. An empty group ends the partition.
     pub fn part(&mut self, group: &[usize]) {
         self.partitioned = group.iter().copied().collect();
     }

@@ -58,13 +58,10 @@ fn somebody_takes_all_addresses_while_the_server_restarts() {
 fn the_server_says_that_every_address_is_taken() {
     let mut clients = playing();
     for client in 0..3 {
-        for socket in 1..4 {
+        for socket in (1..4).map(SocketId) {
             clients.input(
                 client,
-                Input::Signalled {
-                    socket: SocketId(socket),
-                    envelope: Envelope::bare(Kind::IdTaken),
-                },
+                Input::Signalled { socket, envelope: Envelope::bare(Kind::IdTaken) },
             );
         }
     }
