@@ -40,4 +40,4 @@ body:
     attributes:
       label: A seed, if you have one
       description: >-
-        For a fault in the game's logic: the seed that `cargo xtask sim` reports, which replays it.
+        For a bug in the game's logic: the seed that `cargo xtask sim` reports, which replays it.

@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     env:
-      # Where xtask keeps the build tools that it obtains.
+      # Where xtask caches the build tools that it obtains.
       SEESAW_CACHE: /home/runner/.cache/seesaw
     steps:
       - uses: actions/checkout@v6
@@ -56,7 +56,7 @@ jobs:
           key: tools-${{ runner.os }}-${{ hashFiles('Cargo.toml', 'Cargo.lock', 'xtask/npm/*/package-lock.json') }}
           restore-keys: tools-${{ runner.os }}-
 
-      # Chrome and the driver of its version. The Chromium of the runner's image is of another one.
+      # Chrome and a matching driver. The Chromium in the runner's image has a different version.
       - name: Name the browser and its driver
         run: |
           echo "CHROME=$(command -v google-chrome)" >> "$GITHUB_ENV"

@@ -1,4 +1,4 @@
-# Holds the styles to `.browserslistrc`, by MDN's compatibility data.
+# Checks the styles against `.browserslistrc`, with MDN's compatibility data.
 plugins: [stylelint-browser-compat]
 rules:
   plugin/browser-compat:
@@ -16,7 +16,7 @@ rules:
           - at-rules.property.syntax
           # Safari before 16.4 draws an outline without round corners.
           - properties.outline
-          # Finish.
+          # Cosmetic details.
           - properties.accent-color
           - properties.font-variant-emoji
           - properties.resize
