@@ -43,14 +43,14 @@ pub(crate) struct Callbacks {
     pub(crate) on_event: Callback<GameEvent>,
 }
 
-/// A running session. Dropping it tells the linked players that this one leaves, and closes everything. So the
-/// browser's callbacks hold the driver only weakly.
+/// A running session. Dropping the driver tells the linked players that this player leaves, and closes all connections.
+/// The browser's callbacks hold weak references, so that they do not keep the driver alive.
 pub(crate) struct Driver {
     engine: RefCell<Engine<Session>>,
     backend: RefCell<Backend>,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<Action>>,
-    /// Whether [`Self::work`] runs. Inputs that come meanwhile wait in the queue.
+    /// Whether [`Self::work`] is running. Inputs that arrive meanwhile wait in the queue.
     is_working: Cell<bool>,
     traffic: RefCell<Traffic>,
     is_duel: bool,
@@ -69,9 +69,11 @@ impl Driver {
     pub(crate) fn start(config: Config, choice: BackendChoice, callbacks: Callbacks) -> Rc<Self> {
         let driver = Rc::new_cyclic(|this: &Weak<Self>| {
             let is_duel = matches!(choice, BackendChoice::Duel(_));
-            let feed = weak_callback(this, |driver, it| driver.feed(Queued::Incoming(it)));
+            let feed =
+                weak_callback(this, |driver, incoming| driver.feed(Queued::Incoming(incoming)));
             let backend = Backend::new(choice, &config, feed);
             let alarm = Alarm::new(weak_task(this, |driver| driver.feed(Input::Tick.into())));
+            // A practice or a duel has no network, and so needs no transport.
             let transport = backend.online().map(|_| platform::transport(&config));
             Self {
                 engine: RefCell::new(Engine::new(Session::new(config, clock::now()), transport)),
@@ -93,6 +95,8 @@ impl Driver {
                 ),
             }
         });
+
+        // Carry out the commands with which the new session starts.
         driver.work();
         driver
     }
@@ -101,14 +105,17 @@ impl Driver {
     pub(crate) fn control(&self, control: Control) {
         // iPhones grant a wake lock only just after a touch.
         self.wake_lock.renew();
+
         let is_a_choice = matches!(control, Control::Settings(_) | Control::Profile(_));
         self.act(Action::Control(control));
-        // The next choice builds on the view that is shown, and may come before a slow device's next frame.
+        // A form computes its next change from the view that is shown. On a slow device that change may come before the
+        // next frame, so the form gets the new view now.
         if is_a_choice {
             self.publish();
         }
     }
 
+    /// Passes an action to the session.
     pub(crate) fn act(&self, action: Action) {
         self.feed(Queued::Action(action));
     }
@@ -137,7 +144,8 @@ impl Driver {
 
 /// From the browser to the session.
 impl Driver {
-    /// This page's own player has the second seat. Only a duel has somebody in the first seat.
+    /// Handles a press. The second seat is this session's player. The first seat is the partner in a duel, whose
+    /// presses go to the backend.
     fn press(&self, (seat, (direction, time_stamp_ms)): (Seat, Press)) {
         let at = clock::of_event(time_stamp_ms, clock::now());
         self.screen.draw_next();
@@ -150,33 +158,41 @@ impl Driver {
         }
     }
 
-    /// Takes an input or an action. It is handled at once, or after the current one if [`Self::work`] runs.
+    /// Queues an input or an action, and works off the queue unless [`Self::work`] is already doing so.
     fn feed(&self, queued: Queued<Action>) {
         self.queue.borrow_mut().push(queued);
         self.work();
     }
 
-    /// Handles inputs and carries out commands until there are none left.
+    /// Handles inputs and carries out commands until there are none left. Then sets the alarm, emits the session's
+    /// events, and schedules a frame.
     fn work(&self) {
-        if self.is_working.replace(true) {
+        if self.is_working.get() {
+            // This call is re-entrant. The outer call will find the new input in the queue.
             return;
         }
+        self.is_working.set(true);
+
         let mut events = Vec::new();
         loop {
             self.carry_out_tasks(&mut events);
             let Some(queued) = self.queue.borrow_mut().pop() else { break };
             self.handle(queued);
         }
+
         let wakes = [self.engine.borrow().next_wake(), self.backend.borrow().next_wake()];
-        self.alarm.borrow_mut().set(wakes.into_iter().flatten().min(), clock::now());
+        let next_wake = wakes.into_iter().flatten().min();
+        self.alarm.borrow_mut().set(next_wake, clock::now());
         self.is_working.set(false);
 
+        // Events are emitted while nothing is borrowed, because the page may call back into the driver.
         for event in events {
             self.callbacks.on_event.emit(event);
         }
         self.screen.draw_soon();
     }
 
+    /// Passes one action or input to the engine.
     fn handle(&self, queued: Queued<Action>) {
         let mut engine = self.engine.borrow_mut();
         let now = clock::now();
@@ -196,12 +212,21 @@ impl Driver {
     fn carry_out_tasks(&self, events: &mut Vec<GameEvent>) {
         let mut engine = self.engine.borrow_mut();
         let mut backend = self.backend.borrow_mut();
-        while let Some(transfer) =
-            engine.poll_transfer().or_else(|| backend.poll_input().map(Transfer::Input))
-        {
+        loop {
+            // The bots deliver their next input only when the engine has finished with the previous one.
+            let transfer = if let Some(transfer) = engine.poll_transfer() {
+                transfer
+            } else if let Some(input) = backend.poll_input() {
+                Transfer::Input(input)
+            } else {
+                break;
+            };
             self.traffic.borrow_mut().count(&transfer);
-            if let Some(task) = engine.complete(clock::now(), transfer) {
-                events.extend(backend.carry_out(task));
+
+            // The engine either handles the transfer itself, or returns it as a task for the backend.
+            let Some(task) = engine.complete(clock::now(), transfer) else { continue };
+            if let Some(event) = backend.carry_out(task) {
+                events.push(event);
             }
         }
     }
@@ -212,6 +237,7 @@ impl Driver {
         if self.backend.borrow().online().is_none() {
             return;
         }
+        // The session goes first, because it needs the connections to tell the others.
         self.feed(Input::Unloading.into());
         if let Some(online) = self.backend.borrow_mut().online_mut() {
             online.page_hides();
@@ -220,8 +246,9 @@ impl Driver {
 
     /// The page is restored from the back/forward cache.
     fn page_returns(&self) {
-        let lost = self.backend.borrow_mut().online_mut().map(Platform::page_returns);
-        for input in lost.unwrap_or_default() {
+        // The engine must learn which connections were closed before the session resumes.
+        let lost_connections = self.backend.borrow_mut().online_mut().map(Platform::page_returns);
+        for input in lost_connections.unwrap_or_default() {
             self.queue.borrow_mut().push(input.into());
         }
         self.feed(Input::Resumed.into());
@@ -236,14 +263,16 @@ impl Driver {
 
 /// From the session to the page.
 impl Driver {
-    /// Hands a new view to the canvas and the page, if they look different with it.
+    /// Hands a new view to the canvas and the page, unless it looks the same as the last one.
     fn publish(&self) {
         let now = clock::now();
-        let mut view = view::of(&self.engine.borrow(), now);
+        let mut view = view::read(&self.engine.borrow(), now);
         let snapshot = Rc::make_mut(&mut view.snapshot);
         if self.is_duel {
             view_model::share_screen(snapshot);
         }
+
+        // The listeners, the wake lock and the timer follow every snapshot, even one that is not published.
         self.presses.follow(snapshot);
         // A sleeping phone leaves the game. The wait for an absent host has its own, time-limited wake lock.
         let may_sleep =
@@ -255,24 +284,30 @@ impl Driver {
         if let Some(published) = &published {
             view_model::keep_rows(snapshot, &published.snapshot);
         }
-        match published.filter(|it| view_model::look_alike(&it.snapshot, snapshot)) {
+        match published.filter(|old| view_model::look_alike(&old.snapshot, snapshot)) {
+            // Nothing visible has changed.
             Some(published) if published.has_details_of(&view) => return,
+            // Only the view's other fields have changed, so the page and the canvas keep their snapshot.
             Some(published) => view.snapshot = Rc::clone(&published.snapshot),
             None => self.screen.canvas().advance(Rc::clone(&view.snapshot)),
         }
+
         let view = Rc::new(view);
         self.published.replace(Some(Rc::clone(&view)));
         self.callbacks.on_view.emit(view);
     }
 
+    /// The current numbers for the statistics panel.
     fn statistics(&self) -> Statistics {
         let engine = self.engine.borrow();
         let backend = self.backend.borrow();
         let at = clock::now();
         let session = engine.session().statistics(at);
-        let online = backend.online().zip(engine.transport());
-        let is_relayed =
-            |&link: &_| online.is_some_and(|(it, transport)| it.is_relayed(transport, at, link));
+
+        let is_relayed = |&link: &_| match (backend.online(), engine.transport()) {
+            (Some(platform), Some(transport)) => platform.is_relayed(transport, at, link),
+            _ => false,
+        };
         let relayed = session.links.iter().map(|link| link.link).filter(is_relayed).collect();
         Statistics {
             at,
@@ -286,6 +321,7 @@ impl Driver {
 
 impl Drop for Driver {
     fn drop(&mut self) {
+        // Leaving the game takes the same steps as closing the tab.
         self.page_hides();
     }
 }

@@ -16,15 +16,15 @@ use crate::browser::keys::KeyPair;
 use crate::browser::{self, clock};
 use crate::storage::identity::Identity;
 
-/// Makes the key pair of the new player who will have this token, starts WebRTC and fetches the ICE servers. This is
-/// small enough for the app's first part, so it runs while the second part is loaded.
+/// Creates the key pair for a new player's token, starts WebRTC and fetches the ICE servers. This code is in the first
+/// part of the app's download, so it can run while the second part is still loading.
 pub(crate) fn warm_up(token: &str) {
     // Starting WebRTC blocks the thread, so it waits until the key is there and the page has been painted.
     browser::open_keys(token, |_| net::warm_up());
 }
 
-/// Prepares the offer and the socket of a new player while the person types a name. `token` is the token that the player
-/// will have in the game.
+/// Prepares the WebRTC offer and the signalling socket of a new player while the person types a name. `token` is the
+/// token that the player will have in the game.
 pub(crate) fn prepare(game: GameId, token: String) {
     net::prepare_offer();
     browser::open_keys(&token.clone(), move |keys| {
@@ -57,7 +57,7 @@ pub(crate) enum Backend {
 }
 
 impl Backend {
-    /// The network of browsers reports to `feed`.
+    /// Creates the chosen backend. An online backend calls `feed` with whatever arrives from the network.
     pub(crate) fn new(
         choice: BackendChoice,
         config: &Config,
@@ -76,18 +76,21 @@ impl Backend {
         }
     }
 
-    /// Carries out a task of the session. An event is handed back.
+    /// Carries out a task of the session. If the task is an event, returns it for the page.
     pub(crate) fn carry_out(&mut self, task: Task<GameEvent>) -> Option<GameEvent> {
         match (self, task) {
-            (Self::Online(platform), task) => return platform.carry_out(task),
-            (Self::Practice(_), Task::Event(event)) => return Some(event),
-            (Self::Practice(practice), Task::Command(command)) => practice.carry_out(command),
-            (Self::Practice(_), Task::Frame { .. }) => {}
+            (Self::Online(platform), task) => platform.carry_out(task),
+            (Self::Practice(_), Task::Event(event)) => Some(event),
+            (Self::Practice(practice), Task::Command(command)) => {
+                practice.carry_out(command);
+                None
+            }
+            // A frame is meant for the relay, which a practice does not have.
+            (Self::Practice(_), Task::Frame { .. }) => None,
         }
-        None
     }
 
-    /// Does the backend's own part of an event from the browser, before the session gets the event.
+    /// Lets the backend react to an input before the session gets it. In a practice, a tick advances the bots.
     pub(crate) fn before_input(&mut self, now: Instant, incoming: &Incoming) {
         match (self, incoming) {
             (Self::Online(platform), _) => platform.before_input(incoming),
@@ -99,13 +102,15 @@ impl Backend {
     /// The next input from the bots. The browser's network reports through callbacks instead.
     pub(crate) fn poll_input(&mut self) -> Option<Input> {
         let Self::Practice(practice) = self else { return None };
-        let Ok(input) = practice.poll_input(clock::now())?.try_into() else {
+        let game_input = practice.poll_input(clock::now())?;
+        // The practice uses the game's `Input`, which also has variants for the player's actions.
+        let Ok(input) = game_input.try_into() else {
             unreachable!("the bots make no press and use no control for the player")
         };
         Some(input)
     }
 
-    /// Takes a press of the second person of a duel.
+    /// Passes on a press of the partner in a duel.
     pub(crate) fn press_for_partner(&mut self, direction: Direction, at: Instant) {
         if let Self::Practice(duel) = self {
             duel.press_for_partner(direction, at);

@@ -1,4 +1,7 @@
 //! Runs a [side of the reception](transport::reception) on a signalling socket of its own.
+//!
+//! The reception is the way into a game by its join code. A *side* is the sans-IO state machine of one participant,
+//! such as a newcomer who knocks, or the host who answers.
 
 use core::cell::RefCell;
 use std::rc::Rc;
@@ -49,6 +52,7 @@ impl<S: Side> ReceptionDriver<S> {
             while let Some(action) = self.side.poll_output() {
                 self.carry_out(action);
             }
+
             let mut heard = self.heard.borrow_mut();
             if heard.is_empty() {
                 break;
@@ -63,24 +67,42 @@ impl<S: Side> ReceptionDriver<S> {
     }
 
     fn carry_out(&mut self, action: Action) {
-        if let Action::Send(envelope) = &action {
-            return self.socket.iter().for_each(|socket| socket.send(envelope));
+        match action {
+            Action::Send(envelope) => {
+                if let Some(socket) = &self.socket {
+                    socket.send(&envelope);
+                }
+            }
+            Action::Open { id, token } => {
+                self.close_socket();
+                self.open_socket(&id, &token);
+            }
+            Action::Close => self.close_socket(),
         }
+    }
+
+    /// Closes the socket, and discards its pending events, which the side would attribute to the next socket.
+    fn close_socket(&mut self) {
         self.socket = None;
         self.heard.borrow_mut().retain(|heard| *heard == Heard::Tick);
-        let Action::Open { id, token } = action else { return };
+    }
+
+    /// Opens a signalling socket. The side hears of a failure as if the socket had closed.
+    fn open_socket(&mut self, peer_id: &str, token: &str) {
         let report = reporter(&self.heard, &self.on_news);
         let sink = Rc::new(move |input| match input {
             Input::Signalled { envelope, .. } => report(Heard::Signal(envelope)),
             _ => report(Heard::Closed),
         });
-        match Socket::open(SocketId(0), &id, &token, sink, Rc::new(|_, _| {})) {
+        // A side has one socket at a time, so any id will do. It does not use the relay, so frames are ignored.
+        match Socket::open(SocketId(0), peer_id, token, sink, Rc::new(|_, _| {})) {
             Ok(socket) => self.socket = Some(socket),
             Err(_) => self.heard.borrow_mut().push(Heard::Closed),
         }
     }
 }
 
+/// Returns a function that queues an event in `heard`, and then calls `on_news`.
 fn reporter(heard: &Rc<RefCell<Vec<Heard>>>, on_news: &Callback<()>) -> impl Fn(Heard) + use<> {
     let heard = Rc::clone(heard);
     let on_news = on_news.clone();

@@ -9,22 +9,28 @@ use room::transport::{Transport, WebRtc};
 use crate::browser::address;
 use crate::view_model::{GameView, Obstacle, Penalty, Scorecard};
 
-/// What there is to show at `now`.
-pub(super) fn of(engine: &Engine<Session>, now: Instant) -> GameView {
+/// Builds the view for `now`: the session's snapshot, and the details that the pages need besides.
+pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
     let session = engine.session();
-    let state = engine.session().state();
+    let state = session.state();
     let mut snapshot = session.snapshot(now);
     // The transport notices a dead socket some seconds before the session does.
-    if let Connection::Connected { server } = &mut snapshot.connection {
-        *server &= !engine.is_server_silent();
+    if let Connection::Connected { server } = &mut snapshot.connection
+        && engine.is_server_silent()
+    {
+        *server = false;
     }
+
     let penalty = session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
         fouls: fouls.presses(),
         is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
     });
     let scorecard = Scorecard::of(state, &snapshot);
     let local = GameView { penalty, scorecard, ..snapshot.into() };
-    let Some(transport) = engine.transport() else { return local };
+    let Some(transport) = engine.transport() else {
+        // The remaining details concern the network, which a practice or a duel does not have.
+        return local;
+    };
 
     let Caveats { missing, corrected, .. } = session.caveats();
     let with_name = |player| Some((player, state.profile(player)?.name.clone()));
@@ -44,10 +50,15 @@ fn obstacle(session: &Session, transport: &Transport) -> Option<Obstacle> {
     if session.met_other_application() {
         return Some(Obstacle::OtherApplication);
     }
-    match (transport.has_relay()?, transport.webrtc()) {
-        (true, _) => None,
-        (false, WebRtc::Silent | WebRtc::Missing) => Some(Obstacle::NoWebRtc),
-        (false, WebRtc::Available) if address::wants_relay() => Some(Obstacle::RelayWanted),
-        (false, WebRtc::Available) => Some(Obstacle::NoRelay),
+    // Nothing is known until the server has said whether it has a relay.
+    let has_relay = transport.has_relay()?;
+    if has_relay {
+        // The relay carries the links even where WebRTC fails.
+        return None;
+    }
+    match transport.webrtc() {
+        WebRtc::Silent | WebRtc::Missing => Some(Obstacle::NoWebRtc),
+        WebRtc::Available if address::wants_relay() => Some(Obstacle::RelayWanted),
+        WebRtc::Available => Some(Obstacle::NoRelay),
     }
 }
