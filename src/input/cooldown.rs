@@ -34,7 +34,7 @@ struct Controls {
     page: Page,
     start: Option<StartGate>,
     has_pause: bool,
-    /// The knock that is asked about.
+    /// The number of the knock that the host is asked about.
     knock: Option<u32>,
     has_question: bool,
 }
@@ -50,16 +50,21 @@ thread_local! {
 }
 
 impl Cooldown {
+    /// Shares the window's listeners with another cooldown if there is one, and creates them otherwise.
     pub(crate) fn new() -> Self {
-        let listeners = LISTENERS.with_borrow(Weak::upgrade).unwrap_or_else(|| {
-            let keys = ContinueKeys::new(preferences::wants_one_key);
-            Rc::new(RefCell::new(Listeners { pointers: PointerPause::new(), keys }))
-        });
+        let listeners = match LISTENERS.with_borrow(Weak::upgrade) {
+            Some(shared) => shared,
+            None => {
+                let keys = ContinueKeys::new(preferences::wants_one_key);
+                Rc::new(RefCell::new(Listeners { pointers: PointerPause::new(), keys }))
+            }
+        };
         LISTENERS.set(Rc::downgrade(&listeners));
         Self { listeners, controls: None }
     }
 
-    /// `knock` and `has_question` say which questions will lie above the page.
+    /// Tells the listeners which page is about to be drawn, and whether its buttons change. `knock` and `has_question`
+    /// say which questions will overlay the page.
     pub(crate) fn before_drawing(
         &mut self,
         page: Page,
@@ -68,17 +73,28 @@ impl Cooldown {
         has_question: bool,
     ) {
         let mut listeners = self.listeners.borrow_mut();
-        let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
-        listeners.keys.show(page, if is_duel { || true } else { preferences::wants_extra_keys });
-        let page = page.heading_of();
+        let is_duel = shown.is_some_and(|shown| shown.company() == Company::Partner);
+        // A duel always uses A, D and gamepads.
+        let extra_keys: fn() -> bool =
+            if is_duel { || true } else { preferences::wants_extra_keys };
+        listeners.keys.show(page, extra_keys);
+
         let snapshot = shown.and_then(Shown::snapshot);
-        let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
-        let start = snapshot.map(|snapshot| snapshot.start);
-        let now = Controls { page, start, has_pause, knock, has_question };
-        if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
-            listeners.pointers.controls_change(
-                before.page != page && (before.page == Page::Playing || page == Page::Podium),
-            );
+        let new = Controls {
+            // The countdown and the tally count as `Playing`.
+            page: page.heading_of(),
+            start: snapshot.map(|snapshot| snapshot.start),
+            has_pause: snapshot.is_some_and(|snapshot| snapshot.next_in.is_some()),
+            knock,
+            has_question,
+        };
+        let old = self.controls.replace(new);
+        if let Some(old) = old
+            && old != new
+        {
+            let round_ended = old.page == Page::Playing && new.page != Page::Playing;
+            let match_ended = old.page != Page::Podium && new.page == Page::Podium;
+            listeners.pointers.controls_change(round_ended || match_ended);
         }
     }
 }

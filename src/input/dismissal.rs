@@ -1,5 +1,5 @@
-//! Closes a question in the ways that close a sheet. The browser does this only for a modal dialog, and a question is
-//! none, because the game goes on behind it.
+//! Closes a question on Escape or on a tap beside it, like a sheet. The browser does this only for a modal dialog. A
+//! question is not modal, because the game continues behind it.
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
@@ -12,8 +12,12 @@ use crate::browser;
 /// Calls `dismiss` for Escape, until the listener is dropped. If it returns `true`, the key closes nothing else.
 pub(crate) fn on_escape(dismiss: impl Fn() -> bool + 'static) -> EventListener {
     listen("keydown", move |event| {
-        let key = keyboard::key_for_the_page(event);
-        if key.is_some_and(|key| key.key() == "Escape" && !key.repeat()) && dismiss() {
+        let Some(key) = keyboard::key_for_the_page(event) else { return };
+        if key.key() != "Escape" || key.repeat() {
+            return;
+        }
+        let was_dismissed = dismiss();
+        if was_dismissed {
             event.prevent_default();
             event.stop_propagation();
         }
@@ -24,15 +28,18 @@ pub(crate) fn on_escape(dismiss: impl Fn() -> bool + 'static) -> EventListener {
 /// tap that has raised the question does not count.
 pub(crate) fn on_tap_beside(question: Element, dismiss: impl Fn() + 'static) -> EventListener {
     listen("pointerup", move |event| {
+        if pointer_pause::is_paused() {
+            return;
+        }
         let target = event.target();
-        if !pointer_pause::is_paused()
-            && !question.contains(target.as_ref().and_then(JsCast::dyn_ref))
-        {
+        let is_on_question = question.contains(target.as_ref().and_then(JsCast::dyn_ref));
+        if !is_on_question {
             dismiss();
         }
     })
 }
 
+/// Listens on the window in the capture phase, so that `act` gets the event before any element does.
 fn listen(kind: &'static str, act: impl Fn(&Event) + 'static) -> EventListener {
     let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
     EventListener::new_with_options(&browser::window(), kind, options, act)

@@ -1,4 +1,4 @@
-//! Keeps a click on the warning about a lost focus from the paddles beneath the warning.
+//! Stops a click on the warning about a lost focus from reaching the paddles beneath it.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
@@ -30,14 +30,18 @@ pub(crate) fn listen(
     let window = browser::window();
     let options = EventListenerOptions::run_in_capture_phase();
     let on_key = on_input.clone();
-    let mut on_warning = None;
+    // The previous click, if it hit the warning.
+    let mut warning_click = None;
     [
         EventListener::new_with_options(&window, "keydown", options, move |_| on_key()),
         EventListener::new_with_options(&window, "pointerdown", options, move |event| {
             let click: &PointerEvent = event.unchecked_ref();
-            let is_second = on_warning.take().is_some_and(|first| is_double_click(&first, click));
-            on_warning = (click.target().as_ref() == Some(warning.as_ref())).then(|| click.clone());
-            if on_warning.is_some() || is_second {
+            let hits_warning = click.target().as_ref() == Some(warning.as_ref());
+            // The first half of a double click may remove the warning, so that the second half lands on a paddle.
+            let is_second_half =
+                warning_click.as_ref().is_some_and(|first| is_double_click(first, click));
+            warning_click = hits_warning.then(|| click.clone());
+            if hits_warning || is_second_half {
                 click.stop_propagation();
             }
             on_input();

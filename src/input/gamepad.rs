@@ -3,6 +3,7 @@
 //! headsets, pedals and other devices that nobody plays with, so a device gets a player only with its first press.
 
 use core::cell::RefCell;
+use core::ops::Range;
 use std::rc::Rc;
 
 use game::Direction;
@@ -26,7 +27,7 @@ const LEFT: [usize; 4] = [14, 4, 6, 2];
 /// the right.
 const RIGHT: [usize; 4] = [15, 5, 7, 1];
 
-/// The buttons with which games go on: the lowest of the four on the right, and Start.
+/// The buttons that conventionally confirm: the lowest of the four on the right, and Start.
 const CONFIRM: [usize; 2] = [0, 9];
 
 /// The dead zone: an axis counts as pushed once it is further than this from zero.
@@ -35,6 +36,10 @@ const PUSHED: f64 = 0.5;
 /// The axis on which Chromium reports the directional pad of a gamepad without a mapping as a hat switch. Its eight
 /// directions are evenly spaced from -1 (up) clockwise to 1, and it rests at a greater value.
 const HAT: usize = 9;
+
+/// The values of the hat switch for ← and for →, each with its two diagonals.
+const HAT_LEFT: Range<f64> = 0.35..1.05;
+const HAT_RIGHT: Range<f64> = -0.8..-0.1;
 
 /// The state of a gamepad at one reading.
 #[derive(Debug, Default)]
@@ -45,10 +50,37 @@ struct Reading {
 }
 
 impl Reading {
-    /// Whether a button of [`CONFIRM`] is down.
-    fn confirms(&self) -> bool {
-        CONFIRM.iter().any(|&at| self.buttons.get(at) == Some(&true))
+    /// Whether any of these buttons is down.
+    fn is_any_down(&self, buttons: &[usize]) -> bool {
+        buttons.iter().any(|&index| self.buttons.get(index) == Some(&true))
     }
+
+    /// Whether the first axis points to `[left, right]`. It is the left stick, or the directional pad of a gamepad that
+    /// has no stick.
+    fn stick(&self) -> [bool; 2] {
+        pushed(self.axes.first().copied().unwrap_or_default())
+    }
+
+    /// Whether a directional pad that is reported as an axis points to `[left, right]`.
+    fn directional_pad(&self) -> [bool; 2] {
+        if self.is_standard {
+            // The standard mapping reports the directional pad as buttons.
+            return [false; 2];
+        }
+        if let Some(hat) = self.axes.get(HAT) {
+            return [HAT_LEFT.contains(hat), HAT_RIGHT.contains(hat)];
+        }
+        // Otherwise the directional pad is the last pair of axes, if there is one besides the stick's.
+        match self.axes[..] {
+            [_, _, .., horizontal, _] => pushed(horizontal),
+            _ => [false; 2],
+        }
+    }
+}
+
+/// Whether an axis is pushed beyond the dead zone, to `[left, right]`.
+fn pushed(axis: f64) -> [bool; 2] {
+    [axis < -PUSHED, axis > PUSHED]
 }
 
 /// What is known of one device from its earlier readings.
@@ -62,34 +94,37 @@ struct Pad {
     has_rested: [bool; 2],
     /// Whether a direction was ever seen to be up after it was down, or down after it was up.
     has_moved: bool,
+    /// Whether the device has been read before.
     is_known: bool,
 }
 
 impl Pad {
     /// Applies a reading. Returns each direction that changed, and whether it is now down.
     fn read(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
-        let Reading { buttons, axes, is_standard } = reading;
-        let mut now = [LEFT, RIGHT].map(|it| it.iter().any(|&at| buttons.get(at) == Some(&true)));
-        let pushed = |axis: f64| [axis < -PUSHED, axis > PUSHED];
-        // The left stick, or the directional pad of a gamepad that has no stick.
-        let stick = pushed(axes.first().copied().unwrap_or_default());
-        let directional_pad = match axes[..] {
-            _ if *is_standard => [false; 2],
-            _ if axes.len() > HAT => [0.35..1.05, -0.8..-0.1].map(|it| it.contains(&axes[HAT])),
-            // Otherwise the directional pad is the last pair of axes.
-            [_, _, .., across, _] => pushed(across),
-            _ => [false; 2],
-        };
-        for (has_rested, [left, right]) in self.has_rested.iter_mut().zip([stick, directional_pad])
-        {
-            *has_rested |= !left && !right;
-            now = [now[0] || (*has_rested && left), now[1] || (*has_rested && right)];
+        let mut left = reading.is_any_down(&LEFT);
+        let mut right = reading.is_any_down(&RIGHT);
+        let axes = [reading.stick(), reading.directional_pad()];
+        for (has_rested, [axis_left, axis_right]) in self.has_rested.iter_mut().zip(axes) {
+            // An axis counts only once it has been seen centred, because a pedal or a trigger rests at one end.
+            if !axis_left && !axis_right {
+                *has_rested = true;
+            }
+            if *has_rested {
+                left |= axis_left;
+                right |= axis_right;
+            }
         }
-        let before = core::mem::replace(&mut self.held, now);
-        self.has_moved |= self.is_known && now != before;
+
+        let held = [left, right];
+        let was_held = core::mem::replace(&mut self.held, held);
+        if self.is_known && held != was_held {
+            self.has_moved = true;
+        }
         self.is_known = true;
+
         let sides = [Direction::Left, Direction::Right].into_iter().enumerate();
-        sides.filter(move |&(at, _)| now[at] != before[at]).map(move |(at, side)| (side, now[at]))
+        let changed = sides.filter(move |&(index, _)| held[index] != was_held[index]);
+        changed.map(move |(index, side)| (side, held[index]))
     }
 }
 
@@ -105,38 +140,50 @@ struct Pads {
 }
 
 impl Pads {
-    /// Applies the readings of all connected devices. Returns each direction that changed, with the number of its device
-    /// if the direction went down.
+    /// Applies the readings of all connected devices. Returns each direction that changed, with the number of its
+    /// device if the direction went down.
     fn read(&mut self, readings: &[(Device, Reading)]) -> Vec<(Direction, Option<usize>)> {
         let mut changes = Vec::new();
-        let connected = readings.iter().map(|(device, reading)| {
+        let mut connected = Vec::with_capacity(readings.len());
+        for (device, reading) in readings {
             let mut pad = self.pad(device).unwrap_or_default();
             changes.extend(pad.read(reading).map(|change| (device, change)));
-            (device.clone(), pad)
-        });
-        self.connected = connected.collect();
-        let numbered = |(device, (side, is_down)): (_, (_, bool))| {
-            (side, is_down.then(|| self.number(device)))
+            connected.push((device.clone(), pad));
+        }
+        self.connected = connected;
+
+        // Numbers are assigned only now, because a new device may take the number of one that has just gone.
+        let with_number = |(device, (side, is_down))| {
+            let number = if is_down { Some(self.assign_number(device)) } else { None };
+            (side, number)
         };
-        changes.into_iter().map(numbered).collect()
+        changes.into_iter().map(with_number).collect()
     }
 
+    /// The state of a device; `None` if it was not connected at the last reading.
     fn pad(&self, device: &Device) -> Option<Pad> {
         self.connected.iter().find(|(known, _)| known == device).map(|&(_, pad)| pad)
     }
 
     /// The number of a device that has pressed. A new device replaces one that is gone, if possible of its own model.
     /// If every seat is taken, it replaces a device whose only press is a button that has been down from the start.
-    fn number(&mut self, device: &Device) -> usize {
+    fn assign_number(&mut self, device: &Device) -> usize {
         if let Some(number) = self.numbered.iter().position(|known| known == device) {
             return number;
         }
+
         let owners = || self.numbered.iter().enumerate();
+        let (_, new_model) = device;
         let gone = owners().filter(|(_, known)| self.pad(known).is_none());
-        let gone = gone.min_by_key(|(_, (_, model))| *model != device.1);
-        let stuck = owners().find(|(_, known)| self.pad(known).is_some_and(|pad| !pad.has_moved));
+        // `false` sorts first, so this prefers the same model.
+        let mut replaced = gone.min_by_key(|(_, (_, model))| model != new_model);
         let is_full = self.numbered.len() >= Seat::ALL.len();
-        if let Some((number, _)) = gone.or(stuck.filter(|_| is_full)) {
+        if replaced.is_none() && is_full {
+            let is_stuck = |known| self.pad(known).is_some_and(|pad| !pad.has_moved);
+            replaced = owners().find(|&(_, known)| is_stuck(known));
+        }
+
+        if let Some((number, _)) = replaced {
             self.numbered[number] = device.clone();
             return number;
         }
@@ -163,7 +210,7 @@ impl Gamepads {
         Self { press: Rc::new(press), confirm: None, listeners: RefCell::default() }
     }
 
-    /// Also calls `confirm` for the buttons with which games go on.
+    /// Also calls `confirm` when one of the [`CONFIRM`] buttons goes down.
     pub(crate) fn confirming(self, confirm: impl Fn() + 'static) -> Self {
         Self { confirm: Some(Rc::new(confirm)), ..self }
     }
@@ -171,26 +218,30 @@ impl Gamepads {
     /// Starts to listen, or stops.
     pub(crate) fn set_wanted(&self, wanted: bool) {
         let mut listeners = self.listeners.borrow_mut();
-        if listeners.is_some() != wanted {
-            *listeners = wanted.then(|| self.listen());
+        if !wanted {
+            *listeners = None;
+        } else if listeners.is_none() {
+            *listeners = Some(self.listen());
         }
     }
 
+    /// Polls whenever at least one gamepad is connected, until the listeners are dropped.
     fn listen(&self) -> [EventListener; 2] {
-        let reading = Rc::new(RefCell::<Option<Interval>>::default());
+        let polling = Rc::new(RefCell::<Option<Interval>>::default());
         let press = Rc::clone(&self.press);
         let pads = Rc::default();
         let confirm = self.confirm.clone();
         let update = move || {
-            let mut reading = reading.borrow_mut();
+            let mut polling = polling.borrow_mut();
             if connected().next().is_none() {
-                *reading = None;
-                // Its buttons may have been down.
+                *polling = None;
+                // The last gamepad may have been disconnected with a button down.
                 paddles::set_held(Direction::Left, false);
                 paddles::set_held(Direction::Right, false);
-            } else if reading.is_none() {
-                // One reading covers all gamepads.
-                *reading = Some(read(Rc::clone(&pads), confirm.clone(), Rc::clone(&press)));
+            } else if polling.is_none() {
+                // One interval polls all gamepads.
+                *polling =
+                    Some(start_polling(Rc::clone(&pads), confirm.clone(), Rc::clone(&press)));
             }
         };
         // The connection event fires only once per gamepad, and may have fired before this listener existed.
@@ -199,22 +250,33 @@ impl Gamepads {
     }
 }
 
-/// Reads the buttons until the interval is dropped.
-fn read(pads: Rc<RefCell<Pads>>, confirm: Option<Rc<dyn Fn()>>, press: OnPress) -> Interval {
-    // A button that is down from the start has confirmed the previous page, or is stuck.
+/// Polls all gamepads, and calls `press` and `confirm` for buttons that go down, until the interval is dropped.
+fn start_polling(
+    pads: Rc<RefCell<Pads>>,
+    confirm: Option<Rc<dyn Fn()>>,
+    press: OnPress,
+) -> Interval {
+    // The number of gamepads with a confirming button down. It starts at the maximum so that the first reading never
+    // confirms: a button that is already down has confirmed the previous page, or is stuck.
     let mut was_confirming = usize::MAX;
     Interval::new(INTERVAL_MS, move || {
-        let readings: Vec<_> = connected().map(|(device, it)| (device, reading(&it))).collect();
-        let confirming = readings.iter().filter(|(_, reading)| reading.confirms()).count();
-        if confirming > core::mem::replace(&mut was_confirming, confirming)
-            && let Some(confirm) = &confirm
-        {
+        let readings: Vec<_> =
+            connected().map(|(device, gamepad)| (device, reading(&gamepad))).collect();
+
+        let confirming =
+            readings.iter().filter(|(_, reading)| reading.is_any_down(&CONFIRM)).count();
+        let is_new_confirmation = confirming > was_confirming;
+        was_confirming = confirming;
+        if is_new_confirmation && let Some(confirm) = &confirm {
             confirm();
         }
+
         let changes = pads.borrow_mut().read(&readings);
         for (direction, number) in changes {
+            let is_down = number.is_some();
+            // Only the cooldown listens for confirmations, and it leaves the paddles to the game's own listener.
             if confirm.is_none() {
-                paddles::set_held(direction, number.is_some());
+                paddles::set_held(direction, is_down);
             }
             if let Some(number) = number {
                 press((number, (direction, clock::time_stamp())));
@@ -232,6 +294,7 @@ fn connected() -> impl Iterator<Item = (Device, JsValue)> {
     present.map(move |(index, gamepad)| ((index, model(&gamepad)), gamepad))
 }
 
+/// Copies the buttons and the axes out of a JavaScript `Gamepad`.
 fn reading(gamepad: &JsValue) -> Reading {
     let list = |name| browser::property(gamepad, name).dyn_into::<Array>().unwrap_or_default();
     Reading {

@@ -31,6 +31,7 @@ pub(crate) fn of_seat(
         let writes = |key: &KeyboardEvent| key.code().starts_with("Key") || key.key().len() == 1;
         event.is_trusted() && event.dyn_ref().is_some_and(writes)
     };
+    // The first seat plays with A and D only, and the second with the arrows only.
     match seat {
         Seat::First => Keyboard::listen_to(in_round, is_letter, || true, press),
         Seat::Second => Keyboard::listen(in_round, || false, press),

@@ -11,6 +11,10 @@ use web_sys::{Element, Event, KeyboardEvent};
 
 use super::paddles;
 
+/// The legacy `keyCode` values of ← and →.
+const LEFT_KEY_CODE: u32 = 37;
+const RIGHT_KEY_CODE: u32 = 39;
+
 /// The parts of a `keydown` event that matter here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct KeyDown {
@@ -63,7 +67,10 @@ pub(super) fn key_for_the_page(event: &Event) -> Option<&KeyboardEvent> {
     // Only this key code identifies the key that starts a composition and, in Safari, the key that ends it.
     const OF_INPUT_METHOD: u32 = 229;
     let key = event.dyn_ref::<KeyboardEvent>()?;
-    (!key.is_composing() && key.key_code() != OF_INPUT_METHOD).then_some(key)
+    if key.is_composing() || key.key_code() == OF_INPUT_METHOD {
+        return None;
+    }
+    Some(key)
 }
 
 /// Whether a key is Enter or Space, which is what an accessibility switch sends, and no part of a shortcut.
@@ -81,8 +88,13 @@ fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Directio
 /// Latin letters.
 fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Option<Direction> {
     match (key, code, key_code) {
-        ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., 37) => Some(Direction::Left),
-        ("ArrowRight" | "Right", ..) | (_, "ArrowRight", _) | (.., 39) => Some(Direction::Right),
+        ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., LEFT_KEY_CODE) => {
+            Some(Direction::Left)
+        }
+        ("ArrowRight" | "Right", ..) | (_, "ArrowRight", _) | (.., RIGHT_KEY_CODE) => {
+            Some(Direction::Right)
+        }
+        // The order lets a key's label win over its position: the Neo layout has its A where English has D.
         ("a" | "A", ..) if letters() => Some(Direction::Left),
         ("d" | "D", ..) | (_, "KeyD", _) if letters() => Some(Direction::Right),
         (_, "KeyA", _) if letters() => Some(Direction::Left),
@@ -90,16 +102,20 @@ fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Opt
     }
 }
 
+/// The code of the physical key; empty if the browser can't identify it.
 fn code_of(event: &KeyboardEvent) -> String {
-    Some(event.code()).filter(|code| code != "Unidentified").unwrap_or_default()
+    let code = event.code();
+    if code == "Unidentified" { String::new() } else { code }
 }
 
 impl Focus {
+    /// Classifies the element with the focus. `by_pointer` says whether it was clicked, and not reached with Tab.
     fn of(target: &Element, by_pointer: bool) -> Self {
         let is = |selector| target.matches(selector).unwrap_or(false);
         if is("input[type=radio], select") {
             return if by_pointer { Self::ClickedChoice } else { Self::Field };
         }
+        // Editable text always needs the arrows. Other fields, such as a number, get them only if reached with Tab.
         let has_cursor = is("input:not([type=checkbox]), textarea");
         let is_text = is(":read-write:not([type=number])");
         if is_text || (has_cursor && !by_pointer) { Self::Field } else { Self::Free }
@@ -120,27 +136,31 @@ struct Verdict {
 struct HeldKeys(Vec<(String, Direction)>);
 
 impl HeldKeys {
-    /// A key went down; `in_round` says whether a round runs.
+    /// Records that a key went down, and decides whether it is a press. `in_round` says whether a round runs.
     fn down(&mut self, key: KeyDown, in_round: bool) -> Verdict {
         const NOTHING: Verdict = Verdict { press: None, prevent_default: false };
         if key.shortcut || (key.focus == Focus::Field && !in_round) {
             return NOTHING;
         }
         let Some(direction) = key.direction else {
-            // A finger that slips to the next letter must not lose the keyboard to a search.
+            // A finger that slips to the next letter must not start Firefox's search, which takes the focus.
             let prevent_default = in_round && key.writes && key.focus != Focus::Field;
             return Verdict { press: None, prevent_default };
         };
+
         // Some systems repeat a held key without setting `repeat`. Only the last key repeats, so a `keydown` of an
         // earlier key is a new press whose `keyup` was lost.
         let is_last = self.0.last().is_some_and(|held| is_same(held, &key.code, Some(direction)));
-        let first = !key.repeat && !is_last;
-        if first {
+        let is_new_press = !key.repeat && !is_last;
+        if is_new_press {
+            // Move the key to the end of the list.
             self.up(&key.code, Some(direction));
             self.0.push((key.code, direction));
         }
+
+        // The key must not scroll during a round, start a search, or change a choice that was clicked.
         let prevent_default = in_round || key.writes || key.focus == Focus::ClickedChoice;
-        Verdict { press: first.then_some(direction), prevent_default }
+        Verdict { press: is_new_press.then_some(direction), prevent_default }
     }
 
     /// A key came up.
@@ -169,7 +189,12 @@ impl HeldKeys {
 
 /// Whether an event is about a key that is held: by the key's code, or by its direction if a code is missing.
 fn is_same(held: &(String, Direction), code: &str, direction: Option<Direction>) -> bool {
-    if held.0.is_empty() || code.is_empty() { Some(held.1) == direction } else { held.0 == code }
+    let (held_code, held_direction) = held;
+    if held_code.is_empty() || code.is_empty() {
+        Some(*held_direction) == direction
+    } else {
+        held_code == code
+    }
 }
 
 /// Listens for the two keys until it is dropped.
@@ -213,14 +238,17 @@ impl Keyboard {
                 if !is_genuine(event) {
                     return;
                 }
-                by_pointer.set(by_pointer.get() && key.key() != "Tab");
-                let is_upright = matches!(key.key().as_str(), "ArrowUp" | "ArrowDown");
-                let key = KeyDown::read(key, letters, by_pointer.get());
+                if key.key() == "Tab" {
+                    by_pointer.set(false);
+                }
+
+                let is_vertical_arrow = matches!(key.key().as_str(), "ArrowUp" | "ArrowDown");
+                let key_down = KeyDown::read(key, letters, by_pointer.get());
                 // Hitting ↑ or ↓ by mistake must not change the choice either.
-                if is_upright && key.focus == Focus::ClickedChoice {
+                if is_vertical_arrow && key_down.focus == Focus::ClickedChoice {
                     event.prevent_default();
                 }
-                let verdict = held.borrow_mut().down(key, in_round.get());
+                let verdict = held.borrow_mut().down(key_down, in_round.get());
                 if verdict.prevent_default {
                     event.prevent_default();
                 }
@@ -243,10 +271,12 @@ impl Keyboard {
                 held.borrow().move_paddles();
             }
         };
+        // A key that is released in another window sends no `keyup` here.
         let blur = move |_: &Event| {
             held.borrow_mut().clear();
             held.borrow().move_paddles();
         };
+
         let listeners = [
             EventListener::new_with_options(&window, "keydown", options, down),
             EventListener::new_with_options(&window, "keyup", options, up),

@@ -46,28 +46,39 @@ impl OneKey {
                 act(&state, event);
             })
         };
+
         let down = move |state: &RefCell<State>, event: &Event| {
             let Some(key) = keyboard::key_for_the_page(event) else { return };
-            state.borrow_mut().by_pointer &= key.key() != "Tab";
+            if key.key() == "Tab" {
+                state.borrow_mut().by_pointer = false;
+            }
             let is_switch = event.is_trusted() && keyboard::is_switch(key) && is_wanted();
             if !is_switch || is_for_control(event, in_round.get(), state.borrow().by_pointer) {
                 return;
             }
             event.prevent_default();
-            let Some(side) = state.borrow_mut().down(key.key(), key.repeat()) else { return };
+
+            let pressed = state.borrow_mut().down(key.key(), key.repeat());
+            let Some(side) = pressed else { return };
             press((side, event.time_stamp()));
             for paddle in [Direction::Left, Direction::Right] {
                 paddles::set_held(paddle, paddle == side);
             }
         };
         let up = |state: &RefCell<State>, event: &Event| {
-            let is_switch = event.dyn_ref::<KeyboardEvent>().is_none_or(keyboard::is_switch);
-            if is_switch && let Some(side) = state.borrow_mut().up() {
+            // `blur` is not a keyboard event. It releases the key too, because the `keyup` may never arrive.
+            let is_release = event.dyn_ref::<KeyboardEvent>().is_none_or(keyboard::is_switch);
+            if !is_release {
+                return;
+            }
+            let released = state.borrow_mut().up();
+            if let Some(side) = released {
                 // Firefox clicks a button when Space comes up.
                 event.prevent_default();
                 paddles::set_held(side, false);
             }
         };
+
         let _listeners = [
             listen("keydown", Box::new(down)),
             listen("keyup", Box::new(up)),
@@ -92,16 +103,20 @@ impl State {
 
     /// The key came up. Returns the side that it has held.
     fn up(&mut self) -> Option<Direction> {
-        self.held.take().and(self.side)
+        let was_held = self.held.is_some();
+        self.held = None;
+        if was_held { self.side } else { None }
     }
 }
 
 /// Whether the element with the focus needs the key. A button that was clicked keeps the focus, and must not take the
-/// switch from the player. A button that was reached with Tab does.
+/// switch from the player. A button that was reached with Tab gets the key. During a round, only a sheet or a question
+/// gets it.
 fn is_for_control(event: &Event, in_round: bool, by_pointer: bool) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_in =
-        |selector| target.as_ref().is_some_and(|it| matches!(it.closest(selector), Ok(Some(_))));
+    let is_in = |selector| {
+        target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
+    };
     let is_needed = is_in("input:not([type=checkbox], [type=radio]), select, textarea")
         || (is_in("a, button, input") && !by_pointer);
     is_in("dialog[open], .question") || (is_needed && !in_round)

@@ -12,7 +12,7 @@ thread_local! {
     static IS_STILL: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Keeps the paddles from going down while drawing has used up its share. After an input that changes the page,
+/// Stops showing the paddles as pressed, for as long as frames take too long. After an input that changes the page,
 /// Chromium holds all messages back until it has painted the change.
 pub(crate) fn set_still(is_still: bool) {
     IS_STILL.set(is_still);

@@ -25,10 +25,12 @@ pub(crate) struct PressListeners {
 }
 
 impl PressListeners {
-    /// Outside of a duel, all presses belong to the second seat.
+    /// Calls `on_press` for each press from any device. Outside of a duel, all presses belong to the second seat.
     pub(crate) fn new(is_duel: bool, on_press: &Callback<(Seat, Press)>) -> Self {
         let seating = Rc::<RefCell<Seating>>::default();
         let in_round = Rc::default();
+        // Makes the handler for a seat's keys and paddles. It notes that the seat is in use, so that a gamepad gets the
+        // other seat.
         let by_hand = |seat| {
             let seating = Rc::clone(&seating);
             let on_press = on_press.clone();
@@ -37,6 +39,7 @@ impl PressListeners {
                 on_press.emit((seat, press));
             }
         };
+
         let own = by_hand(Seat::Second);
         let _keyboards = if is_duel {
             Seat::ALL
@@ -47,6 +50,7 @@ impl PressListeners {
         };
         let _one_key = OneKey::listen(Rc::clone(&in_round), preferences::wants_one_key, own);
         let paddles = Seat::ALL.map(|seat| by_hand(seat).into());
+
         let on_press = on_press.clone();
         let gamepads = Gamepads::new(move |(gamepad, press)| {
             let seat =
@@ -61,7 +65,7 @@ impl PressListeners {
         &self.paddles
     }
 
-    /// Call this with each new snapshot.
+    /// Tells the listeners whether a round runs, and whether gamepads are wanted. Call this with each new snapshot.
     pub(crate) fn follow(&self, snapshot: &Snapshot) {
         // Players often press on when the time is up; that must not scroll the page.
         let is_tally = matches!(snapshot.phase, Phase::Tally { .. });

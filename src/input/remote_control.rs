@@ -8,6 +8,9 @@ use crate::browser::{self, focus};
 /// The elements that can be reached.
 const CONTROLS: &str = "a[href], button:not(.paddle), input";
 
+/// The factor by which a vertical offset outweighs a horizontal one in the distance between two controls.
+const ROW_WEIGHT: f64 = 10.0;
+
 /// Moves the focus to the nearest control in the direction of an arrow key. Does nothing on pages where ← and → count
 /// as presses. On the landing page they count as presses until a control has the focus, and again after Escape.
 pub(super) fn steer(event: &KeyboardEvent) {
@@ -18,24 +21,27 @@ pub(super) fn steer(event: &KeyboardEvent) {
     if page.is_none() || is_shortcut {
         return;
     }
+
     let focused = find(":is(a, button, input):focus");
     // In a text field, ← and → move the caret until it is at an end.
     let field = find("input[type=text]:focus").map(JsCast::unchecked_into::<HtmlInputElement>);
-    let (is_at_start, is_at_end) = field.map_or((true, true), |field| {
-        let length = field.value().encode_utf16().count();
-        let start = field.selection_start().ok().flatten().unwrap_or(0);
-        (field.selection_end() == Ok(Some(0)), start as usize == length)
-    });
-    let plays =
+    let is_at_start = field.as_ref().is_none_or(|field| field.selection_end() == Ok(Some(0)));
+    let is_at_end = field.as_ref().is_none_or(is_caret_at_end);
+    let arrows_play =
         find("[data-layout=landing]").is_some() && find(":is(.actions, dialog) :focus").is_none();
     let direction = match event.key().as_str() {
         "ArrowUp" => (0.0, -1.0),
         "ArrowDown" => (0.0, 1.0),
-        "ArrowLeft" if is_at_start && !plays => (-1.0, 0.0),
-        "ArrowRight" if is_at_end && !plays => (1.0, 0.0),
-        "Escape" if find("dialog[open]").is_none() => return focus::focus_heading(false),
+        "ArrowLeft" if is_at_start && !arrows_play => (-1.0, 0.0),
+        "ArrowRight" if is_at_end && !arrows_play => (1.0, 0.0),
+        "Escape" if find("dialog[open]").is_none() => {
+            focus::focus_heading(false);
+            return;
+        }
         _ => return,
     };
+
+    // The focus stays within an open dialog.
     let Some(scope) = find("dialog[open]").or_else(|| find("body")) else { return };
     if let Some(next) = nearest(&scope, focused.as_ref(), direction) {
         event.prevent_default();
@@ -44,7 +50,15 @@ pub(super) fn steer(event: &KeyboardEvent) {
     }
 }
 
-/// The nearest control in a direction; the first one if none has the focus.
+fn is_caret_at_end(field: &HtmlInputElement) -> bool {
+    // The DOM counts positions in UTF-16 code units.
+    let length = field.value().encode_utf16().count();
+    let caret = field.selection_start().ok().flatten().unwrap_or(0);
+    caret as usize == length
+}
+
+/// The visible control in `scope` that is nearest to `from` in the direction of the unit vector `(x, y)`. If `from` is
+/// `None`, the first visible control.
 fn nearest(scope: &Element, from: Option<&Element>, (x, y): (f64, f64)) -> Option<HtmlElement> {
     let middle = |area: &DomRect| (area.x() + area.width() / 2.0, area.y() + area.height() / 2.0);
     let from = from.map(Element::get_bounding_client_rect);
@@ -54,17 +68,23 @@ fn nearest(scope: &Element, from: Option<&Element>, (x, y): (f64, f64)) -> Optio
         let control: HtmlElement = control.unchecked_into();
         let area = control.get_bounding_client_rect();
         if area.width() == 0.0 {
+            // The control is hidden.
             continue;
         }
         let Some(from) = &from else { return Some(control) };
+
+        // Split the offset between the centres into its parts along the direction and across it.
         let (x0, y0) = middle(from);
         let (x1, y1) = middle(&area);
         let ahead = (x1 - x0) * x + (y1 - y0) * y;
         let aside = ((x1 - x0) * y).abs() + ((y1 - y0) * x).abs();
         // Up and down prefer the next row. Left and right prefer the same row.
-        let distance = if x == 0.0 { ahead + aside / 10.0 } else { ahead + aside * 10.0 };
-        let leaves_it = ahead > (from.width() * x.abs() + from.height() * y.abs()) / 2.0;
-        if leaves_it && best.as_ref().is_none_or(|(least, _)| distance < *least) {
+        let distance =
+            if x == 0.0 { ahead + aside / ROW_WEIGHT } else { ahead + aside * ROW_WEIGHT };
+        let distance_to_edge = (from.width() * x.abs() + from.height() * y.abs()) / 2.0;
+        let is_beyond_edge = ahead > distance_to_edge;
+        let is_nearest = best.as_ref().is_none_or(|(min_distance, _)| distance < *min_distance);
+        if is_beyond_edge && is_nearest {
             best = Some((distance, control));
         }
     }

@@ -12,36 +12,43 @@ use crate::input::gamepad::Gamepads;
 use crate::input::keyboard::{self, Keyboard};
 use crate::view_model::Page;
 
-/// The button that continues. A player who is ready stays so, however often it presses.
+/// The button that continues. It does not match once it is pressed, so further keys can't undo a player's "ready".
 const BUTTON: &str = "main [aria-keyshortcuts=Enter]:not([aria-pressed=true])";
 
 /// Listens until it is dropped.
 pub(crate) struct ContinueKeys {
     overlay: Rc<Overlay>,
-    /// Listens to both sides from the start of a round until the page that offers to go on is gone.
+    /// Listens to ← and → during a round, its result and the podium.
     _sides: Option<(Keyboard, Gamepads)>,
     _enter: EventListener,
 }
 
 impl ContinueKeys {
-    /// `one_key` returns whether Enter and Space count in a round.
+    /// Listens for Enter and Space. `one_key` returns whether these keys also count as presses in a round.
     pub(crate) fn new(one_key: fn() -> bool) -> Self {
         let overlay = Overlay::new();
-        let listener = Rc::clone(&overlay);
+        let shared_overlay = Rc::clone(&overlay);
         let keydown = move |event: &Event| {
+            if !is_confirmation(event) {
+                return;
+            }
+            let continues =
+                shared_overlay.update_rules(|rules| rules.confirm(event.time_stamp(), one_key()));
+            if !continues {
+                return;
+            }
             // A control that has the focus gets the key, unless the key was taken as a press.
-            let is_free = || {
-                event.default_prevented()
-                    || find(":is(a, button, input, select, textarea):focus").is_none()
-            };
-            if is_confirmation(event)
-                && listener.tell(|rules| rules.confirm(event.time_stamp(), one_key()))
-                && is_free()
-                && go_on()
-            {
+            let is_for_control = !event.default_prevented()
+                && find(":is(a, button, input, select, textarea):focus").is_some();
+            if is_for_control {
+                return;
+            }
+            let has_clicked = click_continue();
+            if has_clicked {
                 event.prevent_default();
             }
         };
+
         let options = EventListenerOptions::enable_prevent_default();
         let _enter =
             EventListener::new_with_options(&browser::window(), "keydown", options, keydown);
@@ -50,28 +57,36 @@ impl ContinueKeys {
 
     /// Call this before a page is drawn. `extra_keys` returns whether A, D and gamepads play.
     pub(crate) fn show(&mut self, page: Page, extra_keys: fn() -> bool) {
-        if !self.overlay.show(page) {
+        let is_new_page = self.overlay.show(page);
+        if !is_new_page {
             return;
         }
+        // The rules need the presses of the round too, because the rest is measured from the last one.
         let listens = matches!(page, Page::Playing | Page::Tally | Page::Result | Page::Podium);
-        self._sides = listens.then(|| {
-            let overlay = Rc::clone(&self.overlay);
-            let press = move |press| {
-                if overlay.tell(|rules| rules.press(press)) {
-                    go_on();
-                }
-            };
-            let overlay = Rc::clone(&self.overlay);
-            let confirm = move || {
-                if overlay.tell(|rules| rules.confirm(clock::time_stamp(), false)) {
-                    go_on();
-                }
-            };
-            let keyboard = Keyboard::listen(Rc::default(), extra_keys, press.clone());
-            let gamepads = Gamepads::new(move |(_, it)| press(it)).confirming(confirm);
-            gamepads.set_wanted(extra_keys());
-            (keyboard, gamepads)
-        });
+        self._sides = if listens { Some(self.listen_to_sides(extra_keys)) } else { None };
+    }
+
+    /// Passes ←, → and a gamepad's confirming buttons to the rules, and continues when the rules say so.
+    fn listen_to_sides(&self, extra_keys: fn() -> bool) -> (Keyboard, Gamepads) {
+        let overlay = Rc::clone(&self.overlay);
+        let on_press = move |press| {
+            let continues = overlay.update_rules(|rules| rules.press(press));
+            if continues {
+                click_continue();
+            }
+        };
+        let overlay = Rc::clone(&self.overlay);
+        let on_confirm = move || {
+            let continues = overlay.update_rules(|rules| rules.confirm(clock::time_stamp(), false));
+            if continues {
+                click_continue();
+            }
+        };
+
+        let keyboard = Keyboard::listen(Rc::default(), extra_keys, on_press.clone());
+        let gamepads = Gamepads::new(move |(_, press)| on_press(press)).confirming(on_confirm);
+        gamepads.set_wanted(extra_keys());
+        (keyboard, gamepads)
     }
 }
 
@@ -80,10 +95,14 @@ fn is_confirmation(event: &Event) -> bool {
     keyboard::key_for_the_page(event).is_some_and(|key| keyboard::is_switch(key) && !key.repeat())
 }
 
-/// Presses the button, unless a sheet or a question is in front of it. Returns whether it did.
-fn go_on() -> bool {
-    let button = find(BUTTON).filter(|_| find("dialog[open], .question").is_none());
-    button.inspect(HtmlElement::click).is_some()
+/// Clicks the button that continues, unless a sheet or a question is in front of it. Returns whether it did.
+fn click_continue() -> bool {
+    let Some(button) = find(BUTTON) else { return false };
+    if find("dialog[open], .question").is_some() {
+        return false;
+    }
+    button.click();
+    true
 }
 
 fn find(selector: &str) -> Option<HtmlElement> {

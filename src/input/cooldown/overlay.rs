@@ -1,4 +1,5 @@
-//! Shows the rest that the [`Rules`] wait for after a round, and shields the places where taps have counted meanwhile.
+//! Shows the progress of the *rest*, the time without input that the [`Rules`] require after a round. Until the rest is
+//! over, invisible *shields* cover the places where the player was tapping.
 
 use core::cell::RefCell;
 use std::rc::{Rc, Weak};
@@ -39,78 +40,99 @@ impl Overlay {
         Rc::new_cyclic(|this: &Weak<Self>| {
             let _listeners = TAP_EVENTS.map(|kind| {
                 let this = this.clone();
-                let see = move |event: &Event| this.upgrade().iter().for_each(|it| it.see(event));
-                EventListener::new(&browser::window(), kind, see)
+                EventListener::new(&browser::window(), kind, move |event| {
+                    if let Some(overlay) = this.upgrade() {
+                        overlay.handle_tap(event);
+                    }
+                })
             });
             Self { this: this.clone(), state: RefCell::default(), _listeners }
         })
     }
 
-    /// Call this before a page is drawn, while the document still holds the previous one. Returns whether it is another
-    /// page.
+    /// Call this before a page is drawn, while the document still holds the previous one. Returns whether the page
+    /// changes.
     pub(super) fn show(&self, page: Page) -> bool {
         let mut state = self.state.borrow_mut();
         let now_ms = clock::time_stamp();
         if state.rules.page() == Some(page) {
             return false;
         }
+
         let was_in_round = state.rules.is_in_round();
         state.rules.page_appears(page, now_ms);
         if was_in_round && !state.rules.is_in_round() {
-            let shields = core::mem::take(&mut state.taps).shields(paddles(), now_ms);
+            // The round has ended. Its paddles are still in the document, so they can be measured.
+            let taps = core::mem::take(&mut state.taps);
+            let shields = taps.shields(paddles(), now_ms);
             state.shields = shields.into_iter().filter_map(ShieldElement::new).collect();
         }
+
+        // `draw` borrows the state again.
         drop(state);
         self.draw();
         true
     }
 
-    /// Tells the [`Rules`] of an input, and shows what that does to the rest.
-    pub(super) fn tell<T>(&self, input: impl FnOnce(&mut Rules) -> T) -> T {
-        let answer = input(&mut self.state.borrow_mut().rules);
+    /// Applies `input` to the [`Rules`], and returns its result. Outside a round, redraws the progress of the rest.
+    pub(super) fn update_rules<T>(&self, input: impl FnOnce(&mut Rules) -> T) -> T {
+        let result = input(&mut self.state.borrow_mut().rules);
         if !self.state.borrow().rules.is_in_round() {
             self.draw();
         }
-        answer
+        result
     }
 
-    /// Takes a tap that counts in a round, or that has hit a shield.
-    fn see(&self, event: &Event) {
-        let Some(target) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else {
+    /// Restarts the rest for a tap that counts in a round, or that hits a shield afterwards. Ignores other taps.
+    fn handle_tap(&self, event: &Event) {
+        let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
+        else {
             return;
         };
         let is_in = |selector| matches!(target.closest(selector), Ok(Some(_)));
         let at_ms = clock::time_stamp();
+
         if self.state.borrow().rules.is_in_round() {
-            let touch = event.dyn_ref::<PointerEvent>().filter(|it| it.pointer_type() == "touch");
-            let beside = match touch {
-                _ if is_in(".paddle") => None,
-                Some(it) if is_in("[data-taps-anywhere]") => Some([it.client_x(), it.client_y()]),
-                _ => return,
+            let touch =
+                event.dyn_ref::<PointerEvent>().filter(|pointer| pointer.pointer_type() == "touch");
+            let place_beside_paddles = if is_in(".paddle") {
+                None
+            } else if let Some(touch) = touch
+                && is_in("[data-taps-anywhere]")
+            {
+                // In a round against bots, a finger also counts beside the paddles.
+                Some([touch.client_x(), touch.client_y()].map(f64::from))
+            } else {
+                return;
             };
-            self.state.borrow_mut().taps.record(at_ms, beside.map(|place| place.map(f64::from)));
+            self.state.borrow_mut().taps.record(at_ms, place_beside_paddles);
         } else if !is_in(".shield") {
             return;
         }
-        self.tell(|rules| rules.hit(at_ms));
+        self.update_rules(|rules| rules.hit(at_ms));
     }
 
-    /// Shows how far the rest is, again and again until it is over.
+    /// Updates the progress bar of the rest, and repeats every [`STEP_MS`]. When the rest is over, removes the shields.
     fn draw(&self) {
         let mut state = self.state.borrow_mut();
-        let matters = state.rules.is_offered() || !state.shields.is_empty();
-        let rest = state.rules.rest(clock::time_stamp()).filter(|_| matters);
+        let blocks_input = state.rules.has_continue_button() || !state.shields.is_empty();
+        let rest = if blocks_input { state.rules.rest(clock::time_stamp()) } else { None };
         browser::mark_root(RESTING, rest.is_some());
-        let Some(part) = rest else {
+        let Some(progress) = rest else {
             state.shields.clear();
             return;
         };
+
         if let Ok(Some(bar)) = browser::document().query_selector(".rest progress") {
             // This fails only for an invalid attribute name.
-            let _ = bar.set_attribute("value", &whole(100.0 * part).to_string());
+            let _ = bar.set_attribute("value", &whole(100.0 * progress).to_string());
         }
         let this = self.this.clone();
-        let step = move || this.upgrade().iter().for_each(|it| it.draw());
+        let step = move || {
+            if let Some(overlay) = this.upgrade() {
+                overlay.draw();
+            }
+        };
         state._next_step = Some(Timeout::new(STEP_MS, step));
     }
 }
@@ -125,6 +147,7 @@ impl Drop for Overlay {
 struct ShieldElement(HtmlElement);
 
 impl ShieldElement {
+    /// Adds the element to the document. `None` if the browser refuses a step.
     fn new(Shield { left, top, width, height }: Shield) -> Option<Self> {
         let document = browser::document();
         let element: HtmlElement = document.create_element("div").ok()?.unchecked_into();
@@ -146,14 +169,19 @@ impl Drop for ShieldElement {
 /// The places of the paddles in the document.
 fn paddles() -> Vec<Shield> {
     let Ok(list) = browser::document().query_selector_all(".paddle") else { return Vec::new() };
-    let place = |at| {
-        let it = list.item(at)?.unchecked_into::<Element>().get_bounding_client_rect();
-        Some(Shield { left: it.left(), top: it.top(), width: it.width(), height: it.height() })
+    let place = |index| {
+        let area = list.item(index)?.unchecked_into::<Element>().get_bounding_client_rect();
+        Some(Shield {
+            left: area.left(),
+            top: area.top(),
+            width: area.width(),
+            height: area.height(),
+        })
     };
     (0..list.length()).filter_map(place).collect()
 }
 
-/// A number without its fraction. The code that writes fractions would add kilobytes to the download.
+/// A number without its fraction. The code that formats floats would add kilobytes to the download.
 #[expect(clippy::cast_possible_truncation, reason = "the cast saturates")]
 const fn whole(number: f64) -> i32 {
     number as i32

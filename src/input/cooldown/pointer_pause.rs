@@ -17,6 +17,7 @@ const PAUSED: &str = "data-asleep";
 /// The events that show a busy pointer. An iPhone may report a tap by its end alone.
 pub(super) const TAP_EVENTS: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
 
+/// Whether the page's controls currently ignore pointers.
 pub(crate) fn is_paused() -> bool {
     browser::root().has_attribute(PAUSED)
 }
@@ -37,10 +38,11 @@ impl PointerPause {
         Self { tapped_ms, _end: None, _listeners }
     }
 
-    /// Call this when controls have appeared or moved. A pause begins if a pointer is busy, and also if a round
-    /// or a match has just ended, because the player may only have hesitated.
+    /// Call this when controls have appeared or moved. A pause begins if the player has just tapped. It also begins
+    /// at the end of a round or a match (`after_round`), because the player may only have hesitated.
     pub(crate) fn controls_change(&mut self, after_round: bool) {
-        if after_round || clock::time_stamp() < self.tapped_ms.get() + f64::from(NEW_PAGE_MS) {
+        let has_just_tapped = clock::time_stamp() < self.tapped_ms.get() + f64::from(NEW_PAGE_MS);
+        if after_round || has_just_tapped {
             browser::mark_root(PAUSED, true);
             self._end = Some(Timeout::new(NEW_PAGE_MS, || browser::mark_root(PAUSED, false)));
         }

@@ -1,7 +1,7 @@
-//! Tells the input with which a player leaves a result from the input that runs on after a round.
+//! Decides whether a player wants to leave a result, or is merely still pressing after the end of the round.
 //!
-//! Whatever counted in the round goes on only after a rest of [`REST_MS`]. All other input works as soon as the page is
-//! [`NEW_PAGE_MS`] old. A page that has seen its rest stays open, at whatever pace the player presses then.
+//! A key or a tap that counts in a round can leave the page only after a *rest*: [`REST_MS`] without such input. Each
+//! page needs the rest only once. All other input works as soon as the page is [`NEW_PAGE_MS`] old.
 
 mod shields;
 
@@ -16,7 +16,7 @@ pub(crate) const NEW_PAGE_MS: u32 = 700;
 /// The length of the rest in milliseconds. A player may hesitate for a second when the page changes.
 const REST_MS: f64 = 2_000.0;
 
-/// Decides whether an input goes on. Times are in milliseconds.
+/// Decides whether an input continues to the next page. Times are in milliseconds.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Rules {
     /// The page, and when it appeared.
@@ -25,8 +25,8 @@ pub(crate) struct Rules {
     last_ms: Option<f64>,
     /// Whether such an input has come after a rest on this page.
     has_rested: bool,
-    /// The side that was pressed since the rest.
-    begun: Option<Direction>,
+    /// The side that was pressed since the rest. A press of the other side continues.
+    first_side: Option<Direction>,
 }
 
 impl Rules {
@@ -35,7 +35,7 @@ impl Rules {
         self.page.map(|(page, _)| page)
     }
 
-    /// Another page is shown.
+    /// Starts over for a new page. The time of the last input stays, because a rest can span two pages.
     pub(crate) fn page_appears(&mut self, page: Page, now_ms: f64) {
         *self = Self { page: Some((page, now_ms)), last_ms: self.last_ms, ..Self::default() };
     }
@@ -46,38 +46,50 @@ impl Rules {
     }
 
     /// Whether the page has a button that keys can press.
-    pub(crate) fn is_offered(&self) -> bool {
+    pub(crate) fn has_continue_button(&self) -> bool {
         matches!(self.page(), Some(Page::Result | Page::Podium))
     }
 
     /// How much of the rest has passed, from 0 to 1; `None` if the page waits for no rest.
     pub(crate) fn rest(&self, now_ms: f64) -> Option<f64> {
-        let part = (now_ms - self.last_ms?).max(0.0) / REST_MS;
-        (part < 1.0 && !self.has_rested && !self.is_in_round()).then_some(part)
+        if self.has_rested || self.is_in_round() {
+            return None;
+        }
+        let idle_ms = (now_ms - self.last_ms?).max(0.0);
+        let progress = idle_ms / REST_MS;
+        (progress < 1.0).then_some(progress)
     }
 
-    /// Takes an input of a kind that counts in a round. Returns whether it has come after the rest.
+    /// Records an input of a kind that counts in a round, which restarts an unfinished rest. Returns whether the rest
+    /// on this page is over.
     pub(crate) fn hit(&mut self, at_ms: f64) -> bool {
-        self.has_rested |= self.is_noticed(at_ms) && self.rest(at_ms).is_none();
+        if self.is_noticed(at_ms) && self.rest(at_ms).is_none() {
+            self.has_rested = true;
+        }
         self.last_ms = Some(self.last_ms.map_or(at_ms, |last_ms| last_ms.max(at_ms)));
         self.has_rested
     }
 
-    /// Takes a press. Returns whether the player wants to go on, which takes both sides.
+    /// Records a press. Returns whether the player wants to continue, which takes both ← and → after the rest.
     pub(crate) fn press(&mut self, (side, at_ms): Press) -> bool {
-        if !self.hit(at_ms) {
+        let has_rested = self.hit(at_ms);
+        if !has_rested {
             return false;
         }
-        let goes_on = self.begun.is_some_and(|first| first != side);
-        self.begun = (!goes_on).then_some(side);
-        goes_on && self.is_offered()
+        let completes_pair = self.first_side.is_some_and(|first| first != side);
+        if !completes_pair {
+            self.first_side = Some(side);
+            return false;
+        }
+        self.first_side = None;
+        self.has_continue_button()
     }
 
-    /// Takes Enter, Space or a gamepad's button that confirms. `counts` says whether that key counts in a round. Returns
-    /// whether the player wants to go on.
-    pub(crate) fn confirm(&mut self, at_ms: f64, counts: bool) -> bool {
-        let is_meant = if counts { self.hit(at_ms) } else { self.is_noticed(at_ms) };
-        is_meant && self.is_offered()
+    /// Handles Enter, Space or a gamepad's confirming button. Returns whether the player wants to continue. A key that
+    /// `counts_in_round` needs the rest, and any other only needs a page that the player has had time to notice.
+    pub(crate) fn confirm(&mut self, at_ms: f64, counts_in_round: bool) -> bool {
+        let is_deliberate = if counts_in_round { self.hit(at_ms) } else { self.is_noticed(at_ms) };
+        is_deliberate && self.has_continue_button()
     }
 
     /// Whether the round is over, and the player has had time to see that.

@@ -11,8 +11,8 @@ const MARGIN: f64 = 8.0;
 /// How far a shield reaches from a tap beside the paddles, in pixels. A thumb that taps blindly wanders that far.
 const REACH: f64 = 60.0;
 
-/// The most taps beside the paddles that are kept: a few for each thumb.
-const MOST_TAPS: usize = 8;
+/// The maximum number of taps beside the paddles that are kept: a few for each thumb.
+const MAX_TAPS: usize = 8;
 
 /// A rectangle in the window, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -24,6 +24,7 @@ pub(crate) struct Shield {
 }
 
 impl Shield {
+    /// The rectangle, extended by this many pixels on each side.
     fn grown(self, by: f64) -> Self {
         let width = self.width + 2.0 * by;
         let height = self.height + 2.0 * by;
@@ -40,26 +41,30 @@ pub(crate) struct Taps {
 }
 
 impl Taps {
-    /// A tap has counted: on a paddle, or at a place `beside` the paddles.
+    /// Records a tap that has counted: on a paddle, or at a place `beside` the paddles.
     pub(crate) fn record(&mut self, at_ms: f64, beside: Option<[f64; 2]>) {
         self.last_ms = Some(at_ms);
-        self.beside.extend(beside.map(|place| (place, at_ms)));
-        if self.beside.len() > MOST_TAPS {
+        if let Some(place) = beside {
+            self.beside.push_back((place, at_ms));
+        }
+        if self.beside.len() > MAX_TAPS {
             self.beside.pop_front();
         }
     }
 
-    /// The shields for a round with these paddles that ends now. There are none if the taps have already rested.
+    /// The areas to cover when a round ends: the paddles, and a square around each recent tap beside them. Empty if the
+    /// player has not tapped for [`REST_MS`].
     pub(crate) fn shields(&self, paddles: Vec<Shield>, now_ms: f64) -> Vec<Shield> {
         let is_recent = |at_ms: f64| now_ms - at_ms < REST_MS;
         if !self.last_ms.is_some_and(is_recent) {
             return Vec::new();
         }
-        let around = |&([left, top], at_ms): &([f64; 2], f64)| {
-            is_recent(at_ms).then(|| Shield { left, top, width: 0.0, height: 0.0 }.grown(REACH))
-        };
-        let paddles = paddles.into_iter().map(|paddle| paddle.grown(MARGIN));
-        paddles.chain(self.beside.iter().filter_map(around)).collect()
+
+        let recent_taps = self.beside.iter().filter(|&&(_, at_ms)| is_recent(at_ms));
+        let around_taps = recent_taps
+            .map(|&([left, top], _)| Shield { left, top, width: 0.0, height: 0.0 }.grown(REACH));
+        let around_paddles = paddles.into_iter().map(|paddle| paddle.grown(MARGIN));
+        around_paddles.chain(around_taps).collect()
     }
 }
 
