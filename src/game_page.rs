@@ -1,9 +1,9 @@
 //! The component that runs a game in this tab: an online game, its display on a big screen, a practice or a duel.
 //!
 //! [`GamePage`] passes each view and event of the session to the view model, which returns [`Effect`]s such as
-//! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For example,
-//! `entry` gets the player into the game, `playing` holds the running session, and `reception` admits players who have
-//! the join code. `view` chooses the page to show.
+//! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For
+//! example, `entry` gets the player into the game, `playing` holds the running session, and `reception` admits players
+//! who have the join code. `view` chooses the page to show.
 
 mod bots;
 mod challenge;
@@ -54,8 +54,8 @@ use crate::view_model::{self, Effect, GameView, Page};
 pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
-/// How long new counts wait for the document while the canvas shows them, in milliseconds. With the longest rest
-/// between two frames, the document is at most half a second old.
+/// How long the DOM may lag behind the counts on the canvas, in milliseconds. Together with the longest rest between
+/// two frames, this keeps the DOM at most half a second old.
 const COUNTS_WAIT_MS: u32 = 280;
 
 /// The lobby of a host who plays against bots meanwhile.
@@ -91,7 +91,7 @@ pub(crate) struct GamePageProps {
 /// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
     View(Rc<GameView>),
-    /// New counts have waited long enough for the document.
+    /// The DOM has lagged behind the canvas for [`COUNTS_WAIT_MS`], and must be rendered now.
     CountsDue,
     Event(GameEvent),
     /// The player has used a control.
@@ -142,10 +142,14 @@ impl Component for GamePage {
             },
         };
         let entry = Entry::new(game, is_display, callbacks);
+
+        // Nobody touches a display, so it needs no protection from accidental input.
         let on_back = link.callback(|()| Msg::Control(Control::Leave));
-        let confirmation = (!is_display).then(|| Confirmation::new(on_back));
+        let confirmation = if is_display { None } else { Some(Confirmation::new(on_back)) };
+        let cooldown = if is_display { None } else { Some(Cooldown::new()) };
+
         let mut page = Self {
-            cooldown: (!is_display).then(Cooldown::new),
+            cooldown,
             window_state: WindowState::new(&link.callback(Msg::WindowState)),
             entry,
             reception: Reception::new(is_display, &link.callback(Msg::Reception)),
@@ -162,7 +166,8 @@ impl Component for GamePage {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         self.page_focus.before_drawing();
         let must_draw = self.handle(ctx, msg);
-        // Not in `rendered`: on a slow device, Yew lets taps reach the new buttons before it calls that.
+        // This can't wait for `rendered`: on a slow device, taps reach the new buttons before Yew calls that.
+        // A practice in front of the lobby is a `GamePage` of its own, which guards its own buttons.
         if must_draw && !self.plays_meanwhile {
             self.before_drawing();
         }
@@ -181,24 +186,26 @@ impl Component for GamePage {
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let words = ctx.props().language.words();
         if self.plays_meanwhile {
-            // The practice has the focus and the title.
+            // The nested `GamePage` of the practice manages the focus and the title.
             self.page_focus = PageFocus::default();
             return;
         }
+
         let page = self.entry.page();
-        if let (Some(WaitingLobby::HasGuest(on_score)), Page::Result) = (&ctx.props().lobby, page)
+        if let Some(WaitingLobby::HasGuest(on_score)) = &ctx.props().lobby
+            && page == Page::Result
             && let Some(playing) = self.entry.playing()
         {
-            return on_score.emit(playing.records().progress().score);
+            // This practice round is over and a friend is waiting, so the host returns to the lobby.
+            on_score.emit(playing.records().progress().score);
+            return;
         }
+
         let snapshot = self.entry.snapshot().map(Rc::as_ref);
         let knock = self.reception.question(page);
+        let knocker = knock.as_ref().map(|knock| knock.name.as_str());
         self.page_focus.after_drawing(page);
-        browser::set_title(&text::title(
-            words,
-            snapshot,
-            knock.as_ref().map(|it| it.name.as_str()),
-        ));
+        browser::set_title(&text::title(words, snapshot, knocker));
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
@@ -211,23 +218,24 @@ impl Component for GamePage {
 }
 
 impl GamePage {
-    /// Returns whether the page must be drawn again.
+    /// Handles a message, or passes it to its owner. Returns whether the page must be drawn again.
     fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let words = ctx.props().language.words();
         match msg {
             Msg::View(new) => {
                 self.window_state.follow(new.snapshot.connection);
                 let Some(playing) = self.entry.playing() else { return false };
-                let mut draw = false;
+                let mut must_draw = false;
                 for effect in playing.shown().effects(&new) {
-                    draw |= self.carry_out(ctx, effect, Some(&new));
+                    must_draw |= self.carry_out(ctx, effect, Some(&new));
                 }
-                return draw;
+                return must_draw;
             }
             Msg::CountsDue => self.counts_due = None,
             Msg::Event(event) => {
-                let effect = self.entry.playing().and_then(|it| it.shown().effect_of_event(&event));
-                return effect.is_some_and(|effect| self.carry_out(ctx, effect, None));
+                let Some(playing) = self.entry.playing() else { return false };
+                let Some(effect) = playing.shown().effect_of_event(&event) else { return false };
+                return self.carry_out(ctx, effect, None);
             }
             Msg::Control(control) => {
                 let Some(playing) = self.entry.playing_mut() else { return false };
@@ -243,16 +251,18 @@ impl GamePage {
                 self.play_meanwhile(false);
                 self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
-            Msg::Confirm(is_meant) => {
+            Msg::Confirm(is_confirmed) => {
                 let control = self.confirmation.as_mut().and_then(Confirmation::end_question);
-                if let Some((control, playing)) =
-                    control.filter(|_| is_meant).zip(self.entry.playing_mut())
+                if is_confirmed
+                    && let Some(control) = control
+                    && let Some(playing) = self.entry.playing_mut()
                 {
                     playing.control(control);
                 }
             }
             Msg::Entry(msg) => {
                 if matches!(msg, entry::Msg::PlayerRequested) {
+                    // The player moves to another tab, so this tab gives up the join code.
                     self.reception.stop();
                 }
                 self.entry.update(msg);
@@ -268,25 +278,27 @@ impl GamePage {
         true
     }
 
+    /// Prepares the guards against accidental input for the page that is about to be drawn. A display has none.
     fn before_drawing(&mut self) {
-        let (Some(confirmation), Some(cooldown)) = (&mut self.confirmation, &mut self.cooldown)
-        else {
-            return;
-        };
+        let Some(confirmation) = &mut self.confirmation else { return };
+        let Some(cooldown) = &mut self.cooldown else { return };
+
         let page = self.entry.page();
         let shown = self.entry.playing().map(Playing::shown);
-        let knock = self.reception.question(page).map(|it| it.number);
+        let knock = self.reception.question(page).map(|knock| knock.number);
+        // The confirmation goes first, because it may withdraw its question.
         confirmation.before_drawing(shown);
         cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());
     }
 
     /// Whether the session has ended because it could not reach the server.
     fn lacks_server(&self) -> bool {
-        let snapshot = self.entry.playing().and_then(|playing| playing.shown().snapshot());
-        snapshot.is_some_and(|it| it.connection == Connection::Ended(Ending::ServerUnreachable))
+        let Some(snapshot) = self.entry.snapshot() else { return false };
+        snapshot.connection == Connection::Ended(Ending::ServerUnreachable)
     }
 
-    /// Shows a practice in place of the lobby, or the lobby again. No match starts over the practice.
+    /// Shows a practice in place of the lobby, or the lobby again. The host counts as busy during the practice, so
+    /// that no match starts.
     fn play_meanwhile(&mut self, plays: bool) {
         self.plays_meanwhile = plays;
         if let Some(playing) = self.entry.playing() {
@@ -294,7 +306,37 @@ impl GamePage {
         }
     }
 
-    /// Carries out an effect of a new view or of an event. Returns whether the page must be
+    /// Shows a new view. Returns whether the DOM must be rendered now. Changes that the canvas already shows, such as
+    /// the counts in a round, are batched and rendered after [`COUNTS_WAIT_MS`].
+    fn show_view(&mut self, ctx: &Context<Self>, new: &Rc<GameView>) -> bool {
+        let Some(playing) = self.entry.playing_mut() else { return false };
+        let can_wait = playing.shown().view().is_some_and(|old| {
+            old.has_details_of(new) && view_model::can_wait(&old.snapshot, &new.snapshot)
+        });
+        playing.show(new);
+        self.reception.follow(Some(playing));
+
+        // A practice in front of the lobby must not hide a match or a failure.
+        if self.plays_meanwhile
+            && !matches!(Page::of(&new.snapshot), Page::Lobby | Page::Connecting)
+        {
+            self.play_meanwhile(false);
+        }
+
+        if !can_wait {
+            self.counts_due = None;
+            return true;
+        }
+        // A running timer is not restarted, or a stream of presses would postpone the render for ever.
+        if self.counts_due.is_none() {
+            let link = ctx.link().clone();
+            let render = move || link.send_message(Msg::CountsDue);
+            self.counts_due = Some(Timeout::new(COUNTS_WAIT_MS, render));
+        }
+        false
+    }
+
+    /// Carries out an effect of the view `new`, or of an event if that is `None`. Returns whether the page must be
     /// drawn again.
     fn carry_out(
         &mut self,
@@ -310,21 +352,7 @@ impl GamePage {
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new) = new else { return false };
-                let old = playing.shown().view().filter(|old| old.has_details_of(new));
-                let can_wait =
-                    old.is_some_and(|old| view_model::can_wait(&old.snapshot, &new.snapshot));
-                playing.show(new);
-                self.reception.follow(Some(playing));
-                if self.plays_meanwhile
-                    && !matches!(Page::of(&new.snapshot), Page::Lobby | Page::Connecting)
-                {
-                    self.play_meanwhile(false);
-                }
-                let link = ctx.link().clone();
-                let wait =
-                    || Timeout::new(COUNTS_WAIT_MS, move || link.send_message(Msg::CountsDue));
-                self.counts_due = can_wait.then(|| self.counts_due.take().unwrap_or_else(wait));
-                return !can_wait;
+                return self.show_view(ctx, new);
             }
             Effect::RecordScore(score) => {
                 playing.record(score);
@@ -337,8 +365,8 @@ impl GamePage {
                 return true;
             }
             Effect::SayEvent(event) => {
-                let text = playing.shown().snapshot().and_then(|it| text::event(words, event, it));
-                let Some(text) = text else { return false };
+                let Some(snapshot) = playing.shown().snapshot() else { return false };
+                let Some(text) = text::event(words, event, snapshot) else { return false };
                 self.notices.toast(text.into());
                 return true;
             }
@@ -348,7 +376,8 @@ impl GamePage {
                 return true;
             }
             Effect::Leave(game) => {
-                // A player who left by mistake comes back by the link.
+                // The tab forgets its identity, but first parks a copy in the browser's shared storage. So a person who
+                // left by mistake can open the invitation and continue as the same player.
                 identity::release(game);
                 identity::park(game);
                 identity::forget(game);

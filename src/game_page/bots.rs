@@ -7,18 +7,22 @@ use crate::text;
 
 /// The profiles of `count` bots, with distinct names that mark them as bots. While there are enough colours, each bot's
 /// colour differs from the player's and from the other bots'.
-pub(super) fn profiles(count: u8, seed: u64, players: Colour) -> impl Iterator<Item = Profile> {
+pub(super) fn profiles(count: u8, seed: u64, own_colour: Colour) -> impl Iterator<Item = Profile> {
     let words = text::current_language().words();
     (0..count).map(move |index| {
         let animals = words.animals();
-        let at = usize::from(index);
-        let animal = animals[(usize::from(seed.to_le_bytes()[0]) + at) % animals.len()];
-        let name = match (text::fill(words.bot_name(), &[animal]), at / animals.len()) {
-            (name, 0) => name,
-            (name, lap) => format!("{name} {}", lap + 1),
-        };
+        let first_animal = usize::from(seed.to_le_bytes()[0]);
+        let animal = animals[(first_animal + usize::from(index)) % animals.len()];
+        let mut name = text::fill(words.bot_name(), &[animal]);
+        // When the animals run out, they are used again with a number.
+        let lap = usize::from(index) / animals.len();
+        if lap > 0 {
+            name = format!("{name} {}", lap + 1);
+        }
+
         let name = Name::clean(&name).expect("the name of a bot has visible characters");
-        Profile::new(name, Colour::from(u8::from(players).wrapping_add(index + 1)))
+        let colour = Colour::from(u8::from(own_colour).wrapping_add(index + 1));
+        Profile::new(name, colour)
     })
 }
 

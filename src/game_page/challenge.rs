@@ -23,7 +23,7 @@ pub(super) fn in_address() -> Option<Result<Ghost, GhostError>> {
     Some(Ghost::decode(&packed))
 }
 
-/// A match of one round, whose result stands until the player goes on.
+/// A match of one round, whose result is shown until the player continues.
 fn one_round(secs: u8) -> Settings {
     Settings::default().with_rounds(1).with_round_secs(secs).with_pause_secs(None)
 }
@@ -31,33 +31,37 @@ fn one_round(secs: u8) -> Settings {
 /// The opponents of a practice: bots, and the ghost of the person's own best round.
 pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     let words = text::current_language().words();
-    let count = address::bots();
+    let bot_count = address::bots();
     let settings = one_round(Settings::default().round_secs());
     let mut opponents: Vec<_> =
-        bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
-    let own = Scores::of(&me.name).best_round(settings.round_length().as_secs());
-    let own = own.and_then(|packed| Ghost::decode(&packed).ok());
-    opponents.extend(own.map(|ghost| {
-        let colour = Colour::from(u8::from(me.colour).wrapping_add(count + 1));
-        Opponent::Recorded(ghost.renamed(words.your_ghost(), colour))
-    }));
+        bots::profiles(bot_count, seed, me.colour).map(Opponent::Simulated).collect();
+
+    let best_round = Scores::of(&me.name).best_round(settings.round_length().as_secs());
+    if let Some(packed) = best_round
+        && let Ok(ghost) = Ghost::decode(&packed)
+    {
+        // The bots have the colours that follow the player's, and the ghost gets the next one.
+        let colour = Colour::from(u8::from(me.colour).wrapping_add(bot_count + 1));
+        opponents.push(Opponent::Recorded(ghost.renamed(words.your_ghost(), colour)));
+    }
     Opposition { opponents, settings }
 }
 
-/// A single round against the ghost, as long as its recording. If their colours clash, the ghost's colour changes.
-pub(super) fn challenge(ghost: Ghost, mine: Colour) -> Opposition {
+/// A single round against the ghost, as long as its recording. A ghost with the player's colour gets the next one.
+pub(super) fn challenge(ghost: Ghost, own_colour: Colour) -> Opposition {
     let name = ghost.profile().name.to_string();
     let colour = ghost.profile().colour;
-    let colour = if colour == mine { Colour::from(u8::from(mine) + 1) } else { colour };
+    let colour = if colour == own_colour { Colour::from(u8::from(own_colour) + 1) } else { colour };
     let settings = one_round(ghost.round_secs());
     Opposition { opponents: vec![Opponent::Recorded(ghost.renamed(&name, colour))], settings }
 }
 
-/// A played round, packed for a link or for the device's memory. `None` if it has too many presses.
+/// A played round, encoded as a ghost for a URL or for storage. `None` if it has too many presses.
 #[must_use]
 pub(super) fn packed(round: &PlayedRound, me: &Profile) -> Option<String> {
     let secs = u8::try_from(round.secs).ok()?;
-    Some(Ghost::new(me.clone(), secs, round.presses.iter().copied()).ok()?.encode())
+    let ghost = Ghost::new(me.clone(), secs, round.presses.iter().copied()).ok()?;
+    Some(ghost.encode())
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Holds back the controls that can't be taken back during a match, such as Back, until the player confirms them.
+//! Delays irreversible controls, such as leaving a match with the browser's Back, until the player confirms them.
 
 use game::Control;
 use yew::Callback;
@@ -32,9 +32,15 @@ impl Confirmation {
         self.unconfirmed.take()
     }
 
+    /// Intercepts the browser's Back while leaving would affect other players, and withdraws an outdated question.
     pub(super) fn before_drawing(&mut self, shown: Option<&Shown>) {
         self.back.set_armed(shown.is_some_and(is_needed_by_others));
-        // A question must not outlive its match, or its answer would hit the next match.
-        self.unconfirmed.take_if(|control| !shown.is_some_and(|it| must_confirm(it, control)));
+
+        let Some(control) = &self.unconfirmed else { return };
+        let still_applies = shown.is_some_and(|shown| must_confirm(shown, control));
+        if !still_applies {
+            // A question must not outlive its match, or its answer would hit the next match.
+            self.unconfirmed = None;
+        }
     }
 }

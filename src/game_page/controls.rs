@@ -11,14 +11,15 @@ use crate::text::Words;
 
 /// The offer to turn the sounds on, while it is due.
 pub(super) fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
+    if !preferences::is_sound_offer_due() {
+        return None;
+    }
     let words = ctx.props().language.words();
     let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
-    preferences::is_sound_offer_due().then(|| {
-        html! {
-            <button type="button" class="offer" {onclick}>
-                { icon::icon(icon::LOUD) }<span>{ words.sound_on() }</span>
-            </button>
-        }
+    Some(html! {
+        <button type="button" class="offer" {onclick}>
+            { icon::icon(icon::LOUD) }<span>{ words.sound_on() }</span>
+        </button>
     })
 }
 

@@ -29,9 +29,13 @@ pub(super) fn Unattended(props: &UnattendedProps) -> Html {
     let words = use_words();
     use_wake_lock(true);
     let &UnattendedProps { has_failed, wants_sounds, ref on_choice } = props;
-    use_memo(has_failed, |failed| {
-        failed.then(|| Interval::new(RETRY_MS, address::reload_if_served))
+
+    // The memo owns the interval, so the retries stop when the failure ends.
+    use_memo(has_failed, |&has_failed| {
+        if has_failed { Some(Interval::new(RETRY_MS, address::reload_if_served)) } else { None }
     });
+
+    // As the initialiser of a state, this runs only in the first render.
     use_state(preferences::unlock_sounds);
     let is_allowed = use_state_eq(sound::is_allowed);
     let setter = is_allowed.setter();
@@ -39,6 +43,7 @@ pub(super) fn Unattended(props: &UnattendedProps) -> Html {
         let poll = Interval::new(POLL_MS, move || setter.set(sound::is_allowed()));
         || drop(poll)
     });
+
     html! {
         <nav class="menu on-tv">
             if wants_sounds && !*is_allowed {

@@ -25,22 +25,14 @@ use crate::view_model::{Company, FinishedRound, Page, Route, Seat};
 
 /// How long the page waits for an absent host before it says that the link may be wrong, in milliseconds. A host's
 /// phone often still shows the messenger when the first friend opens the invitation.
-const PATIENCE_MS: u32 = 60_000;
+const HOST_TIMEOUT_MS: u32 = 60_000;
 
 pub(crate) enum Msg {
     /// The other tabs have said whether one of them uses the identity that this tab stored.
-    TabChecked {
-        game: GameId,
-        identity: Identity,
-        in_use: bool,
-    },
+    TabChecked { game: GameId, identity: Identity, in_use: bool },
     /// The player's key pair has been opened. `keys` is `None` if the key script could not be loaded.
-    KeyOpened {
-        game: GameId,
-        identity: Identity,
-        keys: Option<KeyPair>,
-    },
-    /// Another tab wants to go on as this tab's player.
+    KeyOpened { game: GameId, identity: Identity, keys: Option<KeyPair> },
+    /// Another tab wants to continue as this tab's player.
     PlayerRequested,
     /// The person starts the round of a challenge with this profile.
     ChallengeAccepted(Profile),
@@ -48,7 +40,8 @@ pub(crate) enum Msg {
     Again,
     /// The player wants the scores of its name to be forgotten.
     ForgetScores,
-    PatienceEnded,
+    /// [`HOST_TIMEOUT_MS`] have passed since the page began to enter the game.
+    HostTimedOut,
 }
 
 /// How far the player has come into the game.
@@ -67,7 +60,7 @@ pub(super) enum State {
     Challenged(Ghost),
     /// The address holds a challenge that can't be read.
     Unreadable,
-    /// The player went on in another tab.
+    /// The player has continued in another tab.
     Elsewhere,
     Playing(Box<Playing>),
     /// The page was reloaded while it showed the result of this round against bots or a ghost.
@@ -86,7 +79,7 @@ pub(super) struct Callbacks {
 pub(super) struct Entry {
     state: State,
     callbacks: Callbacks,
-    _patience: Timeout,
+    _host_timeout: Timeout,
 }
 
 impl Entry {
@@ -98,10 +91,11 @@ impl Entry {
             Some(game) => enter(game, &callbacks),
         };
         let send = callbacks.send.clone();
-        let _patience = Timeout::new(PATIENCE_MS, move || send.emit(Msg::PatienceEnded));
-        Self { state, callbacks, _patience }
+        let _host_timeout = Timeout::new(HOST_TIMEOUT_MS, move || send.emit(Msg::HostTimedOut));
+        Self { state, callbacks, _host_timeout }
     }
 
+    /// Handles a message. Most messages lead to another [`State`].
     pub(super) fn update(&mut self, msg: Msg) {
         let Self { state, callbacks, .. } = self;
         match msg {
@@ -112,16 +106,12 @@ impl Entry {
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let key = keys.public();
                 let backend = BackendChoice::Browser(keys);
-                *state = State::Playing(Playing::start(
-                    game,
-                    key,
-                    identity,
-                    backend,
-                    &callbacks.playing,
-                ));
+                let playing = Playing::start(game, key, identity, backend, &callbacks.playing);
+                *state = State::Playing(playing);
             }
             Msg::PlayerRequested => {
-                if let State::Playing(playing) = core::mem::replace(state, State::Elsewhere) {
+                let previous = core::mem::replace(state, State::Elsewhere);
+                if let State::Playing(playing) = previous {
                     playing.hand_over();
                 }
             }
@@ -131,12 +121,13 @@ impl Entry {
                 *state = practise(Some(ghost.clone()), callbacks);
             }
             Msg::Again => {
-                *state = practise(challenge::in_address().and_then(Result::ok), callbacks);
+                let ghost = challenge::in_address().and_then(Result::ok);
+                *state = practise(ghost, callbacks);
             }
             Msg::ForgetScores => self.forget_scores(),
-            Msg::PatienceEnded => {
+            Msg::HostTimedOut => {
                 let State::Playing(playing) = state else { return };
-                playing.end_patience();
+                playing.expire_host_timeout();
             }
         }
     }
@@ -151,6 +142,7 @@ impl Entry {
         }
     }
 
+    /// Deletes the person's stored scores, and removes the comparison with them from the result that is shown.
     fn forget_scores(&mut self) {
         if let Some(name) = self.owner_of_scores() {
             Scores::of(&name).forget();
@@ -160,13 +152,18 @@ impl Entry {
             State::Finished(round) => round.progress.forget_earlier(),
             _ => {}
         }
+        // Overwrite the stored result too, or a reload would bring the old scores back.
         self.keep_result();
     }
 
     /// Stores the result of a round against bots or a ghost, if the page shows one, so that it survives a reload.
     pub(super) fn keep_result(&self) {
         match &self.state {
-            State::Playing(playing) => playing.finished_round().iter().for_each(solo_result::keep),
+            State::Playing(playing) => {
+                if let Some(round) = playing.finished_round() {
+                    solo_result::keep(&round);
+                }
+            }
             State::Finished(round) => solo_result::keep(round),
             _ => {}
         }
@@ -210,28 +207,33 @@ impl Entry {
     }
 }
 
-/// Enters a game with the identity that this tab stored.
+/// Enters a game with the identity that this tab stored. If another tab may be using that identity, as when this tab is
+/// a duplicate, asks the other tabs first.
 fn enter(game: GameId, callbacks: &Callbacks) -> State {
     // The tab may have been the game's display before.
     let stored = Identity::load(game).filter(|identity| !identity.profile.is_display());
     let Some(identity) = stored else { return be_a_stranger(game, callbacks) };
     if let Route::Display(invitation) = address::route() {
+        // This tab plays, so its address must be the players' invitation and not the display's.
         address::replace(invitation, false);
     }
-    // An unloaded page has parked its player. If that copy has changed, another tab has taken the player.
+
+    // A page marks its identity as held until it unloads, and a duplicated tab inherits that mark. An unloaded page has
+    // also parked a copy of its player for other tabs. If that copy has changed, another tab has taken the player.
     let is_unused = identity.incarnation == 0 || identity::is_parked(game);
     if !identity::is_held(game) && is_unused {
         return come_back(game, identity, callbacks);
     }
+
     let token = identity.token.clone();
     let send = callbacks.send.clone();
-    let done = move |holder: Option<String>| {
+    let on_answer = move |holder: Option<String>| {
         send.emit(Msg::TabChecked { game, identity, in_use: holder.is_some() });
     };
-    State::CheckingTab(Probe::ask(&token, other_tabs::ANSWER_MS, done))
+    State::CheckingTab(Probe::ask(&token, other_tabs::ANSWER_MS, on_answer))
 }
 
-/// Comes back as the same player in its next incarnation.
+/// Comes back as the same player in its next incarnation, or as a stranger if the incarnation would overflow.
 fn come_back(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     match identity.next_incarnation() {
         Some(identity) => open_key(game, identity, callbacks),
@@ -250,13 +252,14 @@ fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
 fn display(game: GameId, callbacks: &Callbacks) -> State {
     let words = text::current_language().words();
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
-    // A duplicate of the tab is another display.
-    let stored =
+    // A held identity is in use by the tab that this one duplicates, so this tab becomes another display.
+    let reusable =
         if identity::is_held(game) { None } else { stored.and_then(Identity::next_incarnation) };
+
     let name = Name::clean(words.tv()).expect("the word is visible");
     let participation = Participation::Display;
     let profile = Profile { participation, ..Profile::new(name, Colour::default()) };
-    let identity = if let Some(identity) = stored {
+    let identity = if let Some(identity) = reusable {
         Identity { profile, ..identity }
     } else {
         identity::forget(game);
@@ -265,15 +268,16 @@ fn display(game: GameId, callbacks: &Callbacks) -> State {
     open_key(game, identity, callbacks)
 }
 
-/// Stores an identity for a reload and for other tabs, and looks for its key.
+/// Stores an identity for a reload and for other tabs, and starts to load or create its key pair.
 fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     identity.save(game);
     if !identity.profile.is_display() {
         identity::park(game);
     }
-    let name = identity.token.clone();
+
+    let key_name = identity.token.clone();
     let send = callbacks.send.clone();
-    browser::open_keys(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
+    browser::open_keys(&key_name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
     State::OpeningKey
 }
 
@@ -301,7 +305,9 @@ fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
         Some(ghost) => challenge::challenge(ghost, profile.colour),
         None => challenge::practice(&profile, seed),
     };
+
     let identity = Identity::fresh(Opening::Create, profile);
+    // Nothing leaves this tab, so a stand-in replaces the browser's key pair.
     let key = ideal::key(seed);
     let practice = Practice::adaptive(game, key, opponents, seed, clock::now());
     let playing =
@@ -317,8 +323,10 @@ fn duel(callbacks: &Callbacks) -> State {
         let symbol = words.symbol_name(seat.colour());
         Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
     });
+
     let game = GameId::from_random(random::bits());
     let seed = random::bits();
+    // Nothing leaves this tab, so a stand-in replaces the browser's key pair.
     let key = ideal::key(seed);
     let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
     let identity = Identity::fresh(Opening::Create, host);

@@ -12,14 +12,16 @@ use crate::storage::preferences;
 use crate::text;
 use crate::view_model::{self, Cue, Cues, GameView};
 
-/// Returns callbacks that give the [`Cues`] of each view, and then pass it on to the `page`.
+/// Returns callbacks that play the sounds and vibrations ([`Cues`]) of each view, and then pass it on to the `page`.
 ///
 /// The cues must not wait for Yew. After a slow render it leaves further updates to a timer, which takes a second in a
 /// hidden tab. There, the sounds and the tab's title are all that a player has of the countdown.
 pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
     let cues = RefCell::new(Cues::default());
     let on_view = page.on_view.reform(move |view: Rc<GameView>| {
-        cues.borrow_mut().follow(&view).into_iter().for_each(give);
+        for cue in cues.borrow_mut().follow(&view) {
+            play(cue);
+        }
         if view_model::is_running(&view.snapshot) && !page_lifecycle::is_visible() {
             let words = text::current_language().words();
             browser::set_title(&text::title(words, Some(&view.snapshot), None));
@@ -29,9 +31,12 @@ pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
     Callbacks { on_view, ..page }
 }
 
-fn give(cue: Cue) {
+/// Plays a cue. The switch for sounds also turns vibration off.
+fn play(cue: Cue) {
+    if !preferences::wants_sounds() {
+        return;
+    }
     match cue {
-        _ if !preferences::wants_sounds() => {}
         Cue::Play(notes) => sound::play(notes),
         Cue::Answer(feedback) => {
             sound::play(feedback.notes);

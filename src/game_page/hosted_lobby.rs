@@ -15,11 +15,13 @@ pub(super) struct HostedLobby {
 }
 
 impl HostedLobby {
+    /// Writes the note. It is removed on `pagehide`, and written again if the page returns from the back/forward cache.
     pub(super) fn announce(game: GameId, host: &Name) -> Self {
         let name = host.clone();
-        let write = move || note(game, Some(&name));
+        let write = move || set_note(game, Some(&name));
+        let remove = move || set_note(game, None);
         write();
-        let _listeners = page_lifecycle::listen(move || note(game, None), write, || ());
+        let _listeners = page_lifecycle::listen(remove, write, || ());
         Self { game, host: host.clone(), _listeners }
     }
 
@@ -30,10 +32,11 @@ impl HostedLobby {
 
 impl Drop for HostedLobby {
     fn drop(&mut self) {
-        note(self.game, None);
+        set_note(self.game, None);
     }
 }
 
-fn note(game: GameId, host: Option<&Name>) {
+/// Stores the host's name for the other tabs, or removes it if `host` is `None`.
+fn set_note(game: GameId, host: Option<&Name>) {
     HOSTED_LOBBIES.set(&game.to_string(), host.map(Name::as_str));
 }

@@ -1,4 +1,4 @@
-//! The page of a person who has a game's code, and knocks until the host gives the link.
+//! The page of a person who has a game's join code, and *knocks*: asks the host for the invitation.
 
 use protocol::delta::Profile;
 use protocol::invitation::Invitation;
@@ -27,6 +27,7 @@ pub(crate) struct KnockPageProps {
 
 /// The messages of a [`KnockPage`].
 pub(crate) enum Msg {
+    /// The reception's driver has events to handle.
     News,
     RemedyChosen(Remedy),
 }
@@ -46,17 +47,21 @@ impl Component for KnockPage {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let before = self.knocker.side().answer();
-        let waited = self.knocker.side().waits_for_round();
+        let old_answer = self.knocker.side().answer();
+        let was_waiting_for_round = self.knocker.side().waits_for_round();
         match msg {
             Msg::News => self.knocker.work(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
             Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
         }
-        match self.knocker.side().answer() {
-            answer if answer == before => return waited != self.knocker.side().waits_for_round(),
-            Answer::Admitted(invitation) => ctx.props().on_admitted.emit(invitation),
-            _ => {}
+
+        let answer = self.knocker.side().answer();
+        if answer == old_answer {
+            // Besides the answer, the page shows only whether the knock waits for a round to end.
+            return was_waiting_for_round != self.knocker.side().waits_for_round();
+        }
+        if let Answer::Admitted(invitation) = answer {
+            ctx.props().on_admitted.emit(invitation);
         }
         true
     }
@@ -79,15 +84,18 @@ impl Component for KnockPage {
 }
 
 impl KnockPage {
+    /// Why the knock has failed; `None` while it is pending, and once it is admitted.
     fn failure(&self) -> Option<Failure> {
         let words = text::current_language().words();
         text::failure_of_knock(words, self.knocker.side().answer(), online::is_online())
     }
 }
 
+/// Starts to ask the host for the invitation.
 fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
     let name = profile.name.clone();
+    // If the code belongs to the game that this browser last played in, the host need not decide again.
     let former = last_game::recent();
     let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
     ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::News))

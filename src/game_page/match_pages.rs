@@ -10,6 +10,7 @@ use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, 
 use crate::storage::person;
 use crate::view_model::{Company, FinishedRound, GameView, Page, Recording, Route};
 
+/// Renders the current page of a match. For a display or a duel, this includes the lobby.
 pub(super) fn draw(
     game: &GamePage,
     ctx: &Context<GamePage>,
@@ -25,7 +26,9 @@ pub(super) fn draw(
     let origin = game.window_state.origin.as_deref();
     let on_control = ctx.link().callback(Msg::Control);
     let scorecard = || view.scorecard.clone();
-    let reaction_switch = || props.game.map(|_| reactions(ctx));
+    // Only an online game has reactions.
+    let reaction_switch = || props.game.is_some().then(|| reactions(ctx));
+
     match shown.page() {
         _ if props.is_display && view.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
@@ -65,7 +68,7 @@ pub(super) fn solo_result(
     recording: Recording,
 ) -> Html {
     let props = ctx.props();
-    let words = ctx.props().language.words();
+    let words = props.language.words();
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}
@@ -75,7 +78,7 @@ pub(super) fn solo_result(
     }
 }
 
-/// The way to challenge a friend, if a round of this player is known.
+/// The sheet that challenges a friend to beat the encoded round `packed`. Empty if there is no such round.
 fn challenge(game: &GamePage, packed: Option<&str>) -> Html {
     html! {
         if let Some(packed) = packed {

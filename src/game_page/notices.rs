@@ -1,4 +1,4 @@
-//! What a game page tells the player in passing: toasts, and announcements for screen readers.
+//! The short-lived messages of a game page: toasts, and announcements for screen readers.
 
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
@@ -48,6 +48,7 @@ impl Notices {
         }
     }
 
+    /// Shows a toast for [`SHOWN_MS`].
     pub(super) fn toast(&mut self, text: AttrValue) {
         self.last_id += 1;
         if self.toasts.len() == MAX_TOASTS {
@@ -59,12 +60,18 @@ impl Notices {
         self.toasts.push(Toast { id, text, _expiry });
     }
 
+    /// Sets the text that a screen reader speaks. Up to four parts follow each other: who ended the match early, any
+    /// caveats about the result, the news itself, and a new personal best.
     pub(super) fn announce(&mut self, news: News, playing: &Playing) {
         let words = text::current_language().words();
         let Some(snapshot) = playing.shown().snapshot() else { return };
+
         let mut text = text::news(words, news, snapshot);
-        if matches!(news, News::RoundOver { .. }) {
-            text.extend(playing.records().best().and_then(|it| text::new_best(words, it)));
+        if matches!(news, News::RoundOver { .. })
+            && let Some(best) = playing.records().best()
+            && let Some(new_best) = text::new_best(words, best)
+        {
+            text.push_str(&new_best);
         }
         if let Some(caveats) = playing.shown().view().and_then(|view| text::caveats(words, view))
             && news.names_winners()

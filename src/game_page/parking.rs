@@ -1,5 +1,5 @@
 //! Keeps the parked copy of this tab's player up to date. From that copy, the browser's other tabs know that the player
-//! is in the game, and can go on as the player when this tab is gone.
+//! is in the game, and can continue as the player when this tab is gone.
 
 use gloo::events::EventListener;
 use protocol::id::GameId;
@@ -14,11 +14,13 @@ pub(super) struct Parking {
 }
 
 impl Parking {
-    /// Begin and drop this after the driver, which saves the session on the same occasions.
+    /// Starts to store a copy of the player for the other tabs. Create and drop this after the driver, which saves the
+    /// session on the same events, so that the copy is made after each save.
     pub(super) fn begin(game: GameId) -> Self {
         identity::park(game);
         let on_visibility = move |is_visible: bool| {
             identity::park(game);
+            // A phone may close a hidden tab without warning. The landing page then offers a way back into the game.
             if !is_visible && let Some(invitation) = address::invitation() {
                 last_game::remember(invitation);
             }

@@ -23,7 +23,7 @@ use crate::view_model::{self, Company, FinishedRound, GameView, Page, Score, Sho
 
 pub(super) struct Callbacks {
     pub(super) driver: driver::Callbacks,
-    /// Another tab wants to go on as this tab's player.
+    /// Another tab wants to continue as this tab's player.
     pub(super) on_player_requested: Callback<()>,
 }
 
@@ -39,6 +39,7 @@ pub(super) struct Playing {
 }
 
 impl Playing {
+    /// Starts the session. An online player is also made known to the browser's other tabs.
     pub(super) fn start(
         game: GameId,
         key: PublicKey,
@@ -51,21 +52,26 @@ impl Playing {
             BackendChoice::Practice(_) => Company::Bots,
             BackendChoice::Duel(_) => Company::Partner,
         };
-        // A practice has no link. The address may hold the link of a lobby that stays open during the practice.
+        // A practice must not use the invitation in the address, which may belong to a lobby that is open behind it.
         let invitation = match address::invitation() {
             Some(invitation) if company == Company::Online => invitation,
             _ => Invitation::public(game),
         };
         let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
         let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
-        let _other_tabs =
-            (company == Company::Online && !identity.profile.is_display()).then(|| {
-                FORMER_PLAYERS.set(&identity.token, None);
-                let on_request = callbacks.on_player_requested.clone();
-                let responder =
-                    TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
-                (responder, Parking::begin(game))
-            });
+
+        let is_online_player = company == Company::Online && !identity.profile.is_display();
+        let _other_tabs = if is_online_player {
+            // The player is in the game again, so it is no longer a former player.
+            FORMER_PLAYERS.set(&identity.token, None);
+            let on_request = callbacks.on_player_requested.clone();
+            let responder =
+                TabResponder::of(game, identity.token.clone(), move || on_request.emit(()));
+            Some((responder, Parking::begin(game)))
+        } else {
+            None
+        };
+
         Box::new(Self {
             game,
             identity,
@@ -97,27 +103,45 @@ impl Playing {
         &self.identity.profile
     }
 
-    /// This view is shown from now on.
+    /// Makes `view` the one that is shown, and updates the records and the stored notes that depend on it.
     pub(super) fn show(&mut self, view: &Rc<GameView>) {
         let new = &view.snapshot;
         self.records.observe(new);
-        if self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
+
+        let match_starts = self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown;
+        if match_starts {
             preferences::close_sound_offer();
         }
         if new.connection == Connection::Ended(Ending::Removed) {
+            // Mark the player as a former one for the other tabs. Only the note's presence matters.
             FORMER_PLAYERS.set(&self.identity.token, Some(""));
         }
-        let hosts = |it: &Rc<Snapshot>| it.is_host() && !has_ended(it);
-        if self.is_online_player() && self.shown.snapshot().map(hosts) != Some(hosts(new)) {
-            last_game::set_hosting(&self.identity.token, hosts(new));
-        }
-        let hosts_lobby = self.is_online_player() && hosts(new) && Page::of(new) == Page::Lobby;
-        let name = &self.identity.profile.name;
-        self.hosted_lobby.take_if(|lobby| !hosts_lobby || lobby.host() != name);
-        if hosts_lobby {
-            self.hosted_lobby.get_or_insert_with(|| HostedLobby::announce(self.game, name));
-        }
+        self.update_hosting_notes(new);
+
+        // This comes last, because the steps above compare the new view with the old one.
         self.shown.show(Rc::clone(view));
+    }
+
+    /// Tells the browser's other tabs whether this tab hosts the game, and whether it hosts a lobby.
+    fn update_hosting_notes(&mut self, new: &Snapshot) {
+        let is_hosting = hosts_game(new);
+        let was_hosting = self.shown.snapshot().map(|old| hosts_game(old));
+        if self.is_online_player() && was_hosting != Some(is_hosting) {
+            last_game::set_hosting(&self.identity.token, is_hosting);
+        }
+
+        let hosts_lobby = self.is_online_player() && is_hosting && Page::of(new) == Page::Lobby;
+        if !hosts_lobby {
+            self.hosted_lobby = None;
+            return;
+        }
+        let name = &self.identity.profile.name;
+        let is_announced = self.hosted_lobby.as_ref().is_some_and(|lobby| lobby.host() == name);
+        if !is_announced {
+            // Dropping a `HostedLobby` removes the game's note, so the old one must go before the new one is written.
+            self.hosted_lobby = None;
+            self.hosted_lobby = Some(HostedLobby::announce(self.game, name));
+        }
     }
 
     /// Lets the landing page lead back into a game from which the person navigates away.
@@ -135,12 +159,16 @@ impl Playing {
     }
 
     /// From now on an absent host is a failure.
-    pub(super) const fn end_patience(&mut self) {
-        self.shown.end_patience();
+    pub(super) const fn expire_host_timeout(&mut self) {
+        self.shown.expire_host_timeout();
     }
 
+    /// Records this player's score of a round; `None` if it did not play. A round against bots is first compared with
+    /// the person's earlier rounds.
     pub(super) fn record(&mut self, score: Option<Score>) {
-        if let (Some(score), Company::Bots) = (score, self.shown.company()) {
+        if let Some(score) = score
+            && self.shown.company() == Company::Bots
+        {
             self.records.compare(score, &self.identity.profile);
         }
         self.records.record(score, &self.identity.profile);
@@ -153,8 +181,11 @@ impl Playing {
 
     /// The round against bots or a ghost whose result is shown, if there is one.
     pub(super) fn finished_round(&self) -> Option<FinishedRound> {
-        let snapshot = self.shown.snapshot().filter(|_| self.shown.company() == Company::Bots)?;
-        (self.shown.page() == Page::Result).then(|| FinishedRound {
+        if self.shown.company() != Company::Bots || self.shown.page() != Page::Result {
+            return None;
+        }
+        let snapshot = self.shown.snapshot()?;
+        Some(FinishedRound {
             snapshot: Rc::clone(snapshot),
             progress: self.records.progress().clone(),
             challenge: self.challenge(),
@@ -164,8 +195,12 @@ impl Playing {
     /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games
     /// unless it is a second player's. A host's settings are stored for its next game.
     pub(super) fn control(&mut self, control: Control) {
-        if let (Control::Profile(profile), Company::Online) = (&control, self.shown.company()) {
-            if SECOND_PLAYERS.about(&self.identity.token).is_none() {
+        if let Control::Profile(profile) = &control
+            && self.shown.company() == Company::Online
+        {
+            // A second player in the same browser must not replace the person's usual name and colour.
+            let is_second_player = SECOND_PLAYERS.about(&self.identity.token).is_some();
+            if !is_second_player {
                 person::remember_change(&self.identity.profile, profile);
             }
             self.identity.profile = profile.clone();
@@ -176,8 +211,14 @@ impl Playing {
         {
             match_settings::remember(settings);
         }
-        let follow_up = self.shown.snapshot().and_then(|it| view_model::follow_up(&control, it));
-        [control].into_iter().chain(follow_up).for_each(|it| self.driver.control(it));
+
+        // Ending a match in its first round takes a second control, which skips the empty podium.
+        let follow_up =
+            self.shown.snapshot().and_then(|snapshot| view_model::follow_up(&control, snapshot));
+        self.driver.control(control);
+        if let Some(follow_up) = follow_up {
+            self.driver.control(follow_up);
+        }
     }
 
     /// Gives the lobby the settings that this person last chose as a host.
@@ -196,6 +237,7 @@ impl Playing {
         self.driver.control(Control::Profile(self.identity.profile.clone()));
     }
 
+    /// Stores the identity for a reload, and updates the copy that is parked for other tabs.
     fn store_identity(&self) {
         self.identity.save(self.game);
         if self.is_online_player() {
@@ -211,6 +253,10 @@ impl Playing {
         drop(self.hosted_lobby);
         other_tabs::hand_over(self.game, &self.identity.token);
     }
+}
+
+fn hosts_game(snapshot: &Snapshot) -> bool {
+    snapshot.is_host() && !has_ended(snapshot)
 }
 
 const fn has_ended(snapshot: &Snapshot) -> bool {

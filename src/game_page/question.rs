@@ -1,5 +1,5 @@
-//! The questions that lie above a game's page: whether the player means a control that can't be taken back, and whether
-//! somebody who knocks is let in.
+//! The questions that overlay a game's page: whether to carry out an irreversible control, and whether to admit
+//! somebody who knocks.
 
 use game::{Control, Snapshot};
 use yew::prelude::*;
@@ -11,7 +11,7 @@ use crate::components::AboveSheets;
 use crate::input::dismissal;
 use crate::text::{self, Words};
 
-/// Asks whether the player means a control. The first answer changes nothing.
+/// Asks the player to confirm a control. The answer that cancels comes first, and so gets the focus.
 pub(super) fn confirm(
     words: &Words,
     snapshot: &Snapshot,
@@ -64,36 +64,45 @@ struct QuestionProps {
 fn Question(props: &QuestionProps) -> Html {
     let [(first, means_first), (second, means_second)] = props.answers;
     let question = use_node_ref();
-    let button = use_node_ref();
-    use_effect_with((button.clone(), props.is_own), |(button, is_own)| {
-        let focus = button.cast().filter(|_| *is_own).map(|it| BorrowedFocus::for_control(&it));
+    let first_button = use_node_ref();
+    use_effect_with((first_button.clone(), props.is_own), |(first_button, is_own)| {
+        // Dropping the borrowed focus returns it to the element that had it.
+        let focus = match first_button.cast() {
+            Some(button) if *is_own => Some(BorrowedFocus::for_control(&button)),
+            _ => None,
+        };
         || drop(focus)
     });
     use_dismissal(&question, props.is_own, props.on_answer.reform(|()| false));
     html! {
         <aside ref={question} class="question" aria-label={props.asked.clone()}>
             <p role="alert">{ &props.asked }</p>
-            <button ref={button} class="yes" onclick={props.on_answer.reform(move |_| means_first)}>{ first }</button>
+            <button ref={first_button} class="yes"
+                onclick={props.on_answer.reform(move |_| means_first)}>{ first }</button>
             <button onclick={props.on_answer.reform(move |_| means_second)}>{ second }</button>
         </aside>
     }
 }
 
+/// Calls `on_dismiss` for Escape. If the player raised the question (`is_own`), a tap beside it dismisses it too.
 #[hook]
 fn use_dismissal(question: &NodeRef, is_own: bool, on_dismiss: Callback<()>) {
     let question = question.clone();
     use_effect(move || {
         let on_tap = on_dismiss.clone();
-        let taps = question
-            .cast()
-            .filter(|_| is_own)
-            .map(|it| dismissal::on_tap_beside(it, move || on_tap.emit(())));
+        let taps = match question.cast() {
+            Some(element) if is_own => {
+                Some(dismissal::on_tap_beside(element, move || on_tap.emit(())))
+            }
+            _ => None,
+        };
         let escape = dismissal::on_escape(move || {
-            let is_meant = is_own || sheets::open_sheet().is_none();
-            if is_meant {
+            // While a sheet is open, Escape closes the sheet, and must not turn away somebody who knocks.
+            let dismisses = is_own || sheets::open_sheet().is_none();
+            if dismisses {
                 on_dismiss.emit(());
             }
-            is_meant
+            dismisses
         });
         || drop((taps, escape))
     });

@@ -83,17 +83,27 @@ impl Reception {
 
     /// Follows the session: the host holds the code, and other players look it up. Only an online game has a reception.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
-        let shown = playing.map(Playing::shown).filter(|it| it.company() == Company::Online);
-        let Some(shown) = shown else { return };
+        let Some(shown) = playing.map(Playing::shown) else { return };
+        if shown.company() != Company::Online {
+            return;
+        }
         let Some(snapshot) = shown.snapshot() else { return };
         if matches!(snapshot.connection, Connection::Ended(_)) {
-            return self.stop();
+            self.stop();
+            return;
         }
-        self.driver.take_if(|driver| driver.side().invitation() != snapshot.invitation);
+
+        // A reception serves one invitation, so it restarts when the host replaces the invitation.
+        if let Some(driver) = &self.driver
+            && driver.side().invitation() != snapshot.invitation
+        {
+            self.stop();
+        }
         let driver = self.driver.get_or_insert_with(|| {
             let member = Member::new(snapshot.invitation, identity::load_code());
             ReceptionDriver::start(member, self.on_news.clone())
         });
+
         let situation = Situation {
             host: snapshot.host,
             is_host: snapshot.is_host(),
@@ -101,29 +111,35 @@ impl Reception {
             is_in_round: Page::of(snapshot).heading_of() == Page::Playing,
         };
         let has_display = shown.view().is_some_and(|view| view.has_display);
-        self.policy = match self.chosen.unwrap_or(self.is_display || has_display) {
-            _ if snapshot.door_closed => Policy::Closed,
-            true => Policy::Open,
-            false => Policy::Ask,
+        // Unless the host has chosen otherwise, a game with a display admits everybody who has the code.
+        let is_open = self.chosen.unwrap_or(self.is_display || has_display);
+        self.policy = if snapshot.door_closed {
+            Policy::Closed
+        } else if is_open {
+            Policy::Open
+        } else {
+            Policy::Ask
         };
-        let before = driver.side().code();
+
+        let old_code = driver.side().code();
         driver.tell(|member| {
             member.follow(clock::now(), situation, random::secret);
             if let Some(keeper) = member.keeper_mut() {
                 keeper.set_policy(self.policy);
             }
         });
-        self.save_code(before);
+        self.save_code(old_code);
     }
 
     /// Handles what has happened at the reception. Returns whether the page looks different.
     fn work(&mut self) -> bool {
-        let before = (self.code(), self.knock());
+        let old_code = self.code();
+        let old_knock = self.knock();
         if let Some(driver) = &mut self.driver {
             driver.work();
         }
-        self.save_code(before.0);
-        before != (self.code(), self.knock())
+        self.save_code(old_code);
+        self.code() != old_code || self.knock() != old_knock
     }
 
     pub(super) fn code(&self) -> Option<JoinCode> {
@@ -135,24 +151,30 @@ impl Reception {
         if page.heading_of() == Page::Playing { None } else { self.knock() }
     }
 
-    /// Whether everybody who has the code is let in, and the way to change that; `None` if this page has no say in it.
+    /// Whether everybody who has the code is let in, and the callback that changes that. `None` unless this page
+    /// answers the knocks.
     pub(super) fn switch(&self) -> Option<(bool, Callback<bool>)> {
-        self.keeper().map(|_| (self.policy == Policy::Open, self.on_open.clone()))
+        let answers_knocks = self.keeper().is_some();
+        answers_knocks.then(|| (self.policy == Policy::Open, self.on_open.clone()))
     }
 
+    /// The first of the knocks that wait for the host's decision.
     fn knock(&self) -> Option<Knock> {
         let mut waiting = self.keeper()?.waiting();
         let (number, name) = waiting.next()?;
         Some(Knock { number, name: text::isolated(name), more: waiting.count() })
     }
 
+    /// The part of the reception that holds the code and answers knocks. Only the host has one.
     fn keeper(&self) -> Option<&Keeper> {
         self.driver.as_ref()?.side().keeper()
     }
 
     /// Keeps the code for a reload, if it has changed.
-    fn save_code(&self, before: Option<JoinCode>) {
-        if let Some(code) = self.code().filter(|&code| Some(code) != before) {
+    fn save_code(&self, old_code: Option<JoinCode>) {
+        if let Some(code) = self.code()
+            && Some(code) != old_code
+        {
             identity::save_code(code);
         }
     }

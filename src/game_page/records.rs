@@ -19,7 +19,7 @@ pub(super) struct Records {
 }
 
 impl Records {
-    /// Takes in a snapshot that is shown.
+    /// Adds the scores and this player's presses in a snapshot to the records.
     pub(super) fn observe(&mut self, snapshot: &Snapshot) {
         self.recording.observe(snapshot);
         self.presses.observe(snapshot);
@@ -31,13 +31,18 @@ impl Records {
         let scores = Scores::of(&me.name);
         let recent = view_model::recent_after(scores.recent(secs), balanced);
         scores.remember_recent(secs, &recent);
+
         let best_before = scores.best(secs).unwrap_or(0);
         let ghost = scores.best_round(secs).and_then(|packed| Ghost::decode(&packed).ok());
-        let best_paces = ghost.filter(|ghost| ghost.balanced() == best_before).map(|ghost| {
-            view_model::paces(&(0..).map_while(|at| ghost.press(at)).collect::<Vec<_>>(), secs)
+        // A best score may have been stored without its round. The ghost is then an older round, and is not shown.
+        let best_ghost = ghost.filter(|ghost| ghost.balanced() == best_before);
+        let best_paces = best_ghost.map(|ghost| {
+            let presses: Vec<_> = (0..).map_while(|index| ghost.press(index)).collect();
+            view_model::paces(&presses, secs)
         });
-        let paces =
-            view_model::paces(self.presses.last().map_or(&[], |round| &round.presses), secs);
+
+        let own_presses: &[_] = self.presses.last().map_or(&[], |round| &round.presses);
+        let paces = view_model::paces(own_presses, secs);
         self.progress = Progress { score: balanced, best_before, recent, paces, best_paces };
     }
 
@@ -55,7 +60,8 @@ impl Records {
     pub(super) fn record(&mut self, score: Option<Score>, me: &Profile) {
         let scores = Scores::of(&me.name);
         self.best = score.and_then(|Score { secs, balanced }| scores.record(secs, balanced));
-        if let (Some(best), Some(round)) = (self.best, self.presses.last())
+        if let Some(best) = self.best
+            && let Some(round) = self.presses.last()
             && round.balanced == best.balanced
             && let Some(packed) = challenge::packed(round, me)
         {

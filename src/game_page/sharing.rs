@@ -52,6 +52,7 @@ pub(super) fn game_link(invitation: invitation::Invitation, origin: Option<&str>
     link_to(address::link_to(invitation, origin))
 }
 
+/// A link without callbacks for copying and sharing, which [`use_sharing`] adds.
 fn link_to(url: String) -> SharedLink {
     let local = Reach::of(&url) == Reach::Computer;
     SharedLink { url, local, on_copy: Callback::noop(), on_share: None }
@@ -63,17 +64,22 @@ fn link_to(url: String) -> SharedLink {
 fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
     let words = use_words();
     let last_copy = use_state(|| None::<(String, Copied)>);
-    let notice =
-        last_copy.as_ref().filter(|(url, _)| *url == link.url).map(|(_, copied)| match copied {
+    let notice = match &*last_copy {
+        Some((url, copied)) if *url == link.url => Some(match copied {
             Copied::Yes => words.link_copied(),
             Copied::OnlySelected => words.selected(),
-        });
+        }),
+        // Nothing was copied, or the link has been replaced since.
+        _ => None,
+    };
+
     let url = link.url.clone();
     let on_copy = Callback::from(move |_| {
         let last_copy = last_copy.clone();
         let url = url.clone();
         clipboard::copy_field(field, move |copied| last_copy.set(Some((url, copied))));
     });
+
     let url = link.url.clone();
     let on_share = share_sheet::is_available()
         .then(|| Callback::from(move |text: String| share_sheet::open(words.title(), &text, &url)));

@@ -41,6 +41,7 @@ impl Component for StatisticsPanel {
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link().clone();
+        // Take the first measurement at once.
         link.send_message(());
         let _interval = Interval::new(INTERVAL_MS, move || link.send_message(()));
         Self { last: None, text: AttrValue::default(), _interval }
@@ -49,11 +50,14 @@ impl Component for StatisticsPanel {
     fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
         let words = ctx.props().language.words();
         let StatisticsProps { snapshot, meter, .. } = ctx.props();
-        let now = meter.as_ref().and_then(|meter| meter.emit(()));
-        let (Some(snapshot), Some(now)) = (snapshot, now) else { return false };
-        self.text =
-            text::statistics(words, self.last.as_ref().unwrap_or(&now), &now, snapshot).into();
-        self.last = Some(now);
+        let Some(meter) = meter else { return false };
+        let Some(current) = meter.emit(()) else { return false };
+        let Some(snapshot) = snapshot else { return false };
+
+        // Rates come from the difference of two measurements. The first one is compared with itself.
+        let previous = self.last.as_ref().unwrap_or(&current);
+        self.text = text::statistics(words, previous, &current, snapshot).into();
+        self.last = Some(current);
         true
     }
 

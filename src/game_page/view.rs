@@ -1,4 +1,4 @@
-//! Chooses the page of a game or a practice, and what lies above it.
+//! Chooses the page of a game or a practice, and its overlays.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use super::display::Unattended;
 use super::entry::{self, State};
 use super::failed::Failed;
 use super::playing::Playing;
-use super::reception::{self, Knock};
+use super::reception;
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
@@ -21,8 +21,8 @@ use crate::components::{
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::storage::scores::Scores;
 use crate::storage::{person, preferences};
-use crate::text::{self, Failure, Remedy};
-use crate::view_model::{self, Company, GameView, Page, Recording};
+use crate::text::{self, Failure, Remedy, Words};
+use crate::view_model::{self, Company, GameView, Page, Recording, Shown};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
@@ -34,15 +34,7 @@ impl GamePage {
         let props = ctx.props();
         let snapshot = self.entry.snapshot();
         let is_offline = !self.window_state.is_online && props.game.is_some();
-        let presses_are_lost =
-            self.window_state.lacks_focus && snapshot.is_some_and(|it| view_model::is_running(it));
-        let code = self.reception.code();
-        let reception = self.reception.switch();
-        let caveats = self.entry.playing().and_then(|it| text::caveats(words, it.shown().view()?));
-        let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());
-        let early_end = ended_by.zip(snapshot).map(|(host, it)| text::ended_by(words, it, host));
-        let notice = self.notices.latest_toast();
-        let room = Rc::new(Room { code, reception, notice, caveats, early_end, presses_are_lost });
+        let room = Rc::new(self.room(words));
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -63,7 +55,7 @@ impl GamePage {
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
-                            meter={self.entry.playing().map(|it| it.driver().meter())}
+                            meter={self.entry.playing().map(|playing| playing.driver().meter())}
                             on_notice={ctx.link().callback(|text| Msg::Notices(notices::Msg::Toast(text)))}
                             on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
                     }
@@ -75,9 +67,29 @@ impl GamePage {
         }
     }
 
-    /// A practice in place of the lobby. Whoever knocks or joins is announced above it.
+    /// The context from which components read what the snapshot does not hold.
+    fn room(&self, words: &Words) -> Room {
+        let snapshot = self.entry.snapshot();
+        let shown = self.entry.playing().map(Playing::shown);
+        let is_round_running = snapshot.is_some_and(|snapshot| view_model::is_running(snapshot));
+        let early_end = match (snapshot, shown.and_then(Shown::ended_by)) {
+            (Some(snapshot), Some(host)) => Some(text::ended_by(words, snapshot, host)),
+            _ => None,
+        };
+        Room {
+            code: self.reception.code(),
+            reception: self.reception.switch(),
+            notice: self.notices.latest_toast(),
+            caveats: shown.and_then(Shown::view).and_then(|view| text::caveats(words, view)),
+            early_end,
+            presses_are_lost: self.window_state.lacks_focus && is_round_running,
+        }
+    }
+
+    /// A practice in place of the lobby, as a nested `GamePage`. Whoever knocks or joins is announced above it.
     fn practice_meanwhile(&self, ctx: &Context<Self>) -> Html {
-        let has_guest = self.entry.snapshot().is_some_and(|it| it.start != StartGate::Alone);
+        let has_guest =
+            self.entry.snapshot().is_some_and(|snapshot| snapshot.start != StartGate::Alone);
         let props = GamePageProps {
             game: None,
             lobby: Some(if has_guest {
@@ -92,26 +104,34 @@ impl GamePage {
         html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.notices.view_toasts() }</> }
     }
 
-    /// The question whether the player means a control, or else whether somebody who knocks is let in.
+    /// The question that overlays the page, if any. Confirming a control takes priority over admitting a newcomer.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
         let words = ctx.props().language.words();
         let link = ctx.link();
-        if let Some(control) = self.confirmation.as_ref()?.unconfirmed() {
+        let Some(confirmation) = &self.confirmation else {
+            // This is a display, at which nobody could answer.
+            return None;
+        };
+        if let Some(control) = confirmation.unconfirmed() {
             let on_answer = link.callback(Msg::Confirm);
             return Some(question::confirm(words, self.entry.snapshot()?, control, &on_answer));
         }
-        let knock @ Knock { number, .. } = self.reception.question(self.entry.page())?;
+
+        let knock = self.reception.question(self.entry.page())?;
+        let number = knock.number;
         let answer = move |admits| Msg::Reception(reception::Msg::Answer { number, admits });
         Some(question::admit(words, &knock, &link.callback(answer)))
     }
 
+    /// The menu: the preferences, and the controls of the online game or the exits of a practice or a duel.
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let props = ctx.props();
         let page = self.entry.page().heading_of();
-        // A round has no time to search the storage whenever the page is drawn.
+        // Searching the storage at every render would be too slow during a round.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let wants_sounds = preferences::wants_sounds();
+        // `sounds` is the state of the sound switch, or `None` to omit that switch.
         let preferences = |sounds: Option<bool>| {
             html! {
                 <Preferences {sounds} extra_keys={preferences::wants_extra_keys()}
@@ -119,6 +139,7 @@ impl GamePage {
                     scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
             }
         };
+
         let entries = match self.entry.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => {
                 preferences(Some(wants_sounds))
@@ -127,7 +148,7 @@ impl GamePage {
                 let on_control = ctx.link().callback(Msg::Control);
                 let invitation = self.invite(snapshot);
                 let reaction_switch = reactions(ctx);
-                // This menu is long, and whoever must mute a phone has no time to scroll.
+                // This menu is long, so the sound switch comes first: a phone can be muted without scrolling.
                 html! {
                     <>
                         { sound_switch(words, wants_sounds, &props.on_preference) }
@@ -145,29 +166,35 @@ impl GamePage {
     /// The ways out of a practice or a duel. During a duel's match, the only way out is the one that asks first.
     fn exits_on_this_device(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let words = ctx.props().language.words();
+        let words = props.language.words();
         let shown = self.entry.playing().map(Playing::shown);
-        let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
-        let is_needed = shown.is_some_and(view_model::is_needed_by_others);
-        // A browser warns if a button submits a form that the same click has removed.
-        let (on_leave, kind) = match is_needed {
-            true => (ctx.link().callback(|_| Msg::Control(Control::Leave)), "submit"),
-            false => (props.on_leave.reform(|_| ()), "button"),
+        let is_duel = shown.is_some_and(|shown| shown.company() == Company::Partner);
+        let must_confirm = shown.is_some_and(view_model::is_needed_by_others);
+        let on_leave = if must_confirm {
+            ctx.link().callback(|_| Msg::Control(Control::Leave))
+        } else {
+            props.on_leave.reform(|_| ())
         };
+        // Submitting the form closes the menu. Leaving without a question removes the form instead, and a browser warns
+        // if a button submits a form that the same click has removed.
+        let leave_type = if must_confirm { "submit" } else { "button" };
+        // Without a server, playing with friends means a duel, which a duel need not offer.
+        let offers_friends = !must_confirm && (browser::has_signalling() || !is_duel);
         html! {
             <form class="exits" method="dialog">
-                if !is_needed && (browser::has_signalling() || !is_duel) {
+                if offers_friends {
                     <button type="button" onclick={props.on_start.reform(|_| person::suggestion())}>
                         { friends_label(words, props) }
                     </button>
                 }
                 if props.lobby.is_none() {
-                    <button type={kind} class="alarm" onclick={on_leave}>{ words.leave() }</button>
+                    <button type={leave_type} class="alarm" onclick={on_leave}>{ words.leave() }</button>
                 }
             </form>
         }
     }
 
+    /// The page beneath the overlays, which depends on how far the player has come into the game.
     fn content(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let failure = match self.entry.state() {
@@ -177,11 +204,12 @@ impl GamePage {
             State::OpeningKey => return connecting(words.reaching_server()),
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
+                let accept = |profile| Msg::Entry(entry::Msg::ChallengeAccepted(profile));
                 return html! {
                     <Join title={text::fill(words.challenges_you(), &[&name])} colour={ghost.profile().colour}
                         dare={text::challenged(words, &name, ghost.balanced())}>
                         <NameForm suggestion={person::suggestion()} label={words.start_challenge()}
-                            on_submit={ctx.link().callback(|it| Msg::Entry(entry::Msg::ChallengeAccepted(it)))} />
+                            on_submit={ctx.link().callback(accept)} />
                     </Join>
                 };
             }
@@ -194,6 +222,7 @@ impl GamePage {
             State::Finished(round) => {
                 return match_pages::solo_result(self, ctx, round, Recording::default());
             }
+            // The key script comes from the server, so a failure to load it is reported as an unreachable server.
             State::Keyless => {
                 text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
             }
@@ -207,9 +236,10 @@ impl GamePage {
     fn page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
         let words = ctx.props().language.words();
         let snapshot = &view.snapshot;
-        let is_shared = ctx.props().is_display || playing.shown().company() == Company::Partner;
+        let is_shared_screen =
+            ctx.props().is_display || playing.shown().company() == Company::Partner;
         match playing.shown().page() {
-            Page::Lobby if !is_shared => html! {
+            Page::Lobby if !is_shared_screen => html! {
                 <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
                     reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
                     on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
@@ -221,15 +251,12 @@ impl GamePage {
             }
             Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
             Page::Failure if view.lacks_web_rtc() => page_of_failure(ctx, text::no_web_rtc(words)),
-            Page::Failure => page_of_failure(
-                ctx,
-                text::failure_of(
-                    words,
-                    snapshot.connection,
-                    self.window_state.is_online,
-                    view.obstacle,
-                ),
-            ),
+            Page::Failure => {
+                let is_online = self.window_state.is_online;
+                let failure =
+                    text::failure_of(words, snapshot.connection, is_online, view.obstacle);
+                page_of_failure(ctx, failure)
+            }
             // The player has left, and the landing page follows.
             Page::Landing => Html::default(),
             _ => match_pages::draw(self, ctx, view, playing),

@@ -16,8 +16,9 @@ pub(crate) struct WayBackProps {
     pub(crate) on_resume: Callback<Invitation>,
 }
 
-/// A button that appears once a host has proved that the game goes on. A host gets it at once: friends who have only
-/// opened its link are waiting for it, and can prove nothing.
+/// A button that leads back into the last game. It appears once that game's host has proved that the game still runs.
+/// If this browser was the host, it appears at once: friends who have only opened the invitation may be waiting, and
+/// they can't give that proof.
 pub(crate) struct WayBack {
     /// The game that this browser has played in last, and the search for its host.
     game: Option<(Invitation, ReceptionDriver<Finder>)>,
@@ -47,8 +48,9 @@ impl Component for WayBack {
         let words = ctx.props().language.words();
         let Some((invitation, ref finder)) = self.game else { return Html::default() };
         let onclick = ctx.props().on_resume.reform(move |_| invitation);
+        let has_found_host = finder.side().code().is_some();
         html! {
-            if finder.side().code().is_some() || last_game::was_hosted_here(invitation.game) {
+            if has_found_host || last_game::was_hosted_here(invitation.game) {
                 <button class="yes" {onclick}>{ words.back_to_game() }</button>
             }
         }

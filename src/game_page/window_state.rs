@@ -35,8 +35,8 @@ impl WindowState {
             on_origin: send.reform(Msg::Origin),
             has_lost_server: false,
             _listeners: (
-                focus::listen(move |it| on_focus.emit(it)),
-                online::listen(move |it| on_online.emit(it)),
+                focus::listen(move |lacks_focus| on_focus.emit(lacks_focus)),
+                online::listen(move |is_online| on_online.emit(is_online)),
             ),
         };
         state.ask_for_origin();
@@ -52,6 +52,7 @@ impl WindowState {
         self.has_lost_server = !has_server;
     }
 
+    /// Asks at which origin other machines reach the page. The result arrives as [`Msg::Origin`].
     fn ask_for_origin(&self) {
         let on_origin = self.on_origin.clone();
         reachable_origin::ask(move |origin| on_origin.emit(origin));

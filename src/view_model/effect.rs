@@ -80,7 +80,7 @@ pub(crate) struct Shown {
     /// The last round whose result was shown.
     scored: Option<RoundId>,
     /// Whether the page has waited so long that an absent host is a failure.
-    is_out_of_patience: bool,
+    has_host_timed_out: bool,
     /// Whether this player has been shown as the host of a new game, or beside another player.
     has_begun: bool,
     /// The host who has ended the last match early, until the next match begins.
@@ -112,7 +112,7 @@ impl Shown {
             None => Page::Connecting,
             Some(_) if self.view().is_some_and(GameView::lacks_web_rtc) => Page::Failure,
             Some(snapshot)
-                if self.is_out_of_patience && snapshot.connection == Connection::HostAbsent =>
+                if self.has_host_timed_out && snapshot.connection == Connection::HostAbsent =>
             {
                 Page::Failure
             }
@@ -131,8 +131,8 @@ impl Shown {
     }
 
     /// From now on an absent host is a failure. The page still joins if the host comes.
-    pub(crate) const fn end_patience(&mut self) {
-        self.is_out_of_patience = true;
+    pub(crate) const fn expire_host_timeout(&mut self) {
+        self.has_host_timed_out = true;
     }
 
     /// The view that is shown; `None` before the first.
@@ -143,7 +143,10 @@ impl Shown {
 
     /// The announcement of the winners, if the result of a new view has just become final, or was corrected.
     fn new_verdict(&self, new: &GameView) -> Option<Effect<'static>> {
-        let old = self.view().filter(|_| !new.is_undecided)?;
+        if new.is_undecided {
+            return None;
+        }
+        let old = self.view()?;
         let is_corrected = old.snapshot.outcomes != new.snapshot.outcomes
             || new.corrected.iter().any(|it| !old.corrected.contains(it));
         if old.is_undecided || is_corrected { announce_winners(&new.snapshot) } else { None }
@@ -279,7 +282,7 @@ mod tests {
             Snapshot { connection: Connection::HostAbsent, ..guest(Phase::Unknown) }.into(),
         ));
         assert_eq!(shown.page(), Page::Connecting);
-        shown.end_patience();
+        shown.expire_host_timeout();
         assert_eq!(shown.page(), Page::Failure);
         shown.show(Rc::new(guest(Phase::Lobby).into()));
         assert_eq!(shown.page(), Page::Lobby);
