@@ -70,7 +70,7 @@ enum Msg {
     PreferenceChosen(Preference),
     /// The person wants the scores of the present name to be forgotten.
     ForgetScores,
-    /// The texts of the chosen language are loaded.
+    /// The strings of the chosen language are loaded.
     LanguageSet,
     Shortcut(Shortcut),
 }

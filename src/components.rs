@@ -1,7 +1,7 @@
 //! The Yew components that pages are made of. They show the view model in the reader's language, and use no network,
 //! storage or clock.
 //!
-//! A component gets its texts from [`use_words`]. A small fragment without state, such as an icon, is a function.
+//! A component gets its strings from [`use_words`]. A small fragment without state, such as an icon, is a function.
 
 mod lobby;
 mod results;
@@ -68,7 +68,7 @@ pub(crate) struct ControlProps {
     pub(crate) on_control: Callback<Control>,
 }
 
-/// Returns the texts in the reader's language, and renders the calling component again when that changes.
+/// Returns the strings in the reader's language, and renders the calling component again when that changes.
 #[hook]
 pub(crate) fn use_words() -> &'static Words {
     // A program that draws single pages provides no language.

@@ -12,7 +12,7 @@
 //! | `storage` | stores the player's identity and preferences in the browser |
 //! | `game_page` | passes the driver's views to the view model, and carries out the effects that it returns |
 //! | `view_model` | computes in plain Rust what to show of a [`game::Snapshot`] |
-//! | `text` | supplies every text in the reader's language |
+//! | `text` | supplies every string in the reader's language |
 //! | [`pages`], `components` | render the result as Yew components |
 //!
 //! In a [`practice`], bots in the same tab take the place of the network.

@@ -1,14 +1,14 @@
-//! Every text that a player reads, except those that `index.html` shows before the app is loaded.
+//! Every string that a player reads, except those that `index.html` shows before the app is loaded.
 //!
-//! `words` declares the English texts with the crate [`catalogue`], and each other language is a file in `static/`. The
-//! functions here choose the text for a situation and fill values into it, as in "Ana wins round 2".
+//! `words` declares the English strings with the crate [`catalogue`], and each other language is a file in `static/`.
+//! The functions here choose the string for a situation and fill values into it, as in "Ana wins round 2".
 
-// To add a text:
+// To add a string:
 //
-// 1. Add `name: "English text",` to `text/words.rs`. In the text, `{0}` and `{1}` are placeholders for values.
+// 1. Add `name: "English string",` to `text/words.rs`. In the string, `{0}` and `{1}` are placeholders for values.
 // 2. Add `name=translation` at the same position in each language's file, such as `static/es.txt`.
-// 3. Get the text with `words.name()`, and fill its placeholders with `text::fill`.
-// 4. `words.rs` has two sections, `before_a_game` and `in_a_game`. If your text is shown before a game starts, put it
+// 3. Get the string with `words.name()`, and fill its placeholders with `text::fill`.
+// 4. `words.rs` has two sections, `before_a_game` and `in_a_game`. If your string is shown before a game starts, put it
 //    in `before_a_game`. Otherwise all of `in_a_game` would become part of the first download.
 // 5. Run `cargo test --package seesaw text`.
 //
@@ -16,8 +16,8 @@
 //
 // 1. Copy `static/es.txt` to `static/<code>.txt`, where `<code>` is the language's BCP 47 tag, and translate the copy.
 // 2. In `index.html`, copy another language's `<script type="text/plain">`, and change its `lang`, `title` and `src`.
-// 3. Add translations of the three texts in `static/404.html`.
-// 4. The page "How it works" has its own texts. Translate a copy of `crates/lab/src/text/es.txt`, and add the copy to
+// 3. Add translations of the three strings in `static/404.html`.
+// 4. The page "How it works" has its own strings. Translate a copy of `crates/lab/src/text/es.txt`, and add the copy to
 //    `TRANSLATIONS` in `crates/lab/src/text.rs`.
 // 5. Run `cargo test --package seesaw text`, and check with `cargo xtask screenshots` that the words fit on a phone.
 
@@ -58,8 +58,8 @@ pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
 pub(crate) use result::{
-    against_best, award, best_before, caveats, challenged, ended_by, in_words, left_out, new_best,
-    pot_from_sums, why, won_alone,
+    against_best, award, best_before, caveats, challenged, ended_by, excluded_presses, in_words,
+    new_best, pot_from_sums, why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_note};
@@ -215,15 +215,15 @@ fn outcome(words: &Words, snapshot: &Snapshot) -> String {
     format!("{}. {}{}", who_won(words, snapshot), own.unwrap_or_default(), next.unwrap_or_default())
 }
 
-/// The most names in a list. A longer list names three and counts the rest, so that a heading stays short.
-const MOST_LISTED: usize = 4;
+/// The maximum number of names in a list. A longer list names three and counts the rest, so that a heading stays short.
+const MAX_LISTED: usize = 4;
 
 /// Names as a list in a sentence. A long list ends with the number of the others.
 fn listing(words: &Words, names: &[impl AsRef<str>]) -> String {
-    if names.len() <= MOST_LISTED {
+    if names.len() <= MAX_LISTED {
         return joined(names, words.and());
     }
-    let (told, others) = names.split_at(MOST_LISTED - 1);
+    let (told, others) = names.split_at(MAX_LISTED - 1);
     joined(told, ", ") + &fill_in(words.and_others(), &[], &[others.len() as u64])
 }
 

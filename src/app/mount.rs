@@ -10,8 +10,8 @@ use crate::browser::{self, address, crash};
 use crate::storage::{preferences, solo_result};
 use crate::text;
 
-/// How long the first page waits for the texts of its language, in milliseconds.
-const TEXTS_TIMEOUT_MS: u32 = 2_000;
+/// How long the first page waits for the strings of its language, in milliseconds.
+const STRINGS_TIMEOUT_MS: u32 = 2_000;
 
 /// Renders the app in place of the static shell. If the translations take too long to load, renders in English first
 /// and again when they arrive.
@@ -20,7 +20,7 @@ const TEXTS_TIMEOUT_MS: u32 = 2_000;
 ///
 /// If the page has no element with the id `app`.
 pub fn mount() {
-    address::mend();
+    address::repair();
     if !address::is_reloaded() {
         address::skip_played_practice();
         solo_result::forget();
@@ -41,7 +41,7 @@ pub fn mount() {
         }
     });
     let draw_late = Rc::clone(&draw);
-    let timeout = Timeout::new(TEXTS_TIMEOUT_MS, move || draw_late());
+    let timeout = Timeout::new(STRINGS_TIMEOUT_MS, move || draw_late());
     preferences::apply_language(move || {
         drop(timeout);
         draw();

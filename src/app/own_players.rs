@@ -90,7 +90,9 @@ impl OwnPlayers {
     fn ask(&self, name: &str) -> Probe {
         let on_answer = self.on_answer.clone();
         Probe::ask(name, LATE_ANSWER_MS, move |token| {
-            token.into_iter().for_each(|it| on_answer.emit(it));
+            if let Some(token) = token {
+                on_answer.emit(token);
+            }
         })
     }
 }

@@ -197,7 +197,10 @@ impl App {
         let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
         let returning =
             self.newcomer.as_ref().and_then(|it| it.players().likeliest()?.profile.as_ref());
-        let colour = returning.filter(|_| continues_by_default).unwrap_or(profile).colour;
+        let colour = match returning {
+            Some(returning) if continues_by_default => returning.colour,
+            _ => profile.colour,
+        };
         html! {
             <Join title={words.join_the_game()} {colour} {hint} {offers} {continues_by_default}>
                 <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}

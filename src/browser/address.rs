@@ -33,7 +33,7 @@ pub(crate) fn bots() -> u8 {
     view_model::bots(&browser::window().location().search().unwrap_or_default())
 }
 
-/// The shareable link to a game, at `origin` or else at the page's own origin. The query is left out, because sites
+/// The shareable link to a game, at `origin` or else at the page's own origin. The query is omitted, because sites
 /// that link to a game append tracking parameters.
 #[must_use]
 pub(crate) fn link_to(invitation: Invitation, origin: Option<&str>) -> String {
@@ -96,7 +96,10 @@ fn push(route: &Route, wants_relay: bool) {
 /// Call this on arrival at an address. A practice begins at once, so if Back or Forward has led to one, this goes on to
 /// the landing page.
 pub(crate) fn skip_played_practice() {
-    let (Route::Practice, Ok(history)) = (route(), browser::window().history()) else { return };
+    if !matches!(route(), Route::Practice) {
+        return;
+    }
+    let Ok(history) = browser::window().history() else { return };
     if is_played() {
         go(&Route::Landing);
     } else {
@@ -131,10 +134,13 @@ pub(crate) fn follow(pasted: &Pasted) -> bool {
 }
 
 /// Repairs a link whose `#` a messenger has percent-encoded, by moving the route from the query back to the fragment.
-pub(crate) fn mend() {
+pub(crate) fn repair() {
     let window = browser::window();
     let encoded = Route::in_query(&window.location().search().unwrap_or_default());
-    if let (Some(encoded), Route::Landing, Ok(history)) = (encoded, route(), window.history()) {
+    if let Some(encoded) = encoded
+        && matches!(route(), Route::Landing)
+        && let Ok(history) = window.history()
+    {
         let address = link(None, &(keeping_relay("", false) + &encoded.to_fragment()));
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
     }

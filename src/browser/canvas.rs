@@ -114,7 +114,10 @@ impl Canvas {
         };
         let scene =
             show.scene(&surface.layout.slots, surface.caption, *now_ms, motion::is_reduced());
-        let Some(snapshot) = show.snapshot().filter(|_| scene != surface.painted) else { return };
+        let Some(snapshot) = show.snapshot() else { return };
+        if scene == surface.painted {
+            return;
+        }
         if surface.paint(&scene).is_some() {
             report(&scene, snapshot);
             surface.painted = scene;
@@ -192,7 +195,7 @@ fn report(scene: &Scene, snapshot: &Snapshot) {
     };
     for player in scene.counted.iter().filter_map(|&id| snapshot.player(id)) {
         let [left, right] = [player.negative, player.positive].map(|it| JsValue::from(it as f64));
-        // A fault of the script must not stop the game.
+        // A bug in the script must not stop the game.
         let _ = drawn.call3(&JsValue::UNDEFINED, &player.name.as_str().into(), &left, &right);
     }
 }

@@ -48,8 +48,8 @@ impl PageFocus {
         let before = self.page.replace(page);
         if before == Some(page) {
             let is_removed = |element: &Element| !element.is_connected();
-            if focused().is_none() && self.focused.take_if(|element| is_removed(element)).is_some()
-            {
+            if focused().is_none() && self.focused.as_ref().is_some_and(is_removed) {
+                self.focused = None;
                 // Don't scroll, so that the reader keeps their place.
                 focus_heading(false);
             }

@@ -12,7 +12,7 @@ pub(crate) struct OfferedLanguage {
     pub(crate) code: &'static str,
     /// The language's own name, from the attribute `title`.
     pub(crate) name: &'static str,
-    /// The file with its texts, from the attribute `src`.
+    /// The file with its strings, from the attribute `src`.
     pub(crate) file: &'static str,
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn offered() -> Vec<OfferedLanguage> {
     offered
 }
 
-/// Fetches the file with the texts of a language; `None` if it can't be fetched.
-pub(crate) async fn texts(file: &str) -> Option<String> {
+/// Fetches the file with the strings of a language; `None` if it can't be fetched.
+pub(crate) async fn fetch_strings(file: &str) -> Option<String> {
     browser::fetch(file, "text").await.ok()?.as_string()
 }

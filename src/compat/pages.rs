@@ -75,7 +75,10 @@ pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Con
     let shown = Rc::clone(&snapshot);
     let on_control = move |control| {
         let follow_up = view_model::follow_up(&control, &shown);
-        [control].into_iter().chain(follow_up).for_each(|it| on_control.emit(it));
+        on_control.emit(control);
+        if let Some(follow_up) = follow_up {
+            on_control.emit(follow_up);
+        }
     };
     html! { <GameMenu {snapshot} reaction_switch={reactions} {on_control} /> }
 }

@@ -39,11 +39,13 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
         && (page == Page::Playing || matches!(snapshot.phase, Phase::Result { last: false, .. }))
         && view_model::lack(snapshot).is_none();
     let others = snapshot.players.iter().filter(|it| it.id != snapshot.me);
-    let managed = (is_host && page != Page::Playing && snapshot.players.len() > 1).then(|| {
+    let can_manage = is_host && page != Page::Playing && snapshot.players.len() > 1;
+    let managed = can_manage.then(|| {
         let sheets = others.map(|player| manage(words, snapshot, player, on_control));
         group(words.players(), html! { <div class="managed">{ for sheets }</div> })
     });
-    let own = profile(snapshot).filter(|_| page != Page::Playing).map(|profile| {
+    let editable_profile = if page == Page::Playing { None } else { profile(snapshot) };
+    let own = editable_profile.map(|profile| {
         let entries = html! {
             <div class="preferences">
                 if page == Page::Lobby {

@@ -13,7 +13,7 @@ use crate::components::{
 use crate::text::{self, Words};
 use crate::view_model::{Page, Scorecard};
 
-/// The awards that the page has room for. The sheet of the scores has all.
+/// The awards that the page has space for. The sheet of the scores has all.
 const AWARDS: usize = 3;
 
 #[derive(PartialEq, Properties)]
@@ -48,7 +48,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 <Caveats />
                 <p class="outlook">{ place }</p>
                 <p class="note">{ note }</p>
-                <p class="hint">{ text::left_out(words, snapshot) }</p>
+                <p class="hint">{ text::excluded_presses(words, snapshot) }</p>
             </div>
             { scorecard(words, snapshot, card) }
             <div class="actions">
@@ -102,9 +102,12 @@ fn numbers(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
 /// After a one-sided classic match, offers the host a rematch with Party rules, which make it closer.
 fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let is_due = snapshot.is_host() && !snapshot.settings.party() && snapshot.was_one_sided();
+    if !is_due {
+        return None;
+    }
     let party = snapshot.settings.with_party(true);
     let onclick = on_control.reform(move |_| Control::Rematch(party));
-    is_due.then(|| html! { <button class="party" {onclick}>{ words.try_party() }</button> })
+    Some(html! { <button class="party" {onclick}>{ words.try_party() }</button> })
 }
 
 /// An invisible element by which `static/counter.js` adds this player's presses to the world counter, once a match.

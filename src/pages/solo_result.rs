@@ -34,10 +34,8 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
     let words = use_words();
     let keys = use_keys();
     let SoloResultProps { snapshot, recording, progress, .. } = props;
-    let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
-    else {
-        return Html::default();
-    };
+    let Phase::Result { winners, .. } = &snapshot.phase else { return Html::default() };
+    let Some(me) = snapshot.player(snapshot.me) else { return Html::default() };
     let achievement = progress.achievement();
     let has_won = winners.contains(&me.id);
     let celebrates = has_won || matches!(achievement, Achievement::NewBest(_));
@@ -50,7 +48,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
         true => text::won_alone(words, snapshot, winners),
         false => text::against_best(words, progress),
     };
-    let place = text::place_in_a_line(words, snapshot).filter(|_| me.balanced > 0);
+    let place = if me.balanced > 0 { text::place_in_a_line(words, snapshot) } else { None };
     html! {
         <Frame page={Page::Result}>
             <div class="solo" data-colour={u8::from(me.colour).to_string()}>

@@ -17,7 +17,7 @@ use crate::view_model::{self, Page, Scorecard};
 /// The awards beside the podium.
 const AWARDS: usize = 4;
 
-/// The room beside the podium, in rows of the list of players. An award takes two, and the players come first.
+/// The space beside the podium, in rows of the list of players. An award takes two, and the players come first.
 const LIST_ROWS: usize = 10;
 
 #[derive(PartialEq, Properties)]

@@ -139,11 +139,11 @@ fn set_language(language: &'static Language, done: impl FnOnce() + 'static) {
     spawn(async move {
         if !language.is_loaded()
             && let Some(file) = language.catalogue
-            && let Some(texts) = language::texts(file).await
+            && let Some(strings) = language::fetch_strings(file).await
         {
-            language.load(texts);
+            language.load(strings);
         }
-        // The person may have chosen another language while the texts were loading.
+        // The person may have chosen another language while the strings were loading.
         if chosen_language().is_none_or(|chosen| chosen == language) {
             text::set_language(language);
             language::mark_page(text::current_language().code);

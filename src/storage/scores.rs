@@ -157,8 +157,11 @@ impl Scores {
     }
 
     fn load(&self, kind: &str, secs: u64) -> Option<String> {
-        let old = || Memory::Person.load(&format!("{kind}.{secs}")).filter(|_| self.is_heir());
-        Memory::Person.load(&self.key(kind, secs)).or_else(old)
+        if let Some(value) = Memory::Person.load(&self.key(kind, secs)) {
+            return Some(value);
+        }
+        let unowned = Memory::Person.load(&format!("{kind}.{secs}"))?;
+        if self.is_heir() { Some(unowned) } else { None }
     }
 
     fn save(&self, kind: &str, secs: u64, value: &str) {

@@ -2,8 +2,9 @@
 
 use crate::browser::storage::Memory;
 
-/// The most notes of one kind. A tab that is killed leaves its note behind, so a new note replaces the oldest.
-const MOST: usize = 16;
+/// The maximum number of notes of one kind. A tab that is killed leaves its note behind, so a new note replaces the
+/// oldest.
+const MAX_NOTES: usize = 16;
 
 /// One kind of note, with its key in the storage. The stored value has a line `SUBJECT TEXT` for each note.
 #[derive(Clone, Copy)]
@@ -29,7 +30,8 @@ impl SharedNotes {
     pub(crate) fn set(self, subject: &str, text: Option<&str>) {
         let old = Memory::Person.load(self.0).unwrap_or_default();
         let mut new = text.map(|text| format!("{subject} {text}\n")).unwrap_or_default();
-        for line in old.lines().filter(|line| text_of(line, subject).is_none()).take(MOST - 1) {
+        for line in old.lines().filter(|line| text_of(line, subject).is_none()).take(MAX_NOTES - 1)
+        {
             new.extend([line, "\n"]);
         }
         Memory::Person.save(self.0, &new);
@@ -62,7 +64,7 @@ mod tests {
     #[wasm_bindgen_test]
     fn each_subject_has_its_own_note_and_the_oldest_gives_way() {
         let notes = SharedNotes("seesaw.test-notes");
-        (0..=MOST).for_each(|subject| notes.set(&subject.to_string(), Some("Ana B")));
+        (0..=MAX_NOTES).for_each(|subject| notes.set(&subject.to_string(), Some("Ana B")));
         notes.set("1", None);
         notes.set("2", Some(""));
         let expected = [None, None, Some(String::new()), Some("Ana B".into())];

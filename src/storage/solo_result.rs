@@ -19,7 +19,10 @@ pub(crate) fn keep(round: &FinishedRound) {
 pub(crate) fn kept() -> Option<FinishedRound> {
     let text = Memory::Tab.load(KEY)?;
     let (fragment, round) = text.split_once('\n')?;
-    FinishedRound::decode(round).filter(|_| fragment == address::route().to_fragment())
+    if fragment != address::route().to_fragment() {
+        return None;
+    }
+    FinishedRound::decode(round)
 }
 
 pub(crate) fn forget() {

@@ -1,4 +1,4 @@
-//! Texts about failures, each with the ways out that the page offers.
+//! Strings about failures, each with the ways out that the page offers.
 
 use game::{Connection, Ending};
 use transport::reception::Answer;

@@ -38,13 +38,13 @@ impl Language {
         Box::leak(Box::new(Self { code, name, catalogue, words: OnceCell::new() }))
     }
 
-    /// Whether the texts are loaded.
+    /// Whether the strings are loaded.
     #[must_use]
     pub(crate) fn is_loaded(&self) -> bool {
         self.words.get().is_some()
     }
 
-    /// The texts.
+    /// The strings.
     ///
     /// # Panics
     ///
@@ -54,10 +54,10 @@ impl Language {
         self.words.get().expect("a language in use is loaded")
     }
 
-    /// Loads the texts from the language's catalogue. A file that is no catalogue changes nothing.
+    /// Loads the strings from the language's catalogue. A file that is no catalogue changes nothing.
     pub(crate) fn load(&self, catalogue: String) {
         if let Some(words) = Words::translated(catalogue.leak()) {
-            // The texts that were loaded first stay.
+            // The strings that were loaded first stay.
             let _ = self.words.set(words);
         }
     }
@@ -65,7 +65,7 @@ impl Language {
 
 /// The languages of the page.
 struct Languages {
-    /// The language in use. Its texts are loaded.
+    /// The language in use. Its strings are loaded.
     current: Cell<&'static Language>,
     /// Every language in the order in which it is offered. English is the first.
     offered: RefCell<Vec<&'static Language>>,
@@ -148,7 +148,7 @@ pub(crate) mod tests {
             .collect()
     }
 
-    /// Offers every language of the page, and loads its texts.
+    /// Offers every language of the page, and loads its strings.
     pub(crate) fn load_all() {
         for Translation { code, name, file, catalogue } in translations() {
             offer(code, name, file);
@@ -156,7 +156,7 @@ pub(crate) mod tests {
         }
     }
 
-    /// The texts of a language that the page offers.
+    /// The strings of a language that the page offers.
     pub(crate) fn words_of(code: &str) -> &'static Words {
         load_all();
         language_of_tag(code).expect(code).words()
@@ -169,7 +169,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn every_catalogue_has_the_names_and_placeholders_of_the_english_texts() {
+    fn every_catalogue_has_the_names_and_placeholders_of_the_english_strings() {
         for Translation { name, catalogue: file, .. } in translations() {
             assert_eq!(catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{name}");
         }

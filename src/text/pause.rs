@@ -1,4 +1,4 @@
-//! Texts of the lobby and of the other pauses: what a pause waits for, and the rules of the next match.
+//! Strings of the lobby and of the other pauses: what a pause waits for, and the rules of the next match.
 
 use core::time::Duration;
 
@@ -8,7 +8,7 @@ use protocol::settings::{Settings, Twist};
 use super::{Words, fill, fill_in, listing};
 use crate::view_model::{self, Lack};
 
-/// The most players that a pause lists by name when it waits for them.
+/// The maximum number of players that a pause lists by name when it waits for them.
 const FEW: usize = 2;
 
 /// Says how long a pause lasts, for which players it waits, or both.

@@ -1,4 +1,4 @@
-//! Texts about places: those of players and teams, the winners, and the steps of the podium.
+//! Strings about places: those of players and teams, the winners, and the steps of the podium.
 
 use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::{Colour, Team};

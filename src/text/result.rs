@@ -1,4 +1,4 @@
-//! Texts about the end of a round and of a match.
+//! Strings about the end of a round and of a match.
 
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
@@ -39,9 +39,9 @@ pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String
     Some(fill_in(template, &[], &[left, right, snapshot.pot, unweighted_pot]))
 }
 
-/// A sentence for each player whose presses are left out. `None` if there is none, as nearly always.
+/// A sentence for each player whose presses are excluded. `None` if there is none, as nearly always.
 #[must_use]
-pub(crate) fn left_out(words: &Words, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn excluded_presses(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let names = names(words, snapshot, &snapshot.contradicted);
     let sentences: Vec<_> = names.iter().map(|it| fill(words.contradicted(), &[it])).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
@@ -205,13 +205,17 @@ mod tests {
     }
 
     #[test]
-    fn the_result_tells_of_presses_that_came_late_or_are_left_out() {
+    fn the_result_tells_of_presses_that_came_late_or_are_excluded() {
         let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 0)]);
         snapshot.late = 7;
         snapshot.contradicted = vec![snapshot.players[1].id];
         assert!(why(words, &snapshot, &[]).ends_with(" so 7 of the presses arrived late."));
-        assert!(left_out(words, &snapshot).unwrap().starts_with("The presses of Ben don’t count"));
+        assert!(
+            excluded_presses(words, &snapshot)
+                .unwrap()
+                .starts_with("The presses of Ben don’t count")
+        );
     }
 
     #[test]

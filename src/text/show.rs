@@ -1,4 +1,4 @@
-//! Texts of the show: the rule that is announced before a round, what a result says of its reader, and the title of
+//! Strings of the show: the rule that is announced before a round, what a result says of its reader, and the title of
 //! the tab.
 
 use game::party::RoundKind;

@@ -31,7 +31,10 @@ pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
 /// Who leads the match, or what the reader can still achieve. `None` after the last round.
 #[must_use]
 pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
-    snapshot.next_round_kind()?;
+    let is_last_round = snapshot.next_round_kind().is_none();
+    if is_last_round {
+        return None;
+    }
     if let Some(teams) = snapshot.teams {
         return Some(outlook_of_teams(words, snapshot, &teams));
     }

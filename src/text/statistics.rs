@@ -74,9 +74,10 @@ fn flows(words: &Words, before: &Statistics, now: &Statistics, channel: Channel)
     let rate = |way: usize, of: fn(&Flow) -> u64| {
         now.per_second(before, |statistics| of(&statistics.traffic.on(channel)[way]))
     };
-    let [sent, received] = [0, 1].map(|way| [rate(way, |f| f.messages), rate(way, |f| f.bytes)]);
+    let [(sent_messages, sent_bytes), (received_messages, received_bytes)] =
+        [0, 1].map(|way| (rate(way, |flow| flow.messages), rate(way, |flow| flow.bytes)));
     let values: [&dyn Display; 5] =
-        [&channel.label(), &sent[0], &sent[1], &received[0], &received[1]];
+        [&channel.label(), &sent_messages, &sent_bytes, &received_messages, &received_bytes];
     line(words.channel_line(), &values)
 }
 

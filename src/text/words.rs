@@ -42,10 +42,10 @@ macro_rules! group_methods {
 }
 
 catalogue_with_groups! {
-    /// All texts of one language. `{0}`, `{1}` and so on are placeholders for values that
-    /// [`fill`](super::fill) puts there; the comment of a text says which.
+    /// All strings of one language. `{0}`, `{1}` and so on are placeholders for values that
+    /// [`fill`](super::fill) puts there; the comment of a string says which.
     Words
-    // The first part of the app's code has these texts.
+    // The first part of the app's code has these strings.
     before_a_game {
         /// The game’s name.
         title: "Seesaw",
@@ -266,7 +266,7 @@ catalogue_with_groups! {
         /// Asked of a player who leaves a match.
         leave_the_match: "Leave the match?",
         stay: "Stay",
-        /// Asked of the host. The next two texts are the answers.
+        /// Asked of the host. The next two strings are the answers.
         end_the_match: "End the match for everybody?",
         play_on: "Play on",
         end_it: "End it",

@@ -1,6 +1,6 @@
-//! The macro that declares texts, and what its expansion needs.
+//! The macro that declares strings, and what its expansion needs.
 
-/// A text that consists of a heading and a sentence.
+/// An entry that consists of a heading and a sentence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Passage {
     /// The first of its two lines in a catalogue.
@@ -9,7 +9,7 @@ pub struct Passage {
     pub sentence: &'static str,
 }
 
-/// The form of a text: one line, a list of lines, or a [`Passage`].
+/// The form of an entry: one line, a list of lines, or a [`Passage`].
 #[doc(hidden)]
 pub trait Text<'a> {
     fn of(lines: &'a [&'static str]) -> Self;
@@ -36,7 +36,7 @@ impl Text<'_> for Passage {
     }
 }
 
-/// Takes the texts from the lines of a catalogue, after this many others.
+/// Takes the strings from the lines of a catalogue, after this many others.
 #[doc(hidden)]
 #[must_use]
 pub fn read<const LINES: usize>(catalogue: &'static str, others: usize) -> [&'static str; LINES] {
@@ -45,19 +45,19 @@ pub fn read<const LINES: usize>(catalogue: &'static str, others: usize) -> [&'st
     core::array::from_fn(|_| text().unwrap_or_default())
 }
 
-/// Declares a type that holds the texts of one language, with a method for each text. A text is a string, a list
+/// Declares a type that holds the strings of one language, with a method for each entry. An entry is a string, a list
 /// `["…", "…"]`, or a [`Passage`] `{"heading", "sentence"}`.
 ///
-/// The texts are grouped in parts, and a part is read when it is first used. So a program that is downloaded in pieces
-/// has in each piece only the English texts that it uses. A part is an array, because a struct with a field for each
-/// text would take 5 kB of code to fill.
+/// The strings are grouped in parts, and a part is read when it is first used. So a program that is downloaded in
+/// pieces has in each piece only the English strings that it uses. A part is an array, because a struct with a field
+/// for each entry would take 5 kB of code to fill.
 #[macro_export]
 macro_rules! catalogue {
     ($(#[$about:meta])* $Words:ident $($part:ident { $($(#[$doc:meta])* $name:ident: $text:tt,)* })+) => {
         $(#[$about])*
         #[derive(Debug, PartialEq)]
         pub(crate) struct $Words {
-            /// The file with the texts; `None` for English.
+            /// The file with the strings; `None` for English.
             translation: Option<&'static str>,
             $($part: core::cell::OnceCell<[&'static str; $part::LINES]>,)+
         }
@@ -69,7 +69,7 @@ macro_rules! catalogue {
         })+
 
         impl $Words {
-            /// The English texts in the form of a translation.
+            /// The English strings in the form of a translation.
             #[cfg(test)]
             pub(crate) const CATALOGUE: &str =
                 concat!($($($crate::catalogue!(@lines stringify!($name), $text),)*)+);
@@ -78,7 +78,7 @@ macro_rules! catalogue {
                 Self { translation: None, $($part: Default::default(),)+ }
             }
 
-            /// The texts of a translation. `None` if the file has another number of lines, as when it belongs to
+            /// The strings of a translation. `None` if the file has another number of lines, as when it belongs to
             /// another version of the program, or is the page of a network that wants a login.
             pub(crate) fn translated(file: &'static str) -> Option<Self> {
                 (file.lines().count() == LINES).then(|| Self { translation: Some(file), ..Self::english() })

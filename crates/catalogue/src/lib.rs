@@ -1,8 +1,8 @@
 //! The translation system of the app and the lab.
 //!
-//! [`catalogue!`] declares the English texts and gives each a method. A translation is a file of lines `name=text` in
+//! [`catalogue!`] declares the English strings and gives each a method. A translation is a file of lines `name=text` in
 //! the same order. A list stands on several lines with the same name. The names are for translators and for
-//! [`mistakes`]; a program finds a text by its line number, so that no names are downloaded with it.
+//! [`mistakes`]; a program finds a string by its line number, so that no names are downloaded with it.
 //!
 //! ```
 //! catalogue::catalogue! {

@@ -1,20 +1,20 @@
-//! Puts values into the placeholders of a text.
+//! Puts values into the placeholders of a string.
 
-/// Puts values into a text: the first for `{0}`, the second for `{1}`. Braces in the values have no meaning, and a
-/// placeholder without a value is left out.
+/// Puts values into a string: the first for `{0}`, the second for `{1}`. Braces in the values have no meaning, and a
+/// placeholder without a value is omitted.
 #[must_use]
 pub fn fill(template: &str, values: &[&str]) -> String {
     fill_in(template, values, &[])
 }
 
-/// Like [`fill`], with numbers that follow after the texts.
+/// Like [`fill`], with numbers that follow after the strings.
 #[must_use]
-pub fn fill_in(template: &str, texts: &[&str], numbers: &[u64]) -> String {
+pub fn fill_in(template: &str, strings: &[&str], numbers: &[u64]) -> String {
     fill_with(template, &mut |name, filled| {
         let index = name.parse().unwrap_or(usize::MAX);
-        if let Some(text) = texts.get(index) {
+        if let Some(text) = strings.get(index) {
             filled.push_str(text);
-        } else if let Some(number) = numbers.get(index - texts.len()) {
+        } else if let Some(number) = numbers.get(index - strings.len()) {
             filled.push_str(&number.to_string());
         }
     })

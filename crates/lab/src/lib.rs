@@ -4,7 +4,7 @@
 //! | module | contents |
 //! | --- | --- |
 //! | `model` | the replicas, their messages and the guided scenes, in plain Rust on top of `delta-crdt` |
-//! | `text` | the texts in each language |
+//! | `text` | the strings in each language |
 //! | `page` | the Yew components and their style sheet |
 //!
 //! The lab is a WebAssembly module of its own, so players who never open it do not download it. The app loads it at the

@@ -50,7 +50,7 @@ enum Msg {
     Arrived,
 }
 
-/// What every part of the page needs: the texts, and the way to send a message.
+/// What every part of the page needs: the strings, and the way to send a message.
 #[derive(PartialEq)]
 struct Tools {
     words: Words,

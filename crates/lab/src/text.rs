@@ -1,4 +1,4 @@
-//! Every text of the lab, and the sentences that are made from them.
+//! Every string of the lab, and the sentences that are made from them.
 //!
 //! The lab uses the same translation system as the app, the crate [`catalogue`]. Its translations are compiled into its
 //! own WebAssembly module, so they are downloaded and cached with the lab.
@@ -18,7 +18,7 @@ const TRANSLATIONS: [(&str, &str); 2] =
     [("de", include_str!("text/de.txt")), ("es", include_str!("text/es.txt"))];
 
 impl Words {
-    /// The texts of a language, by its BCP 47 tag; the English ones if the lab has no others.
+    /// The strings of a language, by its BCP 47 tag; the English ones if the lab has no others.
     pub(crate) fn of(language: &str) -> Self {
         let translation = TRANSLATIONS.into_iter().find(|(tag, _)| *tag == language);
         translation.and_then(|(_, file)| Self::translated(file)).unwrap_or_else(Self::english)
@@ -34,8 +34,8 @@ impl Words {
     /// How many presses the replicas count.
     pub(crate) fn counts(&self, verdict: Verdict) -> String {
         let count = match verdict.counted {
-            (least, most) if least == most => least.to_string(),
-            (least, most) => fill(self.range(), &[&least.to_string(), &most.to_string()]),
+            (min, max) if min == max => min.to_string(),
+            (min, max) => fill(self.range(), &[&min.to_string(), &max.to_string()]),
         };
         fill(self.counted(), &[&count])
     }
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn every_translation_has_the_names_and_placeholders_of_the_english_texts() {
+    fn every_translation_has_the_names_and_placeholders_of_the_english_strings() {
         for (tag, file) in TRANSLATIONS {
             assert_eq!(catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{tag}");
         }

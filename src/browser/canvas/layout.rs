@@ -43,7 +43,8 @@ impl Layout {
                 "upside-down" => Manner::UpsideDown,
                 _ => Manner::Usual,
             };
-            let call = matches!(part, Drawable::Lane(_)).then(|| element.text_content()).flatten();
+            let call =
+                if matches!(part, Drawable::Lane(_)) { element.text_content() } else { None };
             Some(Slot { part, area, pixel_ratio, manner, call: call.unwrap_or_default() })
         };
         let elements = canvas.parent_element()?.query_selector_all("[data-draws]").ok()?;

@@ -51,7 +51,10 @@ impl Painter {
     pub(super) fn paint(&mut self, figures: &[Figure]) -> Result<(), JsValue> {
         self.context.reset_transform()?;
         self.context.clear_rect(0.0, 0.0, self.area.width(), self.area.height());
-        figures.iter().try_for_each(|figure| self.figure(figure))
+        for figure in figures {
+            self.figure(figure)?;
+        }
+        Ok(())
     }
 
     fn figure(&mut self, &Figure { at, ref shape }: &Figure) -> Result<(), JsValue> {
@@ -127,7 +130,10 @@ impl Painter {
         self.stroke(character.body(), Paint::Player(colour), Paint::Body(colour))?;
         let [x, y, size] = character.place_of_face();
         self.go_to(corner.moved(x, y).scaled(size))?;
-        character.face().into_iter().try_for_each(|it| self.stroke(it, Paint::FACE, Paint::FACE))
+        for stroke in character.face() {
+            self.stroke(stroke, Paint::FACE, Paint::FACE)?;
+        }
+        Ok(())
     }
 
     fn stroke(&mut self, stroke: Stroke, line: Paint, inside: Paint) -> Result<(), JsValue> {

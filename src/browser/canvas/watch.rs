@@ -28,8 +28,13 @@ impl Watch {
         let on_resize = Closure::<dyn Fn()>::new(on_move);
         let sizes = ResizeObserver::new(on_resize.as_ref().unchecked_ref()).ok();
         if let Some(sizes) = &sizes {
-            core::iter::successors(canvas.next_element_sibling(), Element::next_element_sibling)
-                .for_each(|neighbour| sizes.observe(&neighbour));
+            let neighbours = core::iter::successors(
+                canvas.next_element_sibling(),
+                Element::next_element_sibling,
+            );
+            for neighbour in neighbours {
+                sizes.observe(&neighbour);
+            }
         }
         let listen = |target: &EventTarget, kind| {
             let on_loss = on_loss.clone();

@@ -37,7 +37,11 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
         let name = name.clone();
         let profile = props.suggestion.clone();
         let on_change = props.on_change.clone();
-        move |_| entered(&name, &profile).into_iter().for_each(|it| on_change.emit(it))
+        move |_| {
+            if let Ok(changed) = entered(&name, &profile) {
+                on_change.emit(changed);
+            }
+        }
     };
     let oninput = {
         let code = code.clone();

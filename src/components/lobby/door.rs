@@ -28,8 +28,8 @@ pub(crate) fn WhoMayJoin(ControlProps { snapshot, on_control }: &ControlProps) -
         let reception = room.reception.clone();
         // The browser also fires `click` when an arrow key selects a radio button.
         let onclick = move |_| {
-            if let Some((_, on_open)) =
-                reception.as_ref().filter(|_| admission != Admission::Nobody)
+            if admission != Admission::Nobody
+                && let Some((_, on_open)) = &reception
             {
                 on_open.emit(admission == Admission::Everybody);
             }

@@ -56,7 +56,11 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
         let field = field.clone();
         let profile = profile.clone();
         let on_change = props.on_change.clone();
-        move |_| entered(&field, &profile).into_iter().for_each(|it| on_change.emit(it))
+        move |_| {
+            if let Ok(changed) = entered(&field, &profile) {
+                on_change.emit(changed);
+            }
+        }
     };
     let onsubmit = {
         let field = field.clone();

@@ -15,7 +15,7 @@ use crate::view_model;
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
 const PAUSES: [Option<u8>; 2] = [None, Some(8)];
 
-/// The twists on offer, starting with "no twist". Swapped sides are left out because they change nothing for a player
+/// The twists on offer, starting with "no twist". Swapped sides are omitted because they change nothing for a player
 /// who alternates, and the late start because Party has its own. Both still work if another version hosts.
 const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 

@@ -30,10 +30,13 @@ pub struct SharedLink {
 impl SharedLink {
     /// A few words on where the link works, unless it is public.
     pub(crate) fn reach(&self, words: &Words) -> Option<&'static str> {
-        let is_for_network = Reach::of(&self.url) == Reach::Network;
-        self.local
-            .then(|| words.this_computer_only())
-            .or(is_for_network.then(|| words.same_network_only()))
+        if self.local {
+            Some(words.this_computer_only())
+        } else if Reach::of(&self.url) == Reach::Network {
+            Some(words.same_network_only())
+        } else {
+            None
+        }
     }
 
     /// The address of the game's site as people type it: without scheme, fragment or trailing slash.

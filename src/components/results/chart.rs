@@ -13,7 +13,7 @@ use crate::view_model::chart::{self, Chart, Line};
 /// the lines to their labels.
 const LEADS: u64 = 12;
 
-/// The most marks on one label. A name needs the rest of its width on a phone.
+/// The maximum number of marks on one label. A name needs the rest of its width on a phone.
 const MARKS: usize = 3;
 
 /// The scores of a round, second by second.

@@ -26,7 +26,7 @@ pub(crate) fn facts(words: &Words, snapshot: &Snapshot) -> Html {
 }
 
 /// The first awards of a match, this player's own before all others.
-pub(crate) fn awards(words: &Words, snapshot: &Snapshot, most: usize) -> Html {
+pub(crate) fn awards(words: &Words, snapshot: &Snapshot, max_awards: usize) -> Html {
     let (own, others): (Vec<_>, Vec<_>) =
         view_model::awards(snapshot).into_iter().partition(|award| award.player == snapshot.me);
     let item = |award: Award| {
@@ -34,7 +34,7 @@ pub(crate) fn awards(words: &Words, snapshot: &Snapshot, most: usize) -> Html {
         let sentence = text::award(words, award, &text::name(words, snapshot, player));
         Some(html! { <li>{ character(player.colour, Mood::Glad) }<span>{ sentence }</span></li> })
     };
-    let items = own.into_iter().chain(others).take(most).filter_map(item);
+    let items = own.into_iter().chain(others).take(max_awards).filter_map(item);
     html! { <ul class="awards" role="list" aria-label={words.awards()}>{ for items }</ul> }
 }
 

@@ -40,7 +40,7 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> 
     let has_won = view_model::winners(snapshot).contains(&player.id);
     let mut shares = snapshot.players.iter().zip(snapshot.shares());
     let gain = shares.find(|(it, _)| has_won && it.id == player.id).map(|(_, gain)| gain);
-    // With more players, a phone leaves some out.
+    // With more players, a phone omits some.
     let has_place = snapshot.players.iter().filter(|it| it.rank > 0).count() > 3;
     html! {
         <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()} data-won={has_won.then_some("")}

@@ -49,9 +49,12 @@ pub(crate) fn pace_beside_best(words: &Words, progress: &Progress) -> Html {
 /// The last scores as a small line, from the lowest of them to the highest. `None` for fewer than two scores, which make
 /// no line.
 pub(crate) fn recent_scores(scores: &[u64]) -> Option<Html> {
-    let (&least, &most) =
-        scores.iter().min().zip(scores.iter().max()).filter(|_| scores.len() > 1)?;
-    let points = points(scores, &(least..=most));
+    if scores.len() < 2 {
+        return None;
+    }
+    let min = *scores.iter().min()?;
+    let max = *scores.iter().max()?;
+    let points = points(scores, &(min..=max));
     Some(html! {
         <svg class="recent" viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={listed(scores)}>
             <path d={line(&points)} />

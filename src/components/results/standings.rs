@@ -66,7 +66,7 @@ impl Column {
     }
 }
 
-/// The columns of a round's result. Points are left out between teams, where they decide nothing, and after the last
+/// The columns of a round's result. Points are omitted between teams, where they decide nothing, and after the last
 /// round, where they would reveal the winner before the podium.
 pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Column] {
     let columns = &[Column::Left, Column::Right, Column::Balanced, Column::Points];

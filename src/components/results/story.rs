@@ -42,7 +42,7 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) 
             <Caveats />
             <p class="note">{ note }</p>
             <p class="outlook">{ text::outlook(words, snapshot) }</p>
-            <p class="hint">{ text::left_out(words, snapshot) }</p>
+            <p class="hint">{ text::excluded_presses(words, snapshot) }</p>
         </div>
     }
 }

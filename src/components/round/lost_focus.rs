@@ -1,4 +1,4 @@
-//! The warning over the paddles while another window has the keyboard. A page without paddles leaves it out.
+//! The warning over the paddles while another window has the keyboard. A page without paddles omits it.
 
 use yew::prelude::*;
 

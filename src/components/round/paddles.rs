@@ -63,7 +63,11 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
 /// A listener for the element `.round` that counts a touch beside its paddles for the nearer one.
 pub(crate) fn taps_beside_paddles(on_press: &Callback<(Direction, f64)>) -> Callback<PointerEvent> {
     let on_press = on_press.clone();
-    Callback::from(move |event| press_beside(&event).into_iter().for_each(|it| on_press.emit(it)))
+    Callback::from(move |event| {
+        if let Some(press) = press_beside(&event) {
+            on_press.emit(press);
+        }
+    })
 }
 
 fn press_beside(event: &PointerEvent) -> Option<(Direction, f64)> {

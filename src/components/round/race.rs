@@ -10,7 +10,7 @@ use crate::text::{self, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Balance, Race};
 
-/// Up to this number of lanes, a laptop has room for large racers.
+/// Up to this number of lanes, a laptop has space for large racers.
 const FEW: usize = 4;
 
 /// Whether the rule of a special round covers the lanes.

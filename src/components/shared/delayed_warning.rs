@@ -18,7 +18,7 @@ pub(crate) fn DelayedWarning(&DelayedWarningProps { warning }: &DelayedWarningPr
     let setter = has_lasted.setter();
     use_effect_with(warning.is_some(), move |&has_cause| {
         setter.set(false);
-        let timeout = has_cause.then(|| grace::begin(move || setter.set(true)));
+        let timeout = if has_cause { Some(grace::begin(move || setter.set(true))) } else { None };
         || drop(timeout)
     });
     html! { if *has_lasted { { warning } } }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::view_model::{Character, Mood, Stroke};
 
-/// The most characters that stand for a team.
+/// The maximum number of characters that stand for a team.
 const FACES: usize = 4;
 
 /// The character of a colour. It is hidden from screen readers: the name is beside it.

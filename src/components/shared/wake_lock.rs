@@ -8,7 +8,7 @@ use crate::browser::wake_lock::AlwaysAwake;
 #[hook]
 pub(crate) fn use_wake_lock(is_wanted: bool) {
     use_effect_with(is_wanted, |is_wanted| {
-        let lock = is_wanted.then(AlwaysAwake::new);
+        let lock = if *is_wanted { Some(AlwaysAwake::new()) } else { None };
         || drop(lock)
     });
 }

@@ -36,7 +36,7 @@ pub(crate) const LAB_LINK: &str = "#lab";
 /// The number of bots in a practice, unless the query names another.
 const BOTS: u8 = 3;
 
-/// The most bots that a query can ask for: they fill a screen, and a phone can still run them.
+/// The maximum number of bots that a query can ask for: they fill a screen, and a phone can still run them.
 const MAX_BOTS: u8 = 40;
 
 /// The content of the app at an address.

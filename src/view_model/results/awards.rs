@@ -65,7 +65,7 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
             let lead = match_score(snapshot, player).checked_sub(second)?;
             (rank == 1 && snapshot.teams.is_none() && lead <= PHOTO_FINISH).then_some(lead)
         }
-        Deed::Comeback => (takes_pots && rank == 1).then(|| most_behind(id, snapshot)),
+        Deed::Comeback => (takes_pots && rank == 1).then(|| max_deficit(id, snapshot)),
         Deed::SteadiestHand => Some(200 * balanced / presses.max(1)),
         Deed::MostCrooked => Some(presses.saturating_sub(2 * balanced)).filter(|&it| it >= CROOKED),
     }
@@ -79,15 +79,15 @@ fn deserves(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> bool {
 }
 
 /// The most points by which a player was behind the leader after a round of the match.
-fn most_behind(player: PlayerId, snapshot: &Snapshot) -> u64 {
+fn max_deficit(player: PlayerId, snapshot: &Snapshot) -> u64 {
     let behind = |rounds| {
         let points = |id| {
             let rounds = snapshot.outcomes[..rounds].iter().map(|(_, outcome)| outcome);
             let won = rounds.filter(|outcome| outcome.winners.contains(&id));
             won.map(|outcome| outcome.pot).sum::<u64>()
         };
-        let most = snapshot.players.iter().map(|player| points(player.id)).max();
-        most.unwrap_or(0) - points(player)
+        let max_points = snapshot.players.iter().map(|player| points(player.id)).max();
+        max_points.unwrap_or(0) - points(player)
     };
     (1..snapshot.outcomes.len()).map(behind).max().unwrap_or(0)
 }

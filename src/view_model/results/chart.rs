@@ -167,15 +167,15 @@ fn from_top(value: u64, height: u64) -> u64 {
 }
 
 /// The marks of an axis up to `most`: multiples of the smallest round step that gives at most `count` marks.
-fn marks(most: u64, count: u64) -> impl Iterator<Item = u64> {
+fn marks(max: u64, count: u64) -> impl Iterator<Item = u64> {
     // 1, 2, 5, 10, 20, 50, …
     let mut step = 1;
     let mut decade = 1;
-    while most / step > count {
+    while max / step > count {
         step = if step == 2 * decade { 5 * decade } else { 2 * step };
         decade = if step == 10 * decade { step } else { decade };
     }
-    (1..=most / step).map(move |nth| nth * step)
+    (1..=max / step).map(move |nth| nth * step)
 }
 
 /// The value of a curve at a horizontal position; zero before its first point.
@@ -336,7 +336,7 @@ mod tests {
 
     #[test]
     fn an_axis_is_marked_with_round_numbers() {
-        let marks = |most, count| marks(most, count).collect::<Vec<u64>>();
+        let marks = |max, count| marks(max, count).collect::<Vec<u64>>();
         assert_eq!(marks(15, 5), [5, 10, 15]);
         assert_eq!(marks(60, 5), [20, 40, 60]);
         assert_eq!(marks(7, 5), [2, 4, 6]);

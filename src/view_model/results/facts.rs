@@ -58,9 +58,9 @@ pub(crate) fn fastest(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
 /// press on each side is even too.
 #[must_use]
 pub(crate) fn most_even(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
-    let most = snapshot.players.iter().map(|player| player.balanced).max()?;
+    let max_score = snapshot.players.iter().map(|player| player.balanced).max()?;
     let most_even = snapshot.players.iter().rev().max_by_key(|player| even_permille(player));
-    most_even.filter(|player| player.balanced > 0 && player.balanced >= most.div_ceil(2))
+    most_even.filter(|player| player.balanced > 0 && player.balanced >= max_score.div_ceil(2))
 }
 
 /// The presses of both keys.

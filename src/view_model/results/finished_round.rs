@@ -69,8 +69,12 @@ impl FinishedRound {
         let mut players = Vec::new();
         for (id, line) in (0..).map(PlayerId::from_random).zip(lines) {
             let (player, is_me, has_won) = decode_player(id, line)?;
-            me = me.or(is_me.then_some(id));
-            winners.extend(has_won.then_some(id));
+            if is_me && me.is_none() {
+                me = Some(id);
+            }
+            if has_won {
+                winners.push(id);
+            }
             players.push(player);
         }
         let settings = Settings::default().with_rounds(1).with_round_secs(secs.try_into().ok()?);

@@ -60,9 +60,11 @@ impl Progress {
     }
 }
 
-/// The last scores after one more round. A round without a score is left out, since mostly nobody has played it.
+/// The last scores after one more round. A round without a score is omitted, since mostly nobody has played it.
 pub(crate) fn recent_after(mut scores: Vec<u64>, score: u64) -> Vec<u64> {
-    scores.extend((score > 0).then_some(score));
+    if score > 0 {
+        scores.push(score);
+    }
     scores.split_off(scores.len().saturating_sub(RECENT))
 }
 

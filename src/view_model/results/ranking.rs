@@ -8,7 +8,7 @@ use protocol::delta::Team;
 use super::facts::{self, Best};
 use crate::view_model::shared::place;
 
-/// The most rows of the list.
+/// The maximum number of rows of the list.
 const ROWS: usize = 8;
 
 /// The minimum number of unmatched presses that a player is told about.

@@ -45,12 +45,14 @@ pub(crate) struct Seating {
 }
 
 impl Seating {
-    /// The keys or the paddles of a seat were pressed. A gamepad makes room if the other seat is still unused.
+    /// The keys or the paddles of a seat were pressed. A gamepad moves to the other seat if that is still unused.
     pub(crate) fn record_hands(&mut self, seat: Seat) {
         self.pressed[seat as usize] = self.pressed[0].max(self.pressed[1]) + 1;
         let is_unused = |&it: &Seat| self.pressed[it as usize] == 0 && self.gamepads_in(it) == 0;
         if let Some(unused) = Seat::ALL.into_iter().find(is_unused) {
-            self.gamepads.iter_mut().for_each(|(_, seat)| *seat = unused);
+            for (_, gamepad_seat) in &mut self.gamepads {
+                *gamepad_seat = unused;
+            }
         }
     }
 
@@ -126,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gamepad_makes_room_for_the_keys_of_its_half_unless_both_halves_are_in_use() {
+    fn a_gamepad_makes_way_for_the_keys_of_its_half_unless_both_halves_are_in_use() {
         let mut seating = Seating::default();
         assert_eq!(seating.of_gamepad(0), First);
         seating.record_hands(First);

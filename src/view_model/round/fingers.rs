@@ -1,6 +1,6 @@
 //! Counts each finger on a paddle once.
 //!
-//! A browser reports a finger twice, by pointer events and by touch events. An iPhone may leave out the start of a
+//! A browser reports a finger twice, by pointer events and by touch events. An iPhone may omit the start of a
 //! touch that begins as another one ends (WebKit's bug 318004). So the first event of either kind that shows a finger
 //! is its press, be it a start, a move or an end.
 
@@ -13,7 +13,7 @@ const SAME_LIFT_MS: f64 = 25.0;
 /// A click within this many milliseconds of a finger's event is attributed to that finger.
 const CLICK_MS: f64 = 600.0;
 
-/// The most fingers that are tracked. A new finger then replaces the oldest, whose end event was lost.
+/// The maximum number of fingers that are tracked. A new finger then replaces the oldest, whose end event was lost.
 const FINGERS: usize = 16;
 
 /// The kind of event that reports a finger.

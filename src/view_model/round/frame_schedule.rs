@@ -9,11 +9,11 @@ use core::time::Duration;
 use protocol::time::Instant;
 
 /// The rest after a frame, as a multiple of the frame's cost. This alone would leave two thirds of the thread to
-/// messages. They get less when frames are urgent, or so slow that [`LONGEST_REST`] applies.
+/// messages. They get less when frames are urgent, or so slow that [`MAX_REST`] applies.
 const REST: u32 = 2;
 
 /// With fewer than five pictures a second, a player could no longer follow the race.
-const LONGEST_REST: Duration = Duration::from_millis(200);
+const MAX_REST: Duration = Duration::from_millis(200);
 
 /// A frame that takes longer is overdrawn. This is less than the time between two fast taps, whose frames would
 /// otherwise leave no gap for a message.
@@ -98,7 +98,7 @@ impl FrameSchedule {
         let cost_before = core::mem::replace(&mut self.last_cost, cost);
         self.activity = Activity::Resting;
         self.is_overdrawn = cost > LONG_FRAME;
-        cost.min(cost_before).saturating_mul(REST).min(LONGEST_REST)
+        cost.min(cost_before).saturating_mul(REST).min(MAX_REST)
     }
 
     /// The rest is over. `is_moving` says whether the canvas needs another frame even without a change.

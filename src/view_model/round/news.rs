@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn turns_that_a_hidden_page_missed_are_left_out() {
+    fn turns_that_a_hidden_page_missed_are_omitted() {
         let result = Phase::Result { winners: Vec::new(), last: false };
         assert_eq!(turns(&[countdown(900), result]), [News::RoundOver { won: false }]);
     }

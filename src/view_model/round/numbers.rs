@@ -284,9 +284,9 @@ fn tilt(lean: i64) -> i32 {
 
 /// Each player's share of a full pot: the score of a fast player. It grows by an eighth when a player exceeds it.
 fn full_share(snapshot: &Snapshot) -> u64 {
-    let most = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
+    let max_score = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
     let mut full = FAST_PACE * snapshot.round_length().as_secs();
-    while full < most {
+    while full < max_score {
         full = full.saturating_add(full / 8);
     }
     full

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_round_that_was_not_seen_from_its_beginning_is_left_out() {
+    fn a_round_that_was_not_seen_from_its_beginning_is_omitted() {
         assert_eq!(log(&[playing(1, 9_000, [4, 4]), playing(1, 9_100, [5, 5])]).last(), None);
         let mut watching = playing(1, 0, [0, 0]);
         watching.players[0].plays = false;

@@ -22,15 +22,18 @@ const LANES_BESIDE_FIELD: usize = 14;
 /// The number of lanes that a phone shows. Two teams have half of them each.
 const NEAR: usize = 4;
 
-/// The most characters that stand for the players in the field.
+/// The maximum number of characters that stand for the players in the field.
 const FIELD: usize = 20;
 
 /// The lead that a player in the field needs to take another player's lane. Without it, two level players would swap
 /// the lane with every press.
 const MARGIN: u64 = 3;
 
-/// The margin needed to take the lead from the leader, and the minimum score of the first leader.
-const CLEAR_LEAD: (u64, u64) = (2, 5);
+/// The margin needed to take the lead from the leader.
+const CLEAR_LEAD: u64 = 2;
+
+/// The minimum score of the first leader.
+const MIN_LEADING_SCORE: u64 = 5;
 
 /// How long a character cheers, and a change of the lead is called out.
 const CHEER: Duration = Duration::from_millis(1_200);
@@ -66,7 +69,9 @@ impl Race {
         race.deal_lanes(after);
         race.choose_near(after);
         race.place_finish(after);
-        if let (Some(before), Phase::Playing { left }) = (before, &after.phase) {
+        if let Some(before) = before
+            && let Phase::Playing { left } = &after.phase
+        {
             for runner in race.lanes.iter_mut().flatten() {
                 if has_overtaken(runner.id, before, after) {
                     runner.cheered = Some(*left);
@@ -156,7 +161,11 @@ impl Race {
         let claim = |it: &PlayerSnapshot| claim(it, self.runner(it.id).is_some());
         let chosen = best(snapshot, snapshot.players.iter().filter(|it| it.plays), lanes, claim);
         for lane in &mut self.lanes {
-            lane.take_if(|runner| !chosen.contains(&runner.id));
+            if let Some(runner) = lane
+                && !chosen.contains(&runner.id)
+            {
+                *lane = None;
+            }
         }
         for player in snapshot.players.iter().filter(|player| chosen.contains(&player.id)) {
             if self.runner(player.id).is_none()
@@ -170,14 +179,18 @@ impl Race {
     /// A runner keeps its row on a phone for as long as it has one, and a newcomer takes the row that became free.
     fn choose_near(&mut self, snapshot: &Snapshot) {
         let runners = snapshot.players.iter().filter(|it| self.runner(it.id).is_some());
-        let leader = runners.clone().next().filter(|it| it.balanced >= CLEAR_LEAD.1);
+        let leader = runners.clone().next().filter(|it| it.balanced >= MIN_LEADING_SCORE);
         let claim = |it: &PlayerSnapshot| match leader {
             Some(leader) if leader.id == it.id => u64::MAX,
             _ => claim(it, self.near.contains(&Some(it.id))),
         };
         let chosen = best(snapshot, runners, NEAR, claim);
         for row in &mut self.near {
-            row.take_if(|id| !chosen.contains(id));
+            if let Some(id) = row
+                && !chosen.contains(id)
+            {
+                *row = None;
+            }
         }
         for id in chosen {
             if !self.near.contains(&Some(id))
@@ -189,10 +202,14 @@ impl Race {
     }
 
     fn follow_lead(&mut self, snapshot: &Snapshot, left: Duration) {
-        let (Some(first), None) = (snapshot.players.first(), snapshot.teams) else { return };
-        let (lead, least) = CLEAR_LEAD;
+        if snapshot.teams.is_some() {
+            return;
+        }
+        let Some(first) = snapshot.players.first() else { return };
         let leader = self.leader.and_then(|leader| snapshot.player(leader.id));
-        if first.balanced >= leader.map_or(least, |leader| leader.balanced.saturating_add(lead)) {
+        let score_to_lead =
+            leader.map_or(MIN_LEADING_SCORE, |leader| leader.balanced.saturating_add(CLEAR_LEAD));
+        if first.balanced >= score_to_lead {
             self.leader = Some(Runner { id: first.id, cheered: leader.map(|_| left) });
         }
     }

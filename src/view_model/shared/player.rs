@@ -81,7 +81,7 @@ fn empty_team(snapshot: &Snapshot) -> Option<Team> {
     let is_empty =
         |&team: &Team| waited_for(snapshot).all(|it| it.team.is_some_and(|own| own != team));
     let in_match = matches!(snapshot.phase, Phase::Result { last: false, .. });
-    Team::ALL.into_iter().find(is_empty).filter(|_| in_match)
+    if in_match { Team::ALL.into_iter().find(is_empty) } else { None }
 }
 
 /// Who has left, if nobody remains to play the rest of a match against.

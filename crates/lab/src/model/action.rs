@@ -27,7 +27,7 @@ pub(crate) enum Action {
     Double(usize),
     /// Holds a message back, or releases it.
     Hold(usize),
-    /// Cuts the cable between two replicas, or mends it. The lesser id comes first.
+    /// Cuts the cable between two replicas, or repairs it. The lesser id comes first.
     Cable(Id, Id),
 }
 

@@ -7,8 +7,8 @@ use super::{Action, Payload, Rule, World};
 /// How many replicas there can be. Five fit side by side on a phone.
 pub(crate) const REPLICAS: RangeInclusive<usize> = 2..=5;
 
-/// The most actions in a history; further actions are ignored. The history's link then has up to 3,000 characters,
-/// which browsers and most messengers accept.
+/// The maximum number of actions in a history; further actions are ignored. The history's link then has up to 3,000
+/// characters, which browsers and most messengers accept.
 pub(crate) const MAX_ACTIONS: usize = 1_000;
 
 /// What is chosen before the first action.
@@ -123,7 +123,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_history_begins_anew_without_a_replica_that_took_part() {
+    fn a_history_begins_again_without_a_replica_that_took_part() {
         let three = history(Setup::default(), "r0 s02");
         let kept = |replicas| three.under(Setup { replicas, ..three.setup }).actions.len();
         assert_eq!([2, 3, 5].map(kept), [0, 2, 2]);

@@ -13,7 +13,7 @@ const FREE: &str = "free";
 const RULES: &str = "molasuphr";
 const PAYLOADS: &str = "wd";
 
-/// The most bytes of a fragment that are read: three for an action, and room for the rest.
+/// The maximum number of bytes of a fragment that are read: three for an action, and space for the rest.
 const MAX_LENGTH: usize = 3 * MAX_ACTIONS + 32;
 
 /// What the page shows.

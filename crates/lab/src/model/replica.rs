@@ -81,7 +81,8 @@ impl Replica {
     pub(super) fn merge(&mut self, copy: &Self, payload: Payload) -> bool {
         let handing_off = matches!(self.state, State::Handoff(_)).then(|| self.state.clone());
         self.state.merge(&copy.state, payload);
-        self.heard.merge(&copy.heard) || handing_off.is_some_and(|before| before != self.state)
+        let has_new_presses = self.heard.merge(&copy.heard);
+        has_new_presses || handing_off.is_some_and(|before| before != self.state)
     }
 
     /// How many presses the state counts. `presses` are those of each replica, in order.

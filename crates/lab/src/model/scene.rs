@@ -125,8 +125,8 @@ impl Place {
     /// The next step, which after the last one is the first of the next scene.
     pub(crate) fn next(self) -> Option<Self> {
         if self.is_last_step() {
-            return (self.scene + 1 < SCENES.len())
-                .then_some(Self { scene: self.scene + 1, step: 0 });
+            let scene = self.scene + 1;
+            return (scene < SCENES.len()).then_some(Self { scene, step: 0 });
         }
         Some(Self { step: self.step + 1, ..self })
     }

@@ -107,7 +107,7 @@ impl State {
             (Self::Maximum(ours), Self::Maximum(theirs)) => _ = ours.merge(theirs),
             (Self::Overwrite(ours), Self::Overwrite(theirs)) => match payload {
                 Payload::Whole => ours.clone_from(theirs),
-                // A zero in a delta stands for a count that it leaves out.
+                // A zero in a delta stands for a count that it omits.
                 Payload::Delta => combine(ours, theirs, |old, new| if new > 0 { new } else { old }),
             },
             (Self::LastWriter(ours), Self::LastWriter(theirs)) => _ = ours.merge(theirs),
@@ -115,7 +115,9 @@ impl State {
                 combine(ours, theirs, |old, new| (old + new).min(MAX_SUM));
             }
             (Self::Signed(ours), Self::Signed(theirs)) => {
-                ours.iter_mut().zip(theirs).for_each(|(old, new)| *old = *new.max(old));
+                for (old, new) in ours.iter_mut().zip(theirs) {
+                    *old = *new.max(old);
+                }
             }
             (Self::Union(ours), Self::Union(theirs)) => _ = ours.merge(theirs),
             (Self::PairOfSets(ours), Self::PairOfSets(theirs)) => _ = ours.merge(theirs),

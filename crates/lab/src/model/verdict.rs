@@ -22,7 +22,7 @@ impl Verdict {
         let range = |of: &dyn Fn(usize) -> i64| {
             (ids().map(of).min().unwrap_or(0), ids().map(of).max().unwrap_or(0))
         };
-        let (least_error, most_error) = range(&|id| world.error(id));
+        let (min_error, max_error) = range(&|id| world.error(id));
         let are_equal = |pair: &[Replica]| match world.setup().rule {
             // A node and a client keep different entries.
             Rule::Handoff => pair[0].sums() == pair[1].sums(),
@@ -32,8 +32,8 @@ impl Verdict {
             agree: world.replicas().windows(2).all(are_equal),
             made: ids().flat_map(|id| world.presses(id)).sum(),
             counted: range(&|id| world.counted(id)),
-            lost: (-least_error).max(0),
-            surplus: most_error.max(0),
+            lost: (-min_error).max(0),
+            surplus: max_error.max(0),
         }
     }
 

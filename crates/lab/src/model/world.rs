@@ -2,7 +2,7 @@
 
 use super::{Action, Id, NODE, Replica, Rule, Setup, Side};
 
-/// The most messages in flight. Each needs a row on the page and a one-digit index in a link.
+/// The maximum number of messages in flight. Each needs a row on the page and a one-digit index in a link.
 const MAX_MESSAGES: usize = 12;
 
 /// A state on its way.
@@ -83,24 +83,24 @@ impl World {
                 self.messages.push(Message { number, is_held: false, ..original });
             }
             Action::Hold(place) => self.messages[place].is_held ^= true,
-            Action::Cable(one, other) => self.cut_or_mend((one, other)),
+            Action::Cable(one, other) => self.cut_or_repair((one, other)),
         }
         true
     }
 
-    /// Whether an action is possible: its replicas, cable or message exist, and there is room for any new message.
+    /// Whether an action is possible: its replicas, cable or message exist, and there is space for any new message.
     pub(crate) fn allows(&self, action: Action) -> bool {
-        let has_room = self.messages.len() < MAX_MESSAGES;
+        let has_space = self.messages.len() < MAX_MESSAGES;
         match action {
             Action::Press(id, _) => id < self.replicas.len(),
             Action::Send(from, to) => {
                 let ends = cable(from, to);
-                has_room && self.has_cable(ends) && !self.is_cut(ends)
+                has_space && self.has_cable(ends) && !self.is_cut(ends)
             }
             Action::Deliver(place) | Action::Drop(place) | Action::Hold(place) => {
                 place < self.messages.len()
             }
-            Action::Double(place) => has_room && place < self.messages.len(),
+            Action::Double(place) => has_space && place < self.messages.len(),
             Action::Cable(one, other) => self.has_cable((one, other)),
         }
     }
@@ -193,7 +193,7 @@ impl World {
     }
 
     /// A cut loses the messages on the cable.
-    fn cut_or_mend(&mut self, ends: (Id, Id)) {
+    fn cut_or_repair(&mut self, ends: (Id, Id)) {
         if self.is_cut(ends) {
             self.cut.retain(|it| *it != ends);
             return;

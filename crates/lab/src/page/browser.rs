@@ -55,7 +55,11 @@ pub(super) fn listen(on_address: impl Fn() + 'static) -> Vec<EventListener> {
     if !workers.is_undefined() {
         // The worker caches only files that are fetched through it. On a first visit it takes control after the files
         // were loaded, so fetch them again now, and whenever a worker takes control.
-        let ask = || FILES.iter().for_each(|file| _ = window().fetch_with_str(file));
+        let ask = || {
+            for file in &FILES {
+                _ = window().fetch_with_str(file);
+            }
+        };
         ask();
         listeners.push(EventListener::new(&workers, "controllerchange", move |_| ask()));
     }

@@ -34,8 +34,8 @@ pub(super) fn Cables(CablesProps { tools, world, ending }: &CablesProps) -> Html
     let lanes = lanes(&cables);
     let cable = |(&(one, other), lane): (&(Id, Id), &usize)| {
         let is_cut = world.is_cut((one, other));
-        let (name, strokes) =
-            if is_cut { (tools.words.mend(), PLUG) } else { (tools.words.cut(), SCISSORS) };
+        let name = if is_cut { tools.words.mend() } else { tools.words.cut() };
+        let strokes = if is_cut { PLUG } else { SCISSORS };
         let name = fill(name, &[NAMES[one], NAMES[other]]);
         let onclick = tools.on_click(Msg::Act(vec![Action::Cable(one, other)]));
         let on_it = messages.iter().filter(|(message, _)| message.cable() == (one, other));

@@ -70,10 +70,13 @@ pub(super) fn Contents(ContentsProps { tools, message }: &ContentsProps) -> Html
             Label::Slot(client) => *client == message.to,
             _ => cells.iter().any(|number| *number != 0),
         };
+        if !is_sent {
+            return None;
+        }
         let (mark, name) = row_name(words, *label);
         let class = mark.is_some().then_some("said");
         let numbers = table.columns.iter().zip(cells).filter_map(number);
-        is_sent.then(|| html! { <span>{ mark }<span {class}>{ name }</span>{ for numbers }</span> })
+        Some(html! { <span>{ mark }<span {class}>{ name }</span>{ for numbers }</span> })
     };
     html! { <span class="lab-contents">{ for table.rows.iter().filter_map(entry) }</span> }
 }

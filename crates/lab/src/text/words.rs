@@ -1,7 +1,7 @@
-//! The lab's texts in English. Each other language is a file of the same names in the same order, such as `es.txt`.
+//! The lab's strings in English. Each other language is a file of the same names in the same order, such as `es.txt`.
 
 catalogue::catalogue! {
-    /// All texts of one language. `{0}` and `{1}` are placeholders for values.
+    /// All strings of one language. `{0}` and `{1}` are placeholders for values.
     Words
     lab {
         title: "How it works",

@@ -65,7 +65,7 @@ impl Movement {
     }
 }
 
-/// The movements of all parts. Each frame names its targets anew, and a part that it leaves out is forgotten.
+/// The movements of all parts. Each frame names its targets again, and a part that it omits is forgotten.
 #[derive(Debug, Default)]
 pub(super) struct Movements {
     now_ms: f64,

@@ -81,7 +81,7 @@ impl Scene {
             }
             self.add(weight.scaled(1.1), Shape::Disc(Paint::Token(token)));
             if let Some(counts) = balance.counts {
-                // The digits stay upright, because a browser rasterises them anew for each angle.
+                // The digits stay upright, because a browser rasterises them again for each angle.
                 self.label(
                     ground.moved_to(weight),
                     Paint::Token("--on-side"),

@@ -131,7 +131,7 @@ impl Slot {
         })
     }
 
-    /// The area with the room for hops, glows, and the score ahead of a racer.
+    /// The area with the space for hops, glows, and the score ahead of a racer.
     fn reach(&self) -> Area {
         let Area { left, top, right, bottom } = self.area;
         let [wider, higher] = match self.part {

@@ -50,12 +50,12 @@ fn at_rest(snapshot: Rc<Snapshot>, slots: &[Slot]) -> Scene {
     show.scene(slots, GAP, 0.0, false)
 }
 
-fn texts(scene: &Scene) -> Vec<&str> {
-    let texts = scene.figures.iter().filter_map(|figure| match &figure.shape {
+fn strings(scene: &Scene) -> Vec<&str> {
+    let strings = scene.figures.iter().filter_map(|figure| match &figure.shape {
         Shape::Text { text, .. } => Some(text.as_str()),
         _ => None,
     });
-    texts.collect()
+    strings.collect()
 }
 
 /// The middle of the blue weight and of the orange one.
@@ -77,7 +77,10 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
         show.advance(round(4, 2, None));
         let first = show.scene(&slots, GAP, 10.0, is_calm);
         let last = at_rest(round(4, 2, None), &slots);
-        assert_eq!((texts(&first), &*first.counted), (vec!["2", "11", "2", "4", "2"], &[ANA][..]));
+        assert_eq!(
+            (strings(&first), &*first.counted),
+            (vec!["2", "11", "2", "4", "2"], &[ANA][..])
+        );
         assert_eq!((first == last, show.is_moving()), (is_calm, !is_calm));
         assert_eq!((show.scene(&slots, GAP, 400.0, is_calm), show.is_moving()), (last, false));
     }
@@ -87,7 +90,7 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
 fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
     let [plain, swapped] = [None, Some(Twist::SwappedSides)]
         .map(|twist| at_rest(round(4, 2, twist), &[slot(Drawable::Seesaw)]));
-    assert_eq!([texts(&plain), texts(&swapped)], [["4", "2"], ["2", "4"]]);
+    assert_eq!([strings(&plain), strings(&swapped)], [["4", "2"], ["2", "4"]]);
     let is_left_lower = |scene| weights(scene)[0][1] > weights(scene)[1][1];
     assert!(is_left_lower(&plain) && !is_left_lower(&swapped));
 }
@@ -96,20 +99,23 @@ fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
 fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
     let more = [slot(Drawable::Sums), slot(Drawable::Place), large_lane()];
     let scene = at_rest(round(4, 2, Some(Twist::Blind)), &[&all_slots()[..], &more].concat());
-    assert!(texts(&scene).is_empty() && scene.counted.is_empty(), "{scene:?}");
+    assert!(strings(&scene).is_empty() && scene.counted.is_empty(), "{scene:?}");
 }
 
 #[test]
 fn the_sums_are_those_of_the_weights_also_with_swapped_sides() {
     let [plain, swapped] = [None, Some(Twist::SwappedSides)]
         .map(|twist| at_rest(round(4, 2, twist), &[large_lane(), slot(Drawable::Sums)]));
-    assert_eq!([texts(&plain), texts(&swapped)], [["4", "2", "13", "11"], ["2", "4", "11", "13"]]);
+    assert_eq!(
+        [strings(&plain), strings(&swapped)],
+        [["4", "2", "13", "11"], ["2", "4", "11", "13"]]
+    );
 }
 
 #[test]
 fn a_small_seesaw_has_no_numbers_however_sharp_the_screen_is() {
     let lane = Slot { pixel_ratio: 2.0, ..large_lane() };
-    assert!(texts(&at_rest(round(4, 2, None), &[lane])).is_empty());
+    assert!(strings(&at_rest(round(4, 2, None), &[lane])).is_empty());
 }
 
 #[test]
@@ -130,11 +136,11 @@ fn the_far_player_of_a_duel_has_its_left_weight_at_its_own_left() {
 }
 
 #[test]
-fn a_call_out_is_broken_between_words_and_a_phone_has_no_room_for_it() {
+fn a_call_out_is_broken_between_words_and_a_phone_has_no_space_for_it() {
     let lane = Slot { call: "takes the lead".into(), ..slot(Drawable::Lane(ANA)) };
     let compact = Slot { manner: Manner::Compact, ..lane.clone() };
-    assert_eq!(texts(&at_rest(round(2, 2, None), &[lane])), ["2", "takes the", "lead"]);
-    assert!(texts(&at_rest(round(2, 2, None), &[compact])).is_empty());
+    assert_eq!(strings(&at_rest(round(2, 2, None), &[lane])), ["2", "takes the", "lead"]);
+    assert!(strings(&at_rest(round(2, 2, None), &[compact])).is_empty());
 }
 
 #[test]
@@ -143,7 +149,7 @@ fn only_the_best_score_stands_on_gold() {
         let on_gold = [ANA, PlayerId::from_random(1)].map(|player| {
             let scene = at_rest(round(2, 2, None), &[slot(part(player))]);
             let is_gold = |it: &Figure| matches!(it.shape, Shape::Bar { paint: Paint::GOLD, .. });
-            (texts(&scene).concat(), scene.figures.iter().any(is_gold))
+            (strings(&scene).concat(), scene.figures.iter().any(is_gold))
         });
         assert_eq!(on_gold, [("2".into(), false), ("9".into(), true)]);
     }
@@ -158,14 +164,14 @@ fn the_gap_to_a_rival_changes_in_the_same_frame_as_the_score() {
         [(4, ["4", "2nd of 2 · 5 behind Ben"]), (6, ["6", "2nd of 2 · 3 behind Ben"])]
     {
         show.advance(round(score, score, None));
-        assert_eq!(texts(&show.scene(&slots, GAP, 0.0, false)), expected);
+        assert_eq!(strings(&show.scene(&slots, GAP, 0.0, false)), expected);
     }
 }
 
 #[test]
 fn a_sentence_that_is_too_wide_takes_two_lines() {
     let scene = at_rest(round(4, 4, None), &[slot(Drawable::Place)]);
-    assert_eq!(texts(&scene), ["2nd of 2", "5 behind Ben"]);
+    assert_eq!(strings(&scene), ["2nd of 2", "5 behind Ben"]);
 }
 
 #[test]

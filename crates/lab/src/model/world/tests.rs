@@ -15,7 +15,7 @@ fn values(world: &World) -> Vec<i64> {
     world.replicas().iter().map(Replica::value).collect()
 }
 
-/// Mends all cables, releases all messages, and lets the network run until it has nothing to do.
+/// Repairs all cables, releases all messages, and lets the network run until it has nothing to do.
 fn healed(mut world: World) -> World {
     for (one, other) in world.cut.clone() {
         assert!(world.apply(Action::Cable(one, other)));
