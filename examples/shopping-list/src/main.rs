@@ -98,16 +98,18 @@ fn Items() -> Html {
 fn UndoAndRedo() -> Html {
     let room = use_room::<Shopping>();
     let watched = use_room::<Shopping>();
-    let can = use_selector(move |_: &Shopping| (watched.can_undo(), watched.can_redo()));
+    let (can_undo, can_redo) =
+        use_selector(move |_: &Shopping| (watched.can_undo(), watched.can_redo()));
     let step = Callback::from(move |is_undo| {
-        if let Err(error) = if is_undo { room.undo() } else { room.redo() } {
+        let result = if is_undo { room.undo() } else { room.redo() };
+        if let Err(error) = result {
             room.report(error);
         }
     });
     html! {
         <>
-            <button disabled={!can.0} onclick={step.reform(|_| true)}>{ "Undo" }</button>
-            <button disabled={!can.1} onclick={step.reform(|_| false)}>{ "Redo" }</button>
+            <button disabled={!can_undo} onclick={step.reform(|_| true)}>{ "Undo" }</button>
+            <button disabled={!can_redo} onclick={step.reform(|_| false)}>{ "Redo" }</button>
         </>
     }
 }
@@ -129,7 +131,9 @@ async fn share() -> Option<String> {
 }
 
 fn open(key: RoomKey) {
-    _ = window().map(|it| it.location().set_hash(&key.to_string()));
+    if let Some(window) = window() {
+        _ = window.location().set_hash(&key.to_string());
+    }
 }
 
 #[component]
@@ -159,7 +163,12 @@ fn Lists() -> Html {
         let room = room.clone();
         let keys = keys.clone();
         let kept = kept_rooms("shopping-list");
-        spawn_local(async move { kept.await.map_or_else(|it| room.report(it), |it| keys.set(it)) });
+        spawn_local(async move {
+            match kept.await {
+                Ok(kept) => keys.set(kept),
+                Err(error) => room.report(error),
+            }
+        });
     });
     let field = use_node_ref();
     let input = field.clone();
@@ -171,7 +180,13 @@ fn Lists() -> Html {
         let text = input.value().replace("%25", "%").replace("%23", "#");
         let words = text.rsplit(|it: char| !it.is_ascii_alphanumeric());
         let key = words.filter(|it| it.len() >= 26).find_map(|it| it.parse().ok());
-        set_wrong.set(key.map(open).is_none());
+        match key {
+            Some(key) => {
+                open(key);
+                set_wrong.set(false);
+            }
+            None => set_wrong.set(true),
+        }
     });
     html! {
         <nav aria-label="Your lists">
@@ -212,7 +227,9 @@ fn App() -> Html {
     let latest = problems.borrow().last().copied();
     let show = Callback::from(move |(error, is_shown): (Error, bool)| {
         problems.borrow_mut().retain(|it| *it != error);
-        problems.borrow_mut().extend(is_shown.then_some(error));
+        if is_shown {
+            problems.borrow_mut().push(error);
+        }
         app.force_update();
     });
     let on_error = show.reform(|it| (it, true));
