@@ -41,7 +41,7 @@ const EDITS: [Edit; 12] = [
     Edit {
         name: "Successor",
         file: "room/src/election.rs",
-        place: "line.first().is_none_or(",
+        place: "succession.first().is_none_or(",
         text: "$on || $0",
     },
     Edit {
