@@ -95,14 +95,22 @@ fn press() -> u64 {
     let mut guest = Alone::new(&playing(2), 1);
     // The copy has no memory in reserve yet.
     guest.later().press();
-    let allocations = measured(|| (0..PRESSES).for_each(|_| guest.later().press()));
+    let allocations = measured(|| {
+        for _ in 0..PRESSES {
+            guest.later().press();
+        }
+    });
     assert_eq!(guest.counts().count(), 1 + PRESSES, "each press is sent at once");
     allocations
 }
 
 fn relay() -> u64 {
     let (mut host, presses) = host_and_presses(8, PRESSES);
-    let allocations = measured(|| presses.into_iter().for_each(|press| host.later().handle(press)));
+    let allocations = measured(|| {
+        for press in presses {
+            host.later().handle(press);
+        }
+    });
     assert_eq!(host.counts().count(), 6 * (1 + PRESSES), "each press is sent on at once");
     allocations
 }
@@ -120,9 +128,13 @@ fn relay_for_many(players: usize) -> u64 {
     let mut host = Alone::new(&clients, 0);
     host.later().handle(Input::Tick);
     let allocations = measured(|| {
-        presses.into_iter().for_each(|press| host.handle(press));
+        for press in presses {
+            host.handle(press);
+        }
         // Its guests are in groups, which get their messages one after the other.
-        (0..3).for_each(|_| host.later().handle(Input::Tick));
+        for _ in 0..3 {
+            host.later().handle(Input::Tick);
+        }
     });
     assert!(host.sent.len() >= players - 1, "each guest gets the presses");
     allocations

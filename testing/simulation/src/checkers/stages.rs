@@ -36,8 +36,12 @@ pub(super) struct StageChecker {
 
 impl StageChecker {
     pub(super) fn new(tabs: usize) -> Self {
-        let (called, rivals) = Default::default();
-        Self { seen: vec![None; tabs], terms: vec![None; tabs], called, rivals }
+        Self {
+            seen: vec![None; tabs],
+            terms: vec![None; tabs],
+            called: BTreeSet::new(),
+            rivals: BTreeSet::new(),
+        }
     }
 
     /// The session in `tab` holds nothing of what it held before.
