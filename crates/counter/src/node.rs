@@ -369,7 +369,8 @@ impl Node {
         }
     }
 
-    /// Handles the outcome of a commit. Answers its requests if it is durable, and otherwise rolls it back.
+    /// Handles the outcome of a commit. Answers its requests if it is durable and the store is current, and otherwise
+    /// rolls it back.
     fn finish_commit(&mut self, is_durable: bool) {
         // An amount counted on top of an old copy of the store may be masked by a higher count that other nodes have,
         // so it is not acknowledged.

@@ -27,8 +27,8 @@ use crate::hash::{Purpose, hash, truncated};
 /// The bytes of an [`Element`].
 pub const ELEMENT_BYTES: usize = 8;
 
-/// The highest count that a chain can prove. The longest round, 60 seconds, allows 3,050 presses. This also bounds
-/// the number of hashes that checking a false proof can cost.
+/// The highest count that a chain can prove. The longest round, 60 seconds, allows 3,050 presses. This constant also
+/// bounds the number of hashes that checking a false proof can cost.
 #[doc(alias = "MAX_LENGTH")]
 pub const LONGEST: u32 = 4_096;
 

@@ -16,8 +16,8 @@ type Job = Box<dyn FnOnce() + Send>;
 #[derive(Clone)]
 pub(super) struct Importer(Arc<Mutex<mpsc::Sender<Job>>>);
 
-/// Exclusive use of the import thread. Each job holds a clone, so the next import begins only after all jobs of this
-/// import have finished.
+/// Exclusive use of the import thread. The request's handler and each of its jobs hold a clone, and the next import
+/// begins when all clones are dropped.
 #[derive(Clone)]
 pub(super) struct Turn(Arc<OwnedMutexGuard<mpsc::Sender<Job>>>);
 
