@@ -15,7 +15,7 @@ use crate::limits;
 
 /// How many samples are kept. At one a second, two clocks drift apart by less than a millisecond in
 /// this time (50 ppm of 16 s).
-const WINDOW: usize = 16;
+const MAX_SAMPLES: usize = 16;
 
 /// When samples are ranked, a sample's age is divided by this number and added to its round trip. That penalty is far
 /// more than clocks drift, so a sample outlasts the window only if the later ones are slower by a tenth of a second or
@@ -63,15 +63,15 @@ pub struct Clock {
     offset: Offset,
     samples: Vec<Sample>,
     /// How many samples were taken in since [`resample`](Self::resample).
-    taken: usize,
+    accepted_samples: usize,
     /// The sum of the host's recent clock steps. It decays by a twentieth of the elapsed time.
-    stepped: Duration,
+    step_sum: Duration,
     /// When the host's clock was last stepped.
     stepped_at: Instant,
     /// When the host last answered a ping, whether or not its sample was taken in.
     answered_at: Instant,
     /// The largest offset of all clocks that this one has followed.
-    furthest: Offset,
+    max_offset: Offset,
 }
 
 impl Clock {
@@ -80,7 +80,7 @@ impl Clock {
     #[must_use]
     pub fn set(local: Instant, shared: RoomTime) -> Self {
         let offset = Offset::between(local, shared);
-        Self { offset, furthest: offset, ..Self::default() }
+        Self { offset, max_offset: offset, ..Self::default() }
     }
 
     /// For a new host: resets the room's time if it is past [`limits::LATEST_TIME`].
@@ -94,8 +94,8 @@ impl Clock {
     /// estimate stays until the first new sample.
     pub fn resample(&mut self) {
         self.samples.clear();
-        self.taken = 0;
-        self.stepped = Duration::ZERO;
+        self.accepted_samples = 0;
+        self.step_sum = Duration::ZERO;
     }
 
     /// Adds a sample: a ping was sent at `sent`, the host read `shared` when it answered, and its pong
@@ -113,7 +113,8 @@ impl Clock {
         shared: RoomTime,
         received: Instant,
     ) -> Result<(), ClockJump> {
-        // A pong that was overtaken tells less than the last sample. After a change of path many of them may come.
+        // Ignore a pong that the pong of a later ping has overtaken: its round trip is longer, so it is less accurate.
+        // Many such pongs may arrive after a link changes its path.
         if self.samples.last().is_some_and(|last| sent < last.sent) {
             return Ok(());
         }
@@ -136,24 +137,24 @@ impl Clock {
 
             // Steps add up, so that a host can't move this clock far in many small ones.
             let forgiven = received.saturating_since(self.stepped_at) / STEP_DECAY;
-            let stepped = self.stepped.saturating_sub(forgiven) + step;
-            if stepped > limits::CLOCK_STEP && self.taken >= limits::CLOCK_BURST {
+            let step_sum = self.step_sum.saturating_sub(forgiven) + step;
+            if step_sum > limits::CLOCK_STEP && self.accepted_samples >= limits::CLOCK_BURST {
                 return Err(ClockJump);
             }
-            self.stepped = stepped;
+            self.step_sum = step_sum;
             self.stepped_at = received;
             // The earlier samples describe the clock before its step.
             self.samples.clear();
         }
 
-        if self.samples.len() == WINDOW {
+        if self.samples.len() == MAX_SAMPLES {
             self.drop_worst(received);
         }
         self.samples.push(sample);
-        self.taken += 1;
-        self.offset = Offset::between(received, self.middle(received));
-        self.furthest =
-            core::cmp::max_by_key(self.furthest, self.offset, |offset| offset.as_micros());
+        self.accepted_samples += 1;
+        self.offset = Offset::between(received, self.estimate(received));
+        self.max_offset =
+            core::cmp::max_by_key(self.max_offset, self.offset, |offset| offset.as_micros());
         Ok(())
     }
 
@@ -170,7 +171,7 @@ impl Clock {
 
     /// Estimates the room's time at `now`. Each sample confines that time to an interval, and the estimate is the
     /// middle of their intersection.
-    fn middle(&self, now: Instant) -> RoomTime {
+    fn estimate(&self, now: Instant) -> RoomTime {
         let mut earliest = u64::MIN;
         let mut latest = u64::MAX;
         for sample in &self.samples {
@@ -205,7 +206,7 @@ impl Clock {
     /// the present host's clock fell behind while its machine slept.
     #[must_use]
     pub fn latest(&self, local: Instant) -> RoomTime {
-        self.furthest.to_game(local)
+        self.max_offset.to_game(local)
     }
 
     /// When the room's time will be `shared`.

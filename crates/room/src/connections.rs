@@ -53,9 +53,9 @@ pub(crate) struct Connections {
     links: LiteMap<LinkId, Link>,
     last_id: u32,
     /// The rate limit on offers from strangers.
-    strangers: TokenBucket,
+    stranger_offer_limit: TokenBucket,
     /// The rate limit on offers from each member.
-    offers: LiteMap<PlayerId, TokenBucket>,
+    member_offer_limits: LiteMap<PlayerId, TokenBucket>,
     /// The links that are gone, until [`poll_closed`](Self::poll_closed) reports them.
     closed: VecDeque<(LinkId, Failure)>,
 }
@@ -70,8 +70,8 @@ impl Connections {
             signalling: Signalling::new(room, me.player, token, seed | 1, now),
             links: LiteMap::new(),
             last_id: 0,
-            strangers: TokenBucket::new(limits::STRANGERS, now),
-            offers: LiteMap::new(),
+            stranger_offer_limit: TokenBucket::new(limits::STRANGERS, now),
+            member_offer_limits: LiteMap::new(),
             closed: VecDeque::new(),
         }
     }
@@ -85,7 +85,7 @@ impl Connections {
         state: &RoomState,
         out: &mut Outbox,
     ) -> Option<LinkId> {
-        let socket = self.signalling.own()?;
+        let socket = self.signalling.own_socket()?;
         let id = self.allocate_id(state, out)?;
         let connection = format!("dc_{}-{}", self.me.incarnation, id.0);
         self.links.insert(id, Link::new(Side::Offerer, address, socket, connection, now));
@@ -93,7 +93,8 @@ impl Connections {
         Some(id)
     }
 
-    /// Marks both channels as open. Returns the data that the handshake must cover, or `None` if they were open.
+    /// Marks both channels as open. Returns the data that the handshake must cover, or `None` if the link is unknown or
+    /// was already open.
     pub(crate) fn open(&mut self, id: LinkId) -> Option<Binding> {
         self.links.get_mut(&id)?.open()
     }
@@ -132,16 +133,17 @@ impl Connections {
         self.signalling.close();
     }
 
-    /// Restarts ICE (RFC 8445 section 9) on links with a silent peer, before they time out. `silent` gives a link's
+    /// Restarts ICE (RFC 8445 section 9) on links with a silent peer, before they time out. `silence_of` gives a link's
     /// peer and the start of its silence. A path dies when a router forgets it, or when a machine changes its network.
     /// If the signalling server is still reachable, the two ends find a new path, and no sent message is lost.
     pub(crate) fn advance_links(
         &mut self,
         now: Instant,
-        silent: &dyn Fn(LinkId) -> Option<(PlayerId, Instant)>,
+        silence_of: &dyn Fn(LinkId) -> Option<(PlayerId, Instant)>,
         out: &mut Outbox,
     ) {
-        let open_socket = if self.signalling.is_open() { self.signalling.own() } else { None };
+        let open_socket =
+            if self.signalling.is_open() { self.signalling.own_socket() } else { None };
         for (&id, link) in self.links.iter_mut() {
             if let Some(deadline) = link.deadline() {
                 // The link is still connecting.
@@ -153,7 +155,7 @@ impl Connections {
                 // Only the offerer restarts ICE, so that the two ends never do it at once.
                 continue;
             }
-            let Some((player, silent_since)) = silent(id) else { continue };
+            let Some((player, silent_since)) = silence_of(id) else { continue };
             if link.was_restarted_for(silent_since) {
                 continue;
             }
@@ -168,16 +170,17 @@ impl Connections {
         }
     }
 
-    /// Returns the id for a new link. At [`limits::LINKS`], first closes the oldest attempt of a stranger, because
-    /// anybody who knows the room's id can make offers. Returns `None` if there is no such attempt to close.
+    /// Returns the id for a new link. At [`limits::LINKS`], first closes the oldest pending link that a stranger has
+    /// offered. Otherwise anybody who knows the room's id could lock members out with offers. Returns `None` if there
+    /// is no such link to close.
     fn allocate_id(&mut self, state: &RoomState, out: &mut Outbox) -> Option<LinkId> {
         if self.links.len() >= limits::LINKS {
-            let is_strangers_attempt = |link: &Link| {
+            let is_pending_from_stranger = |link: &Link| {
                 let is_member =
                     link.address().player().is_some_and(|player| state.is_member(player));
-                link.is_attempt() && !link.is_offerer() && !is_member
+                link.is_pending() && !link.is_offerer() && !is_member
             };
-            let oldest = self.find_all(&is_strangers_attempt).first().copied()?;
+            let oldest = self.find_all(&is_pending_from_stranger).first().copied()?;
             self.close(oldest, out);
         }
         self.last_id += 1;
@@ -209,8 +212,9 @@ impl Connections {
     }
 
     /// Whether all allowed attempts to reach the server have failed, and none has ever succeeded.
-    pub(crate) fn is_cut_off(&self) -> bool {
-        !self.signalling.was_reached() && self.signalling.failures() >= limits::SERVER_ATTEMPTS
+    pub(crate) fn is_server_unreachable(&self) -> bool {
+        !self.signalling.has_reached_server()
+            && self.signalling.failures() >= limits::SERVER_ATTEMPTS
     }
 
     pub(crate) fn has_first_host_address(&self) -> bool {
@@ -250,8 +254,8 @@ impl Connections {
 
     /// Handles a sleep of the page: the server's silence proves nothing, but the host address may have been lost.
     pub(crate) fn handle_sleep(&mut self, now: Instant) {
-        self.signalling.forgive_silence();
-        self.signalling.doubt_host_address(now);
+        self.signalling.reset_silence();
+        self.signalling.recheck_host_address(now);
     }
 
     /// Opens closed sockets at once, and tests the others.

@@ -67,7 +67,8 @@ enum State {
 enum Cause {
     /// The player creates the room, or returns to one in which it was alone.
     Alone,
-    /// Rules 3 and 4: this host is lost, and everybody before this player in the line of succession has had a turn.
+    /// Rules 3 and 4: the given host is lost, and everybody before this player in the line of succession has had a
+    /// turn.
     FirstInLine(Option<Replica>),
     /// Every dial has failed.
     FoundNobody,
@@ -75,7 +76,7 @@ enum Cause {
     Asked,
     /// Rule 1: the holder of the highest term was removed, or has loaded its page again.
     TermOver,
-    /// The host has signed a term that it does not hold. Others may follow that term too.
+    /// The holder of the highest term has refused this guest with [`Refusal::NotHost`].
     HostDenied,
 }
 
@@ -133,39 +134,41 @@ pub fn judge(case: Case) -> Verdict {
 #[derive(Clone, Debug)]
 pub(crate) struct Election {
     state: State,
-    /// The host that last took this player's place, and when.
-    relieved_by: Option<(Replica, Instant)>,
+    /// The host to which this player last lost the role of host, and when.
+    replaced_by: Option<(Replica, Instant)>,
     /// The rate limit on raising this player's own term to outbid rivals.
-    own_terms: TokenBucket,
+    outbid_limit: TokenBucket,
     /// The events of the present step.
     events: Vec<Event>,
 }
 
 impl Election {
-    pub(crate) fn new(terms: limits::Rate, now: Instant) -> Self {
+    pub(crate) fn new(term_rate: limits::Rate, now: Instant) -> Self {
         Self {
             state: State::Searching(Discovery::new(now)),
-            relieved_by: None,
-            own_terms: TokenBucket::new(terms, now),
+            replaced_by: None,
+            outbid_limit: TokenBucket::new(term_rate, now),
             events: Vec::new(),
         }
     }
 
     /// Handles one input. `context` describes the session before the input, and does not reflect the returned events.
     pub(crate) fn step(&mut self, input: Input, context: &Context, out: &mut Outbox) -> Vec<Event> {
-        let known = context.state.host_term();
+        let known_term = context.state.host_term();
         match (input, &mut self.state) {
             (_, State::Ended(_)) => {}
-            (Input::Alone, _) => self.become_host(Cause::Alone, known, context),
+            (Input::Alone, _) => self.become_host(Cause::Alone, known_term, context),
             (Input::Claim(link, claim, via), _) => self.receive_claim(link, claim, via, context),
             (Input::Merged(former), _) => {
-                if let Some(term) = known
-                    && known != former
+                if let Some(term) = known_term
+                    && known_term != former
                 {
                     self.follow(term, former, context);
                 }
             }
-            (Input::Met { link, stays, is_known }, _) => self.meet(link, stays, is_known, context),
+            (Input::Met { link, is_chosen_link, is_known }, _) => {
+                self.handle_new_peer(link, is_chosen_link, is_known, context)
+            }
             (Input::MetStranger(link), _) => {
                 self.end_dial(link, DialEnd::Refused(Ending::Uninvited));
                 self.events.push(Event::Close(link));
@@ -180,21 +183,23 @@ impl Election {
                 let link = *link;
                 match suspicion.receive(asker, term, link, context) {
                     Some(Finding::HostLost) => self.close(link, context),
-                    Some(Finding::Doubt) => self.events.push(Event::Probe(link)),
+                    Some(Finding::PingHost) => self.events.push(Event::Probe(link)),
                     None => {}
                 }
             }
             (Input::Beacon, State::Guest(_, suspicion, _)) => suspicion.record_beacon(context.now),
             (Input::Echo, State::Guest(_, suspicion, _)) => suspicion.record_echo(context.now),
             // Rule 6: a host hands over by asking a guest to claim the next term.
-            (Input::HandOver(player), State::Host(hosting)) => hosting.ask(player, context, out),
-            (Input::Asked, _) => self.take_over(context),
+            (Input::HandOver(player), State::Host(hosting)) => {
+                hosting.ask_to_host(player, context, out)
+            }
+            (Input::AskedToHost, _) => self.take_over(context),
             // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.
             (Input::Woke, State::Searching(_)) if !context.is_member() => {
                 self.become_searching(Discovery::new(context.now), context);
             }
             (Input::Resumed, State::Unloaded) if context.is_member() && context.is_alone() => {
-                self.become_host(Cause::Alone, known, context);
+                self.become_host(Cause::Alone, known_term, context);
             }
             (Input::Resumed, State::Unloaded) => {
                 self.become_searching(Discovery::new(context.now), context);
@@ -233,8 +238,9 @@ impl Election {
         }
     }
 
-    /// Tells the current search that this player has refused a message on `link`. Another version or another
-    /// application is remembered as a reason to end the session, in case no other dial finds the host.
+    /// Tells the current search that this player has refused a message on `link`. If the peer runs another version or
+    /// another application, the search may end the session for that reason unless another dial finds the host. A dial
+    /// to a removed player counts as having found nobody.
     pub(crate) fn record_own_refusal(&mut self, link: LinkId, reason: RefusalReason) {
         match reason {
             RefusalReason::Undecodable(DecodeError::Version { theirs }) => {
@@ -258,10 +264,10 @@ impl Election {
 
 /// The transitions.
 impl Election {
-    /// Makes this player the host, by claiming the term after the `known` one.
-    fn become_host(&mut self, cause: Cause, known: Option<Term>, context: &Context) {
-        // Silent peers don't become guests. Most likely this player has lost its network, and they still have their
-        // host. A short silence on the relay proves nothing.
+    /// Makes this player the host, by claiming the term after the `known_term` one.
+    fn become_host(&mut self, cause: Cause, known_term: Option<Term>, context: &Context) {
+        // Close the links to silent peers, so that they don't become guests. Most likely this player has lost its
+        // network, and those peers still have their host. Relayed links stay, because short stalls are normal there.
         let is_silent = |peer: &Peer| {
             let silent_since = peer.liveness().silent_since();
             silent_since.is_some_and(|since| since + limits::SILENCE_AT_CLAIM <= context.now)
@@ -277,7 +283,7 @@ impl Election {
         // Rule 6: only a host that was lost may get its place back.
         let former = match cause {
             Cause::FirstInLine(lost_host) => {
-                lost_host.map(|host| FormerHost::new(host, self.relieved_by, context.now))
+                lost_host.map(|host| FormerHost::new(host, self.replaced_by, context.now))
             }
             Cause::Alone
             | Cause::FoundNobody
@@ -287,9 +293,9 @@ impl Election {
         };
         self.enter(State::Host(Hosting::new(former)), context);
 
-        let number = known.map_or(0, |term| term.number).saturating_add(1);
+        let number = known_term.map_or(0, |term| term.number).saturating_add(1);
         self.events.push(Event::BecameHost(Term { number, host: context.me }));
-        if known.is_some() {
+        if known_term.is_some() {
             self.events.push(Event::HostChanged(context.me.player));
         }
     }
@@ -310,7 +316,7 @@ impl Election {
         let previous = core::mem::replace(&mut self.state, state);
         let State::Searching(mut discovery) = previous else { return };
         for link in discovery.take_dials() {
-            if context.connections.get(link).is_some_and(Link::is_attempt) {
+            if context.connections.get(link).is_some_and(Link::is_pending) {
                 self.events.push(Event::Close(link));
             }
         }
@@ -322,17 +328,17 @@ impl Election {
     /// Has a peer's claim [judged](judge), and carries out the verdict. `claim` is `None` if the peer knows no term.
     fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via, context: &Context) {
         let Some(sender) = context.peers.get(link) else { return };
-        let known = context.state.host_term();
+        let known_term = context.state.host_term();
         let position = self.position(link, sender.player(), context);
         let verdict = judge(context.case(sender, claim, via, position));
 
         match (verdict, claim) {
-            (Verdict::Answer, _) => self.events.push(Event::Tell(link)),
-            // A deferred claim stays recorded with its peer, where `due_claims` finds it.
+            (Verdict::Answer, _) => self.events.push(Event::SendClaim(link)),
+            // Deferring needs no work: the claim is stored in its sender's `Peer`, where `due_claims` finds it.
             (Verdict::Ignore | Verdict::Defer, _) | (_, None) => {}
             (Verdict::Refuse, _) => self.events.push(Event::Refuse(link)),
             (Verdict::MeetHolder, Some(claim)) => {
-                if let Some(address) = context.address_of_unmet(claim.term.host.player) {
+                if let Some(address) = context.address_if_worth_dialling(claim.term.host.player) {
                     self.events.push(Event::Dial(address));
                 }
             }
@@ -347,23 +353,25 @@ impl Election {
             }
             (Verdict::Follow, Some(claim)) => {
                 self.events.push(Event::Learned(claim));
-                // If the former host is still there, it must not count on this guest.
+                // The former host may still be running. Tell it the new term, so that it stops counting this guest as a
+                // follower.
                 if let Some(host_link) = self.role().host_link()
                     && host_link != link
                 {
-                    self.events.push(Event::Tell(host_link));
+                    self.events.push(Event::SendClaim(host_link));
                 }
-                self.follow(claim.term, known, context);
+                self.follow(claim.term, known_term, context);
             }
         }
     }
 
-    /// Rule 5: as the incumbent, outbids a rival's claim. If that rival was outbid only just now, its claim is judged
-    /// again after a pause.
+    /// Rule 5: as the incumbent, outbids a rival's claim, and reports the rival to the application. If that rival was
+    /// already outbid within [`limits::OUTBID_PAUSE`], only postpones the claim until that time is over.
     fn contest(&mut self, rival: PlayerId, link: LinkId, claim: Claim, context: &Context) {
         if let State::Host(hosting) = &mut self.state {
-            let is_held = hosting.contests.hold(rival, (link, claim), context.now);
-            if is_held {
+            let is_postponed =
+                hosting.contests.postpone_if_recently_outbid(rival, (link, claim), context.now);
+            if is_postponed {
                 return;
             }
         }
@@ -381,20 +389,23 @@ impl Election {
         let number = rival.number.saturating_add(1);
         let known_number = context.state.host_term().map_or(0, |term| term.number);
         let cost = number.saturating_sub(known_number).saturating_mul(limits::OWN_TERM_COST);
-        let is_within_rate = self.own_terms.take(context.now, cost);
-        if !is_within_rate || !context.is_possible(number) {
+        let is_within_rate = self.outbid_limit.take(context.now, cost);
+        if !is_within_rate || !context.is_term_plausible(number) {
             return false;
         }
 
         self.events.push(Event::Outbid(Term { number, host: context.me }));
-        // This host's followers get the term with the next delta. Sending each a claim would let rivals flood them.
+        // Only the peers that don't follow this host are told at once. Followers get the term with the next delta.
+        // Otherwise rivals that keep claiming could make this host exceed its followers' rate limit on claims.
         for link in context.peers.find_all(&|peer| !peer.follows(context.me)) {
-            self.events.push(Event::Tell(link));
+            self.events.push(Event::SendClaim(link));
         }
         true
     }
 
-    /// Follows the holder of `term`, unless that is this player. `former` was the highest known term before it.
+    /// Follows the holder of `term`, unless that is this player: steps down if this player hosts, and then becomes the
+    /// holder's guest, or searches for the holder if there is no link. `former` is the highest term known before
+    /// `term`.
     fn follow(&mut self, term: Term, former: Option<Term>, context: &Context) {
         if term.host == context.me {
             return;
@@ -403,34 +414,43 @@ impl Election {
             self.events.push(Event::HostChanged(term.host.player));
         }
         if self.role().is_host() {
-            self.relieved_by = Some((term.host, context.now));
+            self.replaced_by = Some((term.host, context.now));
             self.events.push(Event::SteppedDown);
             // Rule 2: the guests follow the new host only when they hear that this player does.
             for link in context.peers.links() {
-                self.events.push(Event::Tell(link));
+                self.events.push(Event::SendClaim(link));
             }
         }
 
         // The newest link is the one that the new host is least likely to have lost.
-        match context.peers.with_replica(term.host).pop() {
+        match context.peers.links_to_replica(term.host).pop() {
             Some(link) => self.become_guest(link, context),
             None => self.become_searching(context.search_for_living_host(), context),
         }
     }
 
-    /// Handles [`Input::Met`]: becomes the guest of the new link's peer if that peer holds the highest term.
-    fn meet(&mut self, link: LinkId, stays: bool, is_known: bool, context: &Context) {
+    /// Handles [`Input::Met`]: becomes the guest of the new link's peer if that peer holds the highest term. The link
+    /// to any other peer stays open only if that peer is already in the room.
+    fn handle_new_peer(
+        &mut self,
+        link: LinkId,
+        is_chosen_link: bool,
+        is_known: bool,
+        context: &Context,
+    ) {
         let Some(peer) = context.peers.get(link) else { return };
-        let is_host = context.state.host_term().is_some_and(|term| term.host == peer.replica());
-        if is_host {
-            if stays {
+        let is_peer_host =
+            context.state.host_term().is_some_and(|term| term.host == peer.replica());
+        if is_peer_host {
+            if is_chosen_link {
                 self.become_guest(link, context);
             }
             return;
         }
 
         self.end_dial(link, DialEnd::MetGuest);
-        // A peer that knows a host and the invite code is in the room, even if one side has not heard that yet.
+        // An invited peer that already knows a term is treated as being in the room, because the news of its admission
+        // may not have arrived here yet.
         let is_in_room = is_known && peer.claim().is_some();
         if !is_in_room {
             // The peer took this player for the host, and has learned from our hello who hosts.
@@ -441,7 +461,7 @@ impl Election {
     /// Handles the loss of the link to the host: switches to another link, takes over, or starts a search.
     fn lose_host(&mut self, link: LinkId, peer: Option<LostPeer>, context: &Context) {
         let host = peer.map(|peer| peer.replica);
-        let host_links = host.map(|host| context.peers.with_replica(host)).unwrap_or_default();
+        let host_links = host.map(|host| context.peers.links_to_replica(host)).unwrap_or_default();
         if let Some(other_link) = host_links.into_iter().rfind(|&other| other != link) {
             self.become_guest(other_link, context);
             return;
@@ -449,7 +469,8 @@ impl Election {
 
         let said_goodbye = peer.is_some_and(|peer| peer.said_goodbye);
         let is_left_alone = said_goodbye && !context.has_several_guests();
-        // The others may have lost this player while it slept, and still have their host.
+        // A page that has just woken up may have lost the link only because it slept, while the other guests still have
+        // their host. So it looks for that host first, unless the host said goodbye and had no other guest.
         let host_may_be_alive = context.is_waking && !is_left_alone;
         // Rule 1: only a member may take over.
         if !context.is_member() || host_may_be_alive {
@@ -484,10 +505,11 @@ impl Election {
     }
 
     /// Handles a peer's refusal: ends the session if the peer has the authority for that, and otherwise closes the
-    /// link.
+    /// link. If this member's own host says that it does not host, this member also takes over.
     fn receive_refusal(&mut self, link: LinkId, refusal: Refusal, context: &Context) {
         if let Refusal::Version { ours: theirs } = refusal {
-            // Anybody can send this refusal without a proof, so a search goes on.
+            // This refusal can arrive before its sender has proved who it is. So a search only records it, and
+            // continues with its other dials.
             self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
         }
 
@@ -509,7 +531,7 @@ impl Election {
 
     /// Rule 6: becomes the host, unless this player has only just connected and its clock is not synchronised yet.
     fn take_over(&mut self, context: &Context) {
-        if context.knows_time() {
+        if context.is_clock_synchronised() {
             self.become_host(Cause::Asked, context.state.host_term(), context);
         }
     }
@@ -529,16 +551,17 @@ impl Election {
             {
                 self.close(link, context);
             }
-            // This guest holds the highest term itself. A dishonest host can replay an old claim to a guest that has
-            // started over, and others may follow that claim.
+            // The highest term names this guest as the host. That happens if the guest once hosted, has since discarded
+            // its state, and a dishonest host replays the guest's old claim. Others may follow that claim, so the guest
+            // takes over.
             State::Guest(..) if holder == Some(context.me) => self.take_over(context),
             State::Guest(host_link, suspicion, standby) => {
                 if let Some(event) = suspicion.advance(*host_link, context, out) {
                     self.events.push(event);
                 }
 
-                let (unused_links, successor_address) = standby.advance(*host_link, context, out);
-                for link in unused_links {
+                let (links_to_close, successor_address) = standby.advance(*host_link, context, out);
+                for link in links_to_close {
                     self.events.push(Event::Close(link));
                 }
                 if let Some(address) = successor_address {
@@ -559,14 +582,14 @@ impl Election {
     fn advance_search(&mut self, context: &Context, out: &mut Outbox) {
         let State::Searching(discovery) = &mut self.state else { return };
         let now = context.now;
-        let known = context.state.host_term();
+        let known_term = context.state.host_term();
 
         // Rule 4: members claim in the order of the line of succession.
         let is_answered = |link| context.connections.get(link).is_some_and(Link::is_answered);
         let is_my_turn = discovery.advance_succession(now, context.me.player, &is_answered);
         if is_my_turn {
-            let lost_host = known.map(|term| term.host);
-            self.become_host(Cause::FirstInLine(lost_host), known, context);
+            let lost_host = known_term.map(|term| term.host);
+            self.become_host(Cause::FirstInLine(lost_host), known_term, context);
             return;
         }
 
@@ -575,11 +598,11 @@ impl Election {
             Some(DiscoveryStep::Conclude) => {
                 match discovery.conclude(now, context.searcher(), has_server) {
                     Conclusion::TryAgain => {}
-                    // Such a page has a state of its own, so it keeps working as if it were offline.
+                    // A newcomer that may host has a state of its own, so it works offline and keeps searching.
                     Conclusion::End(Ending::NoRoute) if context.conditions.newcomer_may_host => {}
                     Conclusion::End(ending) => self.events.push(Event::End(ending)),
                     Conclusion::Claim => {
-                        self.become_host(Cause::FoundNobody, known, context);
+                        self.become_host(Cause::FoundNobody, known_term, context);
                         return;
                     }
                 }
@@ -657,10 +680,10 @@ impl Election {
     fn position(&self, link: LinkId, sender: PlayerId, context: &Context) -> Position {
         // Rule 5: a rival that claims again after it was outbid takes itself for the incumbent too. If this host has
         // lost the socket of its host address, the rival may really hold the first address by now.
-        let is_outranked = !context.connections.has_host_socket()
-            && matches!(&self.state, State::Host(hosting) if hosting.contests.has(sender));
+        let may_have_lost_address = !context.connections.has_host_socket()
+            && matches!(&self.state, State::Host(hosting) if hosting.contests.has_outbid(sender));
         match self.role() {
-            Role::Host if !is_outranked && self.is_incumbent_against(link, context) => {
+            Role::Host if !may_have_lost_address && self.is_incumbent_against(link, context) => {
                 Position::Incumbent
             }
             Role::Host => Position::Host,

@@ -28,7 +28,7 @@ use crate::outbox::Outbox;
 use crate::peers::{LostPeer, Peers};
 use crate::role::Role;
 use crate::state::RoomState;
-pub(crate) use arrivals::Reception;
+pub(crate) use arrivals::Decision;
 use awaited::Awaited;
 pub use presence::Presence;
 pub(crate) use presence::Turnover;
@@ -47,7 +47,8 @@ pub(crate) struct Context<'a> {
 #[derive(Clone, Debug)]
 pub struct Membership {
     me: PlayerId,
-    /// This player's profile. The state may lose it if a host fills the state with others.
+    /// This player's profile. It is also stored here, because the state holds a limited number of profiles and may
+    /// evict it.
     profile: StampedProfile,
     /// This player's request to join, once the shell has signed it.
     request: Option<SignedBy>,
@@ -55,11 +56,11 @@ pub struct Membership {
     /// opened, or those that the application has replicated since.
     codes: InviteCodes,
     /// Whether this player was in the room with another version of the page, whose state this one can't read.
-    has_old_state: bool,
+    has_unreadable_save: bool,
     presence: Presence,
     awaited: Awaited,
     /// As the host: the removals that wait for their signatures, each with the term in which it was ordered.
-    removals: Vec<(PlayerId, Term)>,
+    unsigned_removals: Vec<(PlayerId, Term)>,
     /// The hosts that this session or the saved one has followed. Any of them may have removed this player.
     followed: GSet<PlayerId>,
 }
@@ -69,17 +70,17 @@ impl Membership {
         me: PlayerId,
         profile: Profile,
         code: InviteCode,
-        has_old_state: bool,
+        has_unreadable_save: bool,
     ) -> Self {
         Self {
             me,
             profile: StampedProfile { stamp: 0, profile, signed_by: None },
             request: None,
             codes: InviteCodes::new(code),
-            has_old_state,
+            has_unreadable_save,
             presence: Presence::default(),
             awaited: Awaited::default(),
-            removals: Vec::new(),
+            unsigned_removals: Vec::new(),
             followed: GSet::new(),
         }
     }
@@ -101,7 +102,7 @@ impl Membership {
             self.record_host(host, state);
         }
 
-        // The invitation with which the page was opened may be older than the state, or newer.
+        // The code in the page's invitation may be older or newer than the saved codes, so combine the two.
         let invited_with = self.codes.present();
         self.codes = stored_codes.unwrap_or(self.codes);
         self.codes.learn(invited_with);
@@ -115,7 +116,7 @@ impl Membership {
         let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
         let is_returning = state.is_member(self.me) && knows_host;
         // A saved state of another version shows that the room is not new, and others may still be in it.
-        let is_founder = opening == Opening::Create && !self.has_old_state;
+        let is_founder = opening == Opening::Create && !self.has_unreadable_save;
         // If the page was opened with a code that the state lacks, whoever made that code may be hosting.
         let has_new_invitation =
             context.conditions.invite_codes.is_some_and(|codes| codes != self.codes);
@@ -123,8 +124,8 @@ impl Membership {
     }
 
     /// Whether this player was in the room with another version of the page, whose saved state can't be read.
-    pub(crate) const fn has_old_state(&self) -> bool {
-        self.has_old_state
+    pub(crate) const fn has_unreadable_save(&self) -> bool {
+        self.has_unreadable_save
     }
 
     /// The players who have been this player's host.
@@ -148,7 +149,7 @@ impl Membership {
     }
 
     /// Adopts the invite codes that the application has stored, if a merge has changed them.
-    pub(crate) fn follow_codes(&mut self, before: Option<InviteCodes>, after: Option<InviteCodes>) {
+    pub(crate) fn adopt_codes(&mut self, before: Option<InviteCodes>, after: Option<InviteCodes>) {
         if let Some(codes) = after
             && after != before
         {
@@ -162,7 +163,7 @@ impl Membership {
             return;
         }
         protocol::join_code::replace_link(&mut self.codes, identity.room, &identity.secret);
-        // If this host reloaded from a save with the former code, it would refuse every newcomer.
+        // Save at once. After a reload from a save with the former code, this host would refuse the new invitation.
         out.saving.save_at_once();
     }
 }
@@ -173,14 +174,15 @@ impl Membership {
     /// if it is not a member yet.
     pub(crate) fn begin_hosting(&mut self, term: Term, context: &Context) -> Delta {
         let Context { now, state, .. } = *context;
-        // The guests of the former host need a moment to find this one.
+        // Wait for the former host's guests, which need a moment to connect to this player.
         let former = state.host_term().map(|term| term.host.player);
         let connected =
             self.presence.players().iter().copied().filter(|&player| Some(player) != former);
         self.awaited = Awaited::new(connected.collect(), now);
         // Removals that are still unsigned were ordered in an earlier term.
-        self.removals.clear();
-        // A host that returns by an old invitation does not make it valid again.
+        self.unsigned_removals.clear();
+        // Prefer the replicated codes. If this page was opened with an invitation that has since been replaced,
+        // becoming the host must not make that invitation valid again.
         self.codes = context.conditions.invite_codes.unwrap_or(self.codes);
 
         let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
@@ -214,8 +216,8 @@ impl Membership {
         self.awaited.extend_deadlines(span);
     }
 
-    /// The players for whom this host waits because they may be about to find it, and until when. Its application
-    /// should take no decision by itself meanwhile if one of them is missing.
+    /// The players that this host expects to reconnect, and the time at which it stops waiting; `None` after that time.
+    /// Until then, the application should make no automatic decision while one of them is missing.
     #[must_use]
     pub fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
         self.awaited.awaited(now)

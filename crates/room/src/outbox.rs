@@ -26,9 +26,9 @@ use crate::persistence::SaveTimer;
 pub struct Outbox {
     outputs: VecDeque<Output>,
     /// How many of the outputs are events.
-    events: usize,
+    event_count: usize,
     /// The control messages that wait for a signature, in order.
-    waiting: Vec<(LinkId, Waiting)>,
+    blocked_messages: Vec<(LinkId, Blocked)>,
     /// The encoding buffer, which is reused for each message.
     encoded: Vec<u8>,
     /// The earliest of the times at which something is due.
@@ -39,7 +39,7 @@ pub struct Outbox {
 /// A control message that has not left yet.
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "a few wait for a few milliseconds")]
-enum Waiting {
+enum Blocked {
     Unsigned(Message),
     /// A complete message that is queued behind an unsigned one on the same link.
     Behind(Bytes),
@@ -68,7 +68,7 @@ impl Outbox {
     pub fn poll(&mut self) -> Option<Output> {
         let output = self.outputs.pop_front();
         if matches!(output, Some(Output::Event(_))) {
-            self.events -= 1;
+            self.event_count -= 1;
         }
         output
     }
@@ -81,8 +81,8 @@ impl Outbox {
 
     /// Reports an event, unless [`limits::EVENTS`] of them wait already.
     pub(crate) fn event(&mut self, event: Event) {
-        if self.events < limits::EVENTS {
-            self.events += 1;
+        if self.event_count < limits::EVENTS {
+            self.event_count += 1;
             self.outputs.push_back(Output::Event(event));
         }
     }
@@ -90,7 +90,7 @@ impl Outbox {
     /// Sends a message on the control channel.
     pub fn send(&mut self, link: LinkId, mut message: Message) {
         if lacks_signature(&mut message) {
-            self.waiting.push((link, Waiting::Unsigned(message)));
+            self.blocked_messages.push((link, Blocked::Unsigned(message)));
         } else if let Some(bytes) = self.encode(&message) {
             self.send_encoded(link, bytes);
         }
@@ -99,9 +99,9 @@ impl Outbox {
     /// As [`send`](Self::send), for a message that is encoded already.
     pub(crate) fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
         // The control channel is ordered, so a message must not overtake one that waits for its signature.
-        let must_wait = self.waiting.iter().any(|(other, _)| *other == link);
+        let must_wait = self.blocked_messages.iter().any(|(other, _)| *other == link);
         if must_wait {
-            self.waiting.push((link, Waiting::Behind(bytes)));
+            self.blocked_messages.push((link, Blocked::Behind(bytes)));
         } else {
             self.command(Command::Send { link, channel: Channel::Control, bytes });
         }
@@ -136,12 +136,12 @@ impl Outbox {
     }
 
     /// Adds a signature to the messages that wait for it, and sends those that need no other.
-    pub(crate) fn sign(&mut self, statement: Statement, signed_by: SignedBy) {
+    pub(crate) fn apply_signature(&mut self, statement: Statement, signed_by: SignedBy) {
         // Every message is sent again, in order. Those that must still wait return to the queue.
-        for (link, waiting) in core::mem::take(&mut self.waiting) {
-            let mut message = match waiting {
-                Waiting::Unsigned(message) => message,
-                Waiting::Behind(bytes) => {
+        for (link, blocked) in core::mem::take(&mut self.blocked_messages) {
+            let mut message = match blocked {
+                Blocked::Unsigned(message) => message,
+                Blocked::Behind(bytes) => {
                     self.send_encoded(link, bytes);
                     continue;
                 }
@@ -163,10 +163,10 @@ impl Outbox {
     /// Closes a link. First sends those of its waiting messages that need no signature themselves, such as the last
     /// changes and a goodbye.
     pub(crate) fn close(&mut self, link: LinkId) {
-        for (other, message) in core::mem::take(&mut self.waiting) {
+        for (other, message) in core::mem::take(&mut self.blocked_messages) {
             if other != link {
-                self.waiting.push((other, message));
-            } else if let Waiting::Behind(bytes) = message {
+                self.blocked_messages.push((other, message));
+            } else if let Blocked::Behind(bytes) = message {
                 self.command(Command::Send { link, channel: Channel::Control, bytes });
             }
         }
@@ -232,9 +232,9 @@ mod tests {
         }
         outbox.send(OTHER, Message::Bye);
         assert_eq!(outbox.take_messages(), [(OTHER, Message::Bye)]);
-        outbox.sign(term(2).statement(), signed_by(2));
+        outbox.apply_signature(term(2).statement(), signed_by(2));
         assert_eq!(outbox.take_messages(), []);
-        outbox.sign(term(1).statement(), signed_by(1));
+        outbox.apply_signature(term(1).statement(), signed_by(1));
         let expected = [claim(1, true), Message::HandOver, claim(2, true)];
         assert_eq!(outbox.take_messages(), expected.map(|message| (LINK, message)));
     }
@@ -255,9 +255,9 @@ mod tests {
         };
         let mut outbox = Outbox::default();
         outbox.send(LINK, Message::Hello(hello.clone()));
-        outbox.sign(term(1).statement(), signed_by(1));
+        outbox.apply_signature(term(1).statement(), signed_by(1));
         assert_eq!(outbox.take_messages(), []);
-        outbox.sign(Member::statement(hello.replica().player), signed_by(2));
+        outbox.apply_signature(Member::statement(hello.replica().player), signed_by(2));
         let hello = Hello { request: Some(signed_by(2)), ..hello };
         assert_eq!(outbox.take_messages(), [(LINK, Message::Hello(hello))]);
     }
@@ -271,7 +271,7 @@ mod tests {
         outbox.send(LINK, Message::Bye);
         outbox.close(LINK);
         assert_eq!(outbox.take_messages(), [(LINK, Message::Bye)]);
-        outbox.sign(term(1).statement(), signed_by(1));
+        outbox.apply_signature(term(1).statement(), signed_by(1));
         assert_eq!(outbox.take_messages(), [(OTHER, claim(1, true))]);
     }
 

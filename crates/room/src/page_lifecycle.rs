@@ -13,20 +13,20 @@ use crate::stall::StallDetector;
 pub(crate) struct PageLifecycle {
     called_at: Instant,
     /// When the last timer or message came.
-    listened_at: Instant,
+    last_timer_or_message_at: Instant,
     stall_detector: StallDetector,
     woke_at: Option<Instant>,
 }
 
 /// What the timing of a call from the shell reveals about the time since the previous call.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Waking {
+pub(crate) struct CallTiming {
     /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
-    pub(crate) was_stopped: bool,
+    pub(crate) may_have_missed_messages: bool,
     /// For how long the page was stalled.
     pub(crate) stalled_for: Duration,
     /// The call comes long after the time that the session had asked for, so the page has slept.
-    pub(crate) is_late: bool,
+    pub(crate) has_slept: bool,
     /// The page has slept, or has said that it was hidden or offline.
     pub(crate) was_away: bool,
 }
@@ -35,7 +35,7 @@ impl PageLifecycle {
     pub(crate) fn new(now: Instant) -> Self {
         Self {
             called_at: now,
-            listened_at: now,
+            last_timer_or_message_at: now,
             stall_detector: StallDetector::default(),
             woke_at: None,
         }
@@ -48,28 +48,29 @@ impl PageLifecycle {
         now: Instant,
         wake: Option<Instant>,
         input: Option<&Input>,
-    ) -> Waking {
+    ) -> CallTiming {
         let is_resumed = matches!(input, Some(Input::Resumed));
-        let listens = input.is_some_and(Input::shows_listening);
+        let is_timer_or_message = input.is_some_and(Input::shows_listening);
         let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
 
         let previous_call = self.called_at;
         self.called_at = now;
-        if is_resumed || is_long_ago(self.listened_at) {
+        if is_resumed || is_long_ago(self.last_timer_or_message_at) {
             self.woke_at = Some(now);
         }
-        if listens {
-            self.listened_at = now;
+        if is_timer_or_message {
+            self.last_timer_or_message_at = now;
         }
 
+        // A tick can't have been due before the call that requested it.
         let tick_due_at = wake.map(|at| at.max(previous_call));
-        let stalled_for = self.stall_detector.record(now, tick_due_at, listens);
-        let is_late = wake.is_some_and(is_long_ago);
-        Waking {
-            was_stopped: is_resumed || is_long_ago(previous_call),
+        let stalled_for = self.stall_detector.record(now, tick_due_at, is_timer_or_message);
+        let has_slept = wake.is_some_and(is_long_ago);
+        CallTiming {
+            may_have_missed_messages: is_resumed || is_long_ago(previous_call),
             stalled_for,
-            is_late,
-            was_away: is_late || is_resumed,
+            has_slept,
+            was_away: has_slept || is_resumed,
         }
     }
 
@@ -97,7 +98,7 @@ mod tests {
         let call = |time, wake, is_resumed| {
             let input = if is_resumed { Input::Resumed } else { Input::Tick };
             let waking = PageLifecycle::new(START).record_call(START + time, wake, Some(&input));
-            [waking.was_stopped, waking.is_late, waking.was_away]
+            [waking.may_have_missed_messages, waking.has_slept, waking.was_away]
         };
         assert_eq!(call(limits::SLEEP_THRESHOLD, Some(START), false), [false; 3]);
         assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, Some(START), false), [true; 3]);
@@ -119,7 +120,7 @@ mod tests {
             let mut page = PageLifecycle::new(START);
             let end = START + 2 * limits::SLEEP_THRESHOLD;
             page.record_call(START + limits::SLEEP_THRESHOLD, None, input);
-            assert!(!page.record_call(end, None, Some(&Input::Tick)).was_stopped);
+            assert!(!page.record_call(end, None, Some(&Input::Tick)).may_have_missed_messages);
             assert_eq!(page.is_waking(end), is_waking);
         }
     }

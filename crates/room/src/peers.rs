@@ -32,12 +32,12 @@ use crate::limits;
 use crate::outbox::Outbox;
 use crate::role::Role;
 use contact::Contact;
-pub(crate) use handshake::hosts;
+pub(crate) use handshake::is_from_host;
 pub(crate) use keep_alive::in_millis;
 pub(crate) use liveness::{Liveness, PingPace};
 pub(crate) use peer::LostPeer;
 pub use peer::Peer;
-use rate_limits::Account;
+use rate_limits::PlayerLimits;
 pub(crate) use receiving::Read;
 pub use verification::Checks;
 pub(crate) use verification::Context;
@@ -46,7 +46,7 @@ pub(crate) use verification::Context;
 #[derive(Clone, Debug, Default)]
 pub struct Peers {
     contacts: LiteMap<LinkId, Contact>,
-    accounts: LiteMap<PlayerId, Account>,
+    player_limits: LiteMap<PlayerId, PlayerLimits>,
     /// The nonce of the last ping.
     last_nonce: u32,
 }
@@ -82,15 +82,15 @@ impl Peers {
     }
 
     /// The established links to the players of these removals.
-    pub(crate) fn removed_by(&self, removals: &[Removal]) -> Vec<LinkId> {
+    pub(crate) fn links_to_removed(&self, removals: &[Removal]) -> Vec<LinkId> {
         removals
             .iter()
             .flat_map(|removal| self.find_all(&|peer| peer.player() == removal.player))
             .collect()
     }
 
-    /// The established links to a replica, oldest first. The replica may have lost all but the last.
-    pub(crate) fn with_replica(&self, replica: Replica) -> Vec<LinkId> {
+    /// The established links to a replica, oldest first. The older links may already be closed at the replica's end.
+    pub(crate) fn links_to_replica(&self, replica: Replica) -> Vec<LinkId> {
         self.find_all(&|peer| peer.replica() == replica)
     }
 
@@ -167,14 +167,14 @@ impl Peers {
     }
 
     /// The rate limits of a player, which are created on first use and outlast the player's links.
-    fn account(&mut self, now: Instant, player: PlayerId) -> &mut Account {
-        let is_full = self.accounts.len() >= 2 * limits::MEMBERS;
-        if is_full && !self.accounts.contains_key(&player) {
+    fn limits_of(&mut self, now: Instant, player: PlayerId) -> &mut PlayerLimits {
+        let is_full = self.player_limits.len() >= 2 * limits::MEMBERS;
+        if is_full && !self.player_limits.contains_key(&player) {
             // Make space by forgetting the players that are not connected.
             let peers = self.contacts.values().filter_map(Contact::peer);
             let connected: Vec<PlayerId> = peers.map(Peer::player).collect();
-            self.accounts.retain(|player, _| connected.contains(player));
+            self.player_limits.retain(|player, _| connected.contains(player));
         }
-        self.accounts.entry(player).or_insert_with(|| Account::new(now))
+        self.player_limits.entry(player).or_insert_with(|| PlayerLimits::new(now))
     }
 }

@@ -62,7 +62,7 @@ pub struct Room {
     pub(crate) election: Election,
     terms: Terms,
     /// The closed links that have not been reported to the election yet.
-    lost: VecDeque<Lost>,
+    lost_links: VecDeque<Lost>,
     outbox: Outbox,
 }
 
@@ -115,7 +115,7 @@ impl Room {
             ),
             election: Election::new(term_rate, now),
             terms: Terms::new(term_rate, now),
-            lost: VecDeque::new(),
+            lost_links: VecDeque::new(),
             outbox: Outbox::default(),
         };
 
@@ -158,7 +158,7 @@ impl Room {
         self.route_input(app, input);
 
         // Live messages are frequent, so the application may put off the work that follows them until the next wake-up.
-        let can_wait = is_live && self.lost.is_empty() && app.can_wait(self);
+        let can_wait = is_live && self.lost_links.is_empty() && app.can_wait(self);
         if !can_wait {
             self.settle(app);
         }
@@ -180,12 +180,12 @@ impl Room {
         // Like a tick, the change shows that this page is not stalled.
         self.handle_time(app, now, Some(&Input::Tick));
         // A peer can cause changes at will, so they count against its rate limit.
-        match self.peers.admit(now, link, &self.connections) {
+        match self.peers.charge_message(now, link, &self.connections) {
             Ok(()) => self.peers.set_relayed(link, is_relayed),
             Err(reason) => self.refuse(app, link, reason),
         }
 
-        let can_wait = self.lost.is_empty() && app.can_wait(self);
+        let can_wait = self.lost_links.is_empty() && app.can_wait(self);
         if !can_wait {
             self.settle(app);
         }
@@ -256,19 +256,19 @@ impl Room {
     /// that time proves nothing. `input` is `None` for an action of the user.
     fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
-        let waking = self.page.record_call(now, self.outbox.next_wake(), input);
-        if !waking.stalled_for.is_zero() {
-            self.extend_deadlines(app, waking.stalled_for);
+        let timing = self.page.record_call(now, self.outbox.next_wake(), input);
+        if !timing.stalled_for.is_zero() {
+            self.extend_deadlines(app, timing.stalled_for);
         }
-        if waking.was_stopped {
-            self.peers.forgive_silence(now);
+        if timing.may_have_missed_messages {
+            self.peers.reset_silence(now);
             // The local clock may have stood still, which invalidates the earlier samples.
             self.clock.resample();
         }
-        if waking.is_late {
+        if timing.has_slept {
             self.connections.handle_sleep(now);
         }
-        if waking.was_away {
+        if timing.was_away {
             self.elect(app, election::Input::Woke);
         }
     }
@@ -297,7 +297,7 @@ impl Room {
         ];
         for step in STEPS {
             self.collect_lost(app);
-            while let Some(lost) = self.lost.pop_front() {
+            while let Some(lost) = self.lost_links.pop_front() {
                 self.route_lost(app, lost);
             }
             step(self, app);
@@ -312,6 +312,8 @@ impl Room {
         self.connections.advance_sockets(self.now, &mut self.outbox);
     }
 
+    /// The first step of `settle`: resets the wake-up, ends the session if this player was removed, and abandons the
+    /// offers whose socket is gone.
     fn begin_settling(&mut self, app: &mut dyn Application) {
         // The following steps request the wake-ups that are still needed.
         self.outbox.clear_wake();
@@ -336,17 +338,19 @@ impl Room {
         self.elect(app, election::Input::Tick);
     }
 
+    /// Lets the application make its due changes, and then refuses the guests that lack a feature which it requires.
     fn advance_application(&mut self, app: &mut dyn Application) {
         app.advance(self, Step::Decide);
         self.refuse_outdated(app);
     }
 
+    /// Lets the application send its unreplicated messages, and announces the players who have left.
     fn advance_announcements(&mut self, app: &mut dyn Application) {
         app.advance(self, Step::Announce);
         self.membership.advance(self.now, app.state(), &mut self.outbox);
     }
 
-    /// Sends the pings that are due, and gives the application its turn on each link.
+    /// Sends the pings that are due, gives the application its turn on each link, and restarts ICE on silent links.
     fn advance_links(&mut self, app: &mut dyn Application, conditions: &Conditions) {
         // The loop uses an index, because it needs `&mut self` and must not allocate.
         let mut position = 0;
@@ -359,8 +363,8 @@ impl Room {
             position += 1;
         }
 
-        let silent = |link| self.peers.silence(link);
-        self.connections.advance_links(self.now, &silent, &mut self.outbox);
+        let silence_of = |link| self.peers.silence(link);
+        self.connections.advance_links(self.now, &silence_of, &mut self.outbox);
     }
 
     /// Saves the session if a save is due, and otherwise schedules a wake-up for it. A newcomer that depends on a host

@@ -11,7 +11,7 @@ use protocol::time::Instant;
 use crate::limits;
 
 /// How soon an overdue tick is requested again. Shells rely on a wake-up being later than the last input.
-const SOON: Duration = Duration::from_millis(1);
+const TICK_RETRY: Duration = Duration::from_millis(1);
 
 /// Measures for how long a page is stalled, so that its timeouts can be extended by that time.
 #[derive(Clone, Copy, Debug, Default)]
@@ -22,10 +22,15 @@ pub struct StallDetector {
 }
 
 impl StallDetector {
-    /// Records an input of a page that had asked to be woken at `wake`. `listens` is
+    /// Records an input of a page that had asked to be woken at `wake`. `is_timer_or_message` is
     /// [`Input::shows_listening`](crate::Input::shows_listening). Returns for how long the page was stalled since the
-    /// previous input.
-    pub fn record(&mut self, now: Instant, wake: Option<Instant>, listens: bool) -> Duration {
+    /// previous input. A gap beyond [`limits::LONGEST_STALL`] is a sleep, and counts as zero.
+    pub fn record(
+        &mut self,
+        now: Instant,
+        wake: Option<Instant>,
+        is_timer_or_message: bool,
+    ) -> Duration {
         self.last_input = now;
         let stalled_from = match (self.stalled_from, wake) {
             (Some(from), _) => from,
@@ -34,7 +39,7 @@ impl StallDetector {
             (None, _) => return Duration::ZERO,
         };
         // A timer or a message ends the stall. Otherwise it continues, and the next call reports the time from now on.
-        self.stalled_from = if listens { None } else { Some(stalled_from.max(now)) };
+        self.stalled_from = if is_timer_or_message { None } else { Some(stalled_from.max(now)) };
 
         let span = now.saturating_since(stalled_from);
         let has_slept = span > limits::LONGEST_STALL;
@@ -45,8 +50,9 @@ impl StallDetector {
     /// done its work, because a click does not show that the stall is over.
     #[must_use]
     pub fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
-        let overdue_tick =
-            self.stalled_from.map(|from| if from > self.last_input { from } else { from + SOON });
+        let overdue_tick = self
+            .stalled_from
+            .map(|from| if from > self.last_input { from } else { from + TICK_RETRY });
         overdue_tick.into_iter().chain(wake).min()
     }
 }
@@ -63,7 +69,7 @@ mod tests {
     fn a_page_is_stalled_from_a_late_tick_until_it_listens() {
         let mut stall_detector = StallDetector::default();
         // The time, the wake-up before it, whether the page listens; the stalled time, and the next wake-up.
-        for (now, wake, listens, stalled, next) in [
+        for (now, wake, is_timer_or_message, stalled, next) in [
             (90, 100, false, 0, 60_000),
             (100, 100, false, 0, 150),
             (200, 900, false, 50, 201),
@@ -73,7 +79,7 @@ mod tests {
             (22_051, 12_000, true, 0, 60_000),
         ] {
             assert_eq!(
-                stall_detector.record(at(now), Some(at(wake)), listens).as_millis(),
+                stall_detector.record(at(now), Some(at(wake)), is_timer_or_message).as_millis(),
                 stalled,
                 "at {now}"
             );

@@ -171,7 +171,7 @@ impl RoomState {
         self.remembered() >= limits::MEMBERS
     }
 
-    /// Whether a player is a spectator without a person.
+    /// Whether a player is a display: a screen, such as a TV, that only watches.
     #[must_use]
     pub fn is_display(&self, player: PlayerId) -> bool {
         self.profile(player).is_some_and(Profile::is_display)
@@ -242,7 +242,7 @@ impl RoomState {
         let mut changes = RoomKeys { claim: claim_changed, ..RoomKeys::default() };
         self.merge_members(delta, &mut changes);
         for (player, profile) in &delta.profiles {
-            let changed = self.set_profile(*player, profile);
+            let changed = self.merge_profile(*player, profile);
             if changed {
                 changes.profiles.insert(*player);
             }
@@ -268,15 +268,15 @@ impl RoomState {
         for &Member { player, seat, request } in &delta.members {
             let seat = (seat, Reverse(request));
             let changed = match self.seats.get_mut(&player) {
-                Some(held) => held.lower(seat),
-                None => self.enter(player, seat),
+                Some(stored) => stored.lower(seat),
+                None => self.insert_member(player, seat),
             };
             if changed {
                 changes.members.insert(player);
             }
         }
         for removal in &delta.removals {
-            let changed = self.remove(removal);
+            let changed = self.merge_removal(removal);
             if changed {
                 changes.members.insert(removal.player);
             }
@@ -285,16 +285,16 @@ impl RoomState {
 
     /// Merges a removal, and returns whether the state changed. At the size limit, the removals of the lowest ids are
     /// kept.
-    fn remove(&mut self, removal: &Removal) -> bool {
-        if let Some(held) = self.removals.get_mut(&removal.player) {
-            return held.raise(*removal);
+    fn merge_removal(&mut self, removal: &Removal) -> bool {
+        if let Some(stored) = self.removals.get_mut(&removal.player) {
+            return stored.raise(*removal);
         }
-        insert_least(&mut self.removals, removal.player, Max::new(*removal))
+        insert_bounded(&mut self.removals, removal.player, Max::new(*removal))
     }
 
     /// Adds a new member, and returns whether it was added. At the size limit, the members with the lowest seats are
-    /// kept.
-    fn enter(&mut self, player: PlayerId, seat: Seat) -> bool {
+    /// kept, so that the result does not depend on the order of merges.
+    fn insert_member(&mut self, player: PlayerId, seat: Seat) -> bool {
         let seat = Min::new(seat);
         if self.is_full() {
             let seats = self.seats.iter().map(|(&player, seat)| (seat_number(seat), player));
@@ -311,12 +311,12 @@ impl RoomState {
 
     /// Merges a profile, and returns whether the state changed. At the size limit, the profiles of the lowest ids are
     /// kept.
-    fn set_profile(&mut self, player: PlayerId, profile: &StampedProfile) -> bool {
+    fn merge_profile(&mut self, player: PlayerId, profile: &StampedProfile) -> bool {
         let StampedProfile { stamp, profile, signed_by } = profile.clone();
         if let Some(register) = self.profiles.get_mut(&player) {
             return register.set(stamp, (profile, signed_by));
         }
-        insert_least(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
+        insert_bounded(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
     }
 }
 
@@ -325,8 +325,9 @@ fn seat_number(seat: &Min<Seat>) -> u32 {
     *number
 }
 
-/// Adds a new player to a map that keeps the [`limits::MEMBERS`] lowest ids. Returns whether it is kept.
-fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
+/// Inserts a player that is not in the map yet, and returns whether it was inserted. A full map keeps the
+/// [`limits::MEMBERS`] lowest ids, so that all replicas keep the same entries in whatever order they arrive.
+fn insert_bounded<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
     if map.len() >= limits::MEMBERS {
         let Some((&last_player, _)) = map.last() else { return false };
         let precedes_last = player < last_player;

@@ -79,7 +79,7 @@ fn clocks_that_are_rounded_to_a_frame_do_not_contradict_themselves() {
         let [sent, received] = [sent, sent + 2_000].map(rounded).map(Instant::from_micros);
         assert_eq!(clock.sample(sent, shared, received), Ok(()));
     }
-    assert_eq!(clock.samples(), WINDOW);
+    assert_eq!(clock.samples(), MAX_SAMPLES);
 }
 
 #[test]

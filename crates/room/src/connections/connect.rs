@@ -9,7 +9,7 @@ use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::negotiation::RemoteCandidate;
-use super::signalling::{Notice, SIGN_OF_LIFE};
+use super::signalling::{SIGN_OF_LIFE, ServerEvent};
 use super::{Connections, Event, Failure, Link};
 use crate::input::{LinkId, SocketId};
 use crate::limits;
@@ -32,22 +32,23 @@ impl Connections {
         state: &RoomState,
         out: &mut Outbox,
     ) -> Option<Event> {
-        if !self.signalling.knows(socket) {
+        if !self.signalling.has_socket(socket) {
             return None;
         }
 
-        // This is read first, because the message may be the first sign of the server.
-        let was_reached = self.signalling.was_reached();
+        // Read this before `handle_message` changes it, to tell a reconnection from the first connection.
+        let is_reconnection = self.signalling.has_reached_server();
         match self.signalling.handle_message(now, socket, envelope) {
-            Notice::Nothing => None,
-            Notice::Registered { replaces } => {
-                if replaces {
+            ServerEvent::Nothing => None,
+            ServerEvent::Registered { replaces_open_socket } => {
+                if replaces_open_socket {
                     // The offers or their answers may have been lost with the old socket.
                     let unanswered = self.find_all(&|link| !link.is_answered());
                     self.give_up_offers(unanswered, out);
                 }
-                // A guest may have taken over while this host was away, and looks for it only now and then.
-                if was_reached && state.remembered() > 1 {
+                // While this host was cut off from the server, a guest may have taken over at a later host address.
+                // That rival retries the earlier addresses only every few seconds, so dial it now.
+                if is_reconnection && state.remembered() > 1 {
                     for index in self.signalling.rival_addresses() {
                         self.dial_host(now, index, state, out);
                     }
@@ -56,15 +57,15 @@ impl Connections {
                 Some(Event::Beacon)
             }
             // A session with links needs no server, so it goes on even if its address is taken.
-            Notice::AddressTaken => {
-                let has_no_peers = self.links.values().all(Link::is_attempt);
+            ServerEvent::AddressTaken => {
+                let has_no_peers = self.links.values().all(Link::is_pending);
                 has_no_peers.then_some(Event::Replaced)
             }
-            Notice::HostAddressTaken(index) => {
+            ServerEvent::HostAddressTaken(index) => {
                 self.dial_host(now, index, state, out);
                 None
             }
-            Notice::FromPeer(envelope) => {
+            ServerEvent::FromPeer(envelope) => {
                 self.handle_peer_signal(now, socket, envelope, state, out)
             }
         }
@@ -73,13 +74,13 @@ impl Connections {
     /// Dials a host address, unless a dial is under way.
     fn dial_host(&mut self, now: Instant, index: u8, state: &RoomState, out: &mut Outbox) {
         let address = Address::Host { game: self.room, index };
-        if !self.links.values().any(|link| link.is_attempt() && link.address() == address) {
+        if !self.links.values().any(|link| link.is_pending() && link.address() == address) {
             self.dial(now, address, state, out);
         }
     }
 
-    /// Handles an offer, an answer or a candidate that the server has forwarded, or its report that a peer is absent.
-    /// Malformed and unexpected messages are ignored.
+    /// Handles an offer, an answer, a candidate, a beacon or an echo that the server has forwarded, or the server's
+    /// report that a peer is absent. Malformed and unexpected messages are ignored.
     fn handle_peer_signal(
         &mut self,
         now: Instant,
@@ -93,7 +94,7 @@ impl Connections {
             return None;
         }
         if from.player() == Some(self.me.player) {
-            let is_echo = self.signalling.own() == Some(socket);
+            let is_echo = self.signalling.own_socket() == Some(socket);
             return is_echo.then_some(Event::Echo);
         }
 
@@ -116,7 +117,7 @@ impl Connections {
             (Kind::Offer, _) if connection.len() <= MAX_CONNECTION_NAME_BYTES => {
                 let offer = sdp?;
                 let link = Link::new(Side::Answerer, from, socket, connection, now);
-                self.answer(now, link, offer, state, out);
+                self.answer_offer(now, link, offer, state, out);
             }
             (Kind::Answer, Some((&id, link))) if link.awaits_answer() => {
                 let answer = sdp?;
@@ -125,23 +126,24 @@ impl Connections {
                     return None;
                 }
                 out.command(Command::TakeAnswer { link: id, answer });
-                for candidate in link.negotiation_mut().answer() {
+                for candidate in link.negotiation_mut().record_answer() {
                     out.command(Command::TakeCandidate { link: id, candidate });
                 }
                 return Some(Event::Answered(id));
             }
             (Kind::Candidate, Some((&id, link))) => {
                 let candidate = candidate?;
-                match link.negotiation_mut().pass_remote(candidate) {
+                match link.negotiation_mut().handle_remote_candidate(candidate) {
                     RemoteCandidate::Add(candidate) => {
                         out.command(Command::TakeCandidate { link: id, candidate });
                     }
                     RemoteCandidate::TooMany if link.is_negotiating() => self.close(id, out),
-                    // Browsers go on to gather candidates on a link that is up.
-                    RemoteCandidate::TooMany | RemoteCandidate::Held => {}
+                    // Browsers keep gathering candidates on an open link, so an excess there is only dropped.
+                    RemoteCandidate::TooMany | RemoteCandidate::Buffered => {}
                 }
             }
-            // A host also sends itself such messages, on each of its sockets. Only a guest heeds them.
+            // The heartbeats that a host sends to its own extra sockets also end up here. That is harmless, because the
+            // election ignores beacons unless this player is a guest.
             (Kind::Candidate, None) if connection == SIGN_OF_LIFE => return Some(Event::Beacon),
             // Nobody is registered at the address, so the offers to it have failed.
             (Kind::Expire | Kind::Leave, _) => {
@@ -156,7 +158,7 @@ impl Connections {
     }
 
     /// Answers the offer for a new link, if the rate limit and the capacity allow it.
-    fn answer(
+    fn answer_offer(
         &mut self,
         now: Instant,
         mut link: Link,
@@ -167,7 +169,7 @@ impl Connections {
         let from = link.address();
         // Players dial from their own addresses, and never from a host address.
         let Some(player) = from.player() else { return };
-        let is_within_rate = self.admit_offer(now, player, state);
+        let is_within_rate = self.charge_offer(now, player, state);
         if !is_within_rate {
             return;
         }
@@ -178,6 +180,7 @@ impl Connections {
         self.close_where(&is_replaced, out);
 
         let Some(id) = self.allocate_id(state, out) else { return };
+        // The first description of a new link is always accepted.
         link.accept_description(&offer.sdp, None);
         self.links.insert(id, link);
         out.command(Command::MakeAnswer { link: id, offer });
@@ -185,13 +188,14 @@ impl Connections {
 
     /// Charges for an offer. Returns `false` if that exceeds the rate limit. Each member has a limit of its own, and
     /// all strangers share one.
-    fn admit_offer(&mut self, now: Instant, player: PlayerId, state: &RoomState) -> bool {
+    fn charge_offer(&mut self, now: Instant, player: PlayerId, state: &RoomState) -> bool {
         if !state.is_member(player) {
-            return self.strangers.take(now, 1);
+            return self.stranger_offer_limit.take(now, 1);
         }
         // Forget the limits of former members, so that the map stays bounded.
-        self.offers.retain(|&other, _| state.is_member(other));
-        let bucket = self.offers.entry(player).or_insert(TokenBucket::new(limits::OFFERS, now));
+        self.member_offer_limits.retain(|&other, _| state.is_member(other));
+        let bucket =
+            self.member_offer_limits.entry(player).or_insert(TokenBucket::new(limits::OFFERS, now));
         bucket.take(now, 1)
     }
 
@@ -204,8 +208,8 @@ impl Connections {
     /// Abandons the unanswered offers whose socket is gone. They may never have reached the server, and would keep this
     /// player from dialling the same address again.
     pub(crate) fn close_lost_offers(&mut self, out: &mut Outbox) {
-        let lost =
-            self.find_all(&|link| !link.is_answered() && !self.signalling.knows(link.socket()));
+        let lost = self
+            .find_all(&|link| !link.is_answered() && !self.signalling.has_socket(link.socket()));
         self.give_up_offers(lost, out);
     }
 
@@ -227,11 +231,11 @@ impl Connections {
         out: &mut Outbox,
     ) {
         let Some(link) = self.links.get_mut(&id) else { return };
-        let restart_proof = link.describe(&description.sdp);
+        let restart_proof = link.record_own_description(&description.sdp);
         let kind = if link.is_offerer() { Kind::Offer } else { Kind::Answer };
         let payload = Payload { sdp: Some(description), msg: restart_proof, ..Payload::default() };
         out.command(link.signal(kind, payload));
-        for candidate in link.negotiation_mut().describe() {
+        for candidate in link.negotiation_mut().record_description_sent() {
             out.command(link.signal_candidate(candidate));
         }
     }
@@ -239,7 +243,7 @@ impl Connections {
     /// Sends a local candidate to the peer at once (RFC 8838), or buffers it until the description has been sent.
     pub(crate) fn handle_gathered(&mut self, id: LinkId, candidate: Candidate, out: &mut Outbox) {
         let Some(link) = self.links.get_mut(&id) else { return };
-        if let Some(candidate) = link.negotiation_mut().pass_own(candidate) {
+        if let Some(candidate) = link.negotiation_mut().handle_own_candidate(candidate) {
             out.command(link.signal_candidate(candidate));
         }
     }

@@ -120,9 +120,9 @@ impl Link {
         self.side == Side::Offerer
     }
 
-    /// Orders the links that one player offered by age. A player numbers its connections, so a
-    /// longer name, or a greater name of equal length, is the later one.
-    pub(crate) fn number(&self) -> (usize, &str) {
+    /// A key that sorts the links offered by one page from oldest to newest. Connection names end in a decimal counter,
+    /// so comparing the length first sorts them numerically.
+    pub(crate) fn creation_order(&self) -> (usize, &str) {
         (self.connection.len(), &self.connection)
     }
 
@@ -176,8 +176,8 @@ impl Link {
         }
     }
 
-    /// Whether the peer has not been accepted yet.
-    pub(crate) fn is_attempt(&self) -> bool {
+    /// Whether the link is not established yet: it is still connecting, or in its handshake.
+    pub(crate) fn is_pending(&self) -> bool {
         self.restart_key.is_none()
     }
 
@@ -200,8 +200,8 @@ impl Link {
         self.restart_key = Some(restart_key);
     }
 
-    /// Whether the link has existed for as long as an attempt at it may take.
-    pub(crate) fn is_older_than_an_attempt(&self, now: Instant) -> bool {
+    /// Whether the link is at least [`limits::LINK_TIMEOUT`] old, which is the time that a link gets to open.
+    pub(crate) fn is_older_than_link_timeout(&self, now: Instant) -> bool {
         now >= self.started_at + limits::LINK_TIMEOUT
     }
 
@@ -222,7 +222,7 @@ impl Link {
 /// proof, because the signalling server could otherwise replace them and so break the link.
 impl Link {
     /// Records a description of this side. Returns the proof that goes with the description, if it restarts ICE.
-    pub(super) fn describe(&mut self, sdp: &str) -> Option<String> {
+    pub(super) fn record_own_description(&mut self, sdp: &str) -> Option<String> {
         if self.own_description.is_none() {
             self.own_description = Some(hash_description(sdp));
         }
@@ -242,7 +242,8 @@ impl Link {
 
         let Some(proof) = proof else { return false };
         let Some(number) = number_of_restart(proof) else { return false };
-        // The answer is for the last offer, and a new offer has a new number.
+        // Reject replays: an answer must carry the number of this side's latest offer, and an offer must carry a higher
+        // number than any before.
         let is_new = match self.side {
             Side::Offerer => number == self.restarts,
             Side::Answerer => number > self.restarts,
@@ -305,12 +306,12 @@ mod tests {
         let socket = SocketId(1);
         let mut restart = |sdp: &str| {
             offerer.restart(offerer.address(), socket, Instant::default());
-            let proof = offerer.describe(sdp);
+            let proof = offerer.record_own_description(sdp);
             assert!(!answerer.accept_description("another", proof.as_deref()));
             assert!(!answerer.accept_description(sdp, None));
             assert!(answerer.accept_description(sdp, proof.as_deref()));
             assert!(!answerer.accept_description(sdp, proof.as_deref()), "the same again");
-            let answer = answerer.describe("answer");
+            let answer = answerer.record_own_description("answer");
             assert!(!offerer.accept_description(sdp, proof.as_deref()), "its own offer");
             assert!(offerer.accept_description("answer", answer.as_deref()));
             (proof, answer)
@@ -328,7 +329,7 @@ mod tests {
         let since = Instant::default();
         offerer.restart(offerer.address(), socket, since);
         assert!(!offerer.was_restarted_for(since + limits::PING_TIMEOUT));
-        answerer.negotiation_mut().describe();
+        answerer.negotiation_mut().record_description_sent();
         answerer.answer_restart(socket);
         assert_eq!([offerer.socket(), answerer.socket()], [socket; 2]);
         let path = Candidate {
@@ -337,6 +338,10 @@ mod tests {
             sdp_m_line_index: None,
             username_fragment: None,
         };
-        assert_eq!(answerer.negotiation_mut().pass_own(path), None, "it waits for the new answer");
+        assert_eq!(
+            answerer.negotiation_mut().handle_own_candidate(path),
+            None,
+            "it waits for the new answer"
+        );
     }
 }

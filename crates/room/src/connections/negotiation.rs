@@ -31,13 +31,14 @@ pub(crate) enum RemoteCandidate {
     /// Add it to the connection.
     Add(Candidate),
     /// Do nothing: the candidate waits for the remote description.
-    Held,
-    /// Close the link: the peer has sent more than [`limits::CANDIDATES`].
+    Buffered,
+    /// Drop the candidate: the peer has sent more than [`limits::CANDIDATES`].
     TooMany,
 }
 
 impl Negotiation {
-    /// The remote description is known from the start on the side that got an offer.
+    /// Starts an exchange. `is_answered` is `true` on the side that received the offer, which already has the remote
+    /// description.
     pub(crate) const fn new(is_answered: bool) -> Self {
         Self {
             is_described: false,
@@ -53,13 +54,13 @@ impl Negotiation {
     }
 
     /// Records that this side's description was sent. Returns the candidates that may follow it now.
-    pub(crate) fn describe(&mut self) -> Vec<Candidate> {
+    pub(crate) fn record_description_sent(&mut self) -> Vec<Candidate> {
         self.is_described = true;
         core::mem::take(&mut self.own)
     }
 
     /// Returns a candidate of this side if it may be sent now, and keeps it otherwise.
-    pub(crate) fn pass_own(&mut self, candidate: Candidate) -> Option<Candidate> {
+    pub(crate) fn handle_own_candidate(&mut self, candidate: Candidate) -> Option<Candidate> {
         if self.is_described {
             return Some(candidate);
         }
@@ -68,13 +69,13 @@ impl Negotiation {
     }
 
     /// Records that the peer's answer has arrived. Returns the candidates that may be added after it.
-    pub(crate) fn answer(&mut self) -> Vec<Candidate> {
+    pub(crate) fn record_answer(&mut self) -> Vec<Candidate> {
         self.is_answered = true;
         core::mem::take(&mut self.remote)
     }
 
     /// Decides what to do with a remote candidate, and buffers it if the remote description is not known yet.
-    pub(crate) fn pass_remote(&mut self, candidate: Candidate) -> RemoteCandidate {
+    pub(crate) fn handle_remote_candidate(&mut self, candidate: Candidate) -> RemoteCandidate {
         self.remote_count += 1;
         if self.remote_count > limits::CANDIDATES {
             RemoteCandidate::TooMany
@@ -82,7 +83,7 @@ impl Negotiation {
             RemoteCandidate::Add(candidate)
         } else {
             self.remote.push(candidate);
-            RemoteCandidate::Held
+            RemoteCandidate::Buffered
         }
     }
 }
@@ -101,14 +102,23 @@ mod tests {
             username_fragment: None,
         };
         let mut negotiation = Negotiation::new(false);
-        assert_eq!(negotiation.pass_own(candidate("own")), None);
-        assert_eq!(negotiation.describe(), [candidate("own")]);
-        assert_eq!(negotiation.pass_own(candidate("late")), Some(candidate("late")));
-        assert!(matches!(negotiation.pass_remote(candidate("theirs")), RemoteCandidate::Held));
-        assert_eq!(negotiation.answer(), [candidate("theirs")]);
+        assert_eq!(negotiation.handle_own_candidate(candidate("own")), None);
+        assert_eq!(negotiation.record_description_sent(), [candidate("own")]);
+        assert_eq!(negotiation.handle_own_candidate(candidate("late")), Some(candidate("late")));
+        assert!(matches!(
+            negotiation.handle_remote_candidate(candidate("theirs")),
+            RemoteCandidate::Buffered
+        ));
+        assert_eq!(negotiation.record_answer(), [candidate("theirs")]);
         for _ in 1..limits::CANDIDATES {
-            assert!(matches!(negotiation.pass_remote(candidate("")), RemoteCandidate::Add(_)));
+            assert!(matches!(
+                negotiation.handle_remote_candidate(candidate("")),
+                RemoteCandidate::Add(_)
+            ));
         }
-        assert!(matches!(negotiation.pass_remote(candidate("")), RemoteCandidate::TooMany));
+        assert!(matches!(
+            negotiation.handle_remote_candidate(candidate("")),
+            RemoteCandidate::TooMany
+        ));
     }
 }

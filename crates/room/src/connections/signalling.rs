@@ -26,12 +26,12 @@ use socket::{Client, Socket};
 /// The meaning of a server's message for the session.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "it lives for one match")]
-pub(crate) enum Notice {
+pub(crate) enum ServerEvent {
     /// The session has nothing to do.
     Nothing,
-    /// The server has registered a new socket under the player's own address. If it `replaces` a socket that seemed
-    /// open, the messages in flight on the old socket are lost.
-    Registered { replaces: bool },
+    /// The server has registered a new socket under the player's own address. If it `replaces_open_socket` a socket
+    /// that seemed open, the messages in flight on the old socket are lost.
+    Registered { replaces_open_socket: bool },
     /// The server says that another client has registered this player's own address. It is asked for
     /// again after [`limits::TAKEN_RETRY`].
     AddressTaken,
@@ -48,7 +48,7 @@ pub(crate) struct Signalling {
     room: RoomId,
     me: PlayerId,
     client: Client,
-    own: Option<Socket>,
+    own_socket: Option<Socket>,
     /// The last socket under the player's own address that the server has registered.
     registered: Option<SocketId>,
     /// When the socket under the player's own address is opened again; `None` while that socket exists.
@@ -65,31 +65,31 @@ impl Signalling {
             room,
             me,
             client: Client::new(token, seed),
-            own: None,
+            own_socket: None,
             registered: None,
             reopen_at: None,
             failures: 0,
             host: None,
         };
-        signalling.open_own(now);
+        signalling.open_own_socket(now);
         signalling
     }
 
     /// The socket under the player's own address. It may not be open yet; messages on it then wait in
     /// the shell.
-    pub(crate) fn own(&self) -> Option<SocketId> {
-        self.own.as_ref().map(|socket| socket.id)
+    pub(crate) fn own_socket(&self) -> Option<SocketId> {
+        self.own_socket.as_ref().map(|socket| socket.id)
     }
 
     /// Whether the server has registered the player's own address.
     pub(crate) fn is_open(&self) -> bool {
-        self.own.as_ref().is_some_and(|socket| self.registered == Some(socket.id))
+        self.own_socket.as_ref().is_some_and(|socket| self.registered == Some(socket.id))
     }
 
     /// Whether this player holds the first host address, or held it when it last reached the server and has not
     /// slept since.
     pub(crate) fn has_first_host_address(&self) -> bool {
-        self.host.as_ref().is_some_and(HostSockets::has_first)
+        self.host.as_ref().is_some_and(HostSockets::has_first_address)
     }
 
     /// Whether a socket under a host address is open, as far as this player knows.
@@ -97,14 +97,14 @@ impl Signalling {
         self.host.as_ref().is_some_and(HostSockets::is_registered)
     }
 
-    /// As the host: the indices of the host addresses after its own. It meets the holders of earlier ones when it tries
-    /// to register there.
+    /// The indices of the host addresses after this host's own, or none if this player does not host. Rivals at earlier
+    /// addresses are found anyway, because this host keeps trying to register there.
     pub(crate) fn rival_addresses(&self) -> Range<u8> {
         self.host.as_ref().map_or(0..0, HostSockets::later_addresses)
     }
 
     /// Whether the server was reached at any time.
-    pub(crate) fn was_reached(&self) -> bool {
+    pub(crate) fn has_reached_server(&self) -> bool {
         self.registered.is_some()
     }
 
@@ -113,8 +113,8 @@ impl Signalling {
         self.failures
     }
 
-    /// Whether this is one of the present sockets.
-    pub(crate) fn knows(&self, id: SocketId) -> bool {
+    /// Whether the socket is open or being opened.
+    pub(crate) fn has_socket(&self, id: SocketId) -> bool {
         self.sockets().any(|socket| socket.id == id)
     }
 
@@ -150,15 +150,15 @@ impl Signalling {
     /// Sends a message to this player itself through the server. When it arrives, all earlier messages that the server
     /// had for this player have arrived too.
     pub(crate) fn send_echo(&mut self) {
-        if let Some(own) = &self.own {
-            self.client.send_sign_of_life(own.id, own.address);
+        if let Some(own_socket) = &self.own_socket {
+            self.client.send_sign_of_life(own_socket.id, own_socket.address);
         }
     }
 
     /// Closes all sockets.
     pub(crate) fn close(&mut self) {
         self.stop_hosting();
-        if let Some(socket) = self.own.take() {
+        if let Some(socket) = self.own_socket.take() {
             self.client.close(socket.id);
         }
         self.reopen_at = None;
@@ -166,8 +166,8 @@ impl Signalling {
 
     /// Opens closed sockets at once, and tests the others.
     pub(crate) fn retry(&mut self, now: Instant) {
-        if self.own.is_none() {
-            self.open_own(now);
+        if self.own_socket.is_none() {
+            self.open_own_socket(now);
         }
         if let Some(host) = &mut self.host {
             host.retry_now(now);
@@ -186,16 +186,16 @@ impl Signalling {
     }
 
     /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
-    pub(crate) fn forgive_silence(&mut self) {
+    pub(crate) fn reset_silence(&mut self) {
         for socket in self.sockets_mut() {
             socket.end_silence();
         }
     }
 
     /// Checks the host address again after a sleep, in which the server may have given it to another host.
-    pub(crate) fn doubt_host_address(&mut self, now: Instant) {
+    pub(crate) fn recheck_host_address(&mut self, now: Instant) {
         if let Some(host) = &mut self.host {
-            host.doubt(now);
+            host.recheck_address(now);
         }
     }
 
@@ -205,7 +205,7 @@ impl Signalling {
         now: Instant,
         id: SocketId,
         envelope: Envelope<Payload>,
-    ) -> Notice {
+    ) -> ServerEvent {
         for socket in self.sockets_mut().filter(|socket| socket.id == id) {
             socket.end_silence();
         }
@@ -213,33 +213,33 @@ impl Signalling {
         match envelope.kind {
             Kind::Open => {
                 // When the transport replaces a stalled socket, the session sees only a second `OPEN`.
-                let replaces = self.is_open();
+                let replaces_open_socket = self.is_open();
                 self.handle_open(now, id);
-                if self.own() == Some(id) {
-                    Notice::Registered { replaces }
+                if self.own_socket() == Some(id) {
+                    ServerEvent::Registered { replaces_open_socket }
                 } else {
-                    Notice::Nothing
+                    ServerEvent::Nothing
                 }
             }
-            Kind::IdTaken if !self.is_for_beacons(id) => self.handle_taken(now, id),
+            Kind::IdTaken if !self.is_for_beacons(id) => self.handle_address_taken(now, id),
             Kind::IdTaken | Kind::Error => {
                 self.client.close(id);
                 self.handle_closed(now, id);
-                Notice::Nothing
+                ServerEvent::Nothing
             }
-            Kind::Heartbeat | Kind::Unknown => Notice::Nothing,
+            Kind::Heartbeat | Kind::Unknown => ServerEvent::Nothing,
             Kind::Offer | Kind::Answer | Kind::Candidate | Kind::Leave | Kind::Expire => {
-                // A server delivers messages only to the address that a socket has registered.
+                // A forwarded message shows that the socket's address is registered, even if no `OPEN` has arrived.
                 self.handle_open(now, id);
-                Notice::FromPeer(envelope)
+                ServerEvent::FromPeer(envelope)
             }
         }
     }
 
     /// Forgets a socket that was closed or could not be opened, and schedules the next attempt.
     pub(crate) fn handle_closed(&mut self, now: Instant, id: SocketId) {
-        if self.own() == Some(id) {
-            self.own = None;
+        if self.own_socket() == Some(id) {
+            self.own_socket = None;
             self.failures = self.failures.saturating_add(1);
             self.reopen_at = Some(now + self.client.next_backoff(self.failures));
         } else if let Some(host) = &mut self.host {
@@ -250,12 +250,12 @@ impl Signalling {
     /// Does the work that is due, and returns the next deadline.
     pub(crate) fn advance(&mut self, now: Instant) -> Option<Instant> {
         if self.reopen_at.is_some_and(|at| at <= now) {
-            self.open_own(now);
+            self.open_own_socket(now);
         }
         if let Some(host) = &mut self.host {
             host.advance(now, &mut self.client);
         }
-        self.beat(now);
+        self.send_heartbeats(now);
 
         let heartbeats = self.sockets().map(|socket| socket.heartbeat_at).min();
         let retry = self.host.as_ref().and_then(HostSockets::retry_at);
@@ -263,11 +263,11 @@ impl Signalling {
     }
 
     /// Sends the heartbeats that are due, and closes the sockets that are lost.
-    fn beat(&mut self, now: Instant) {
+    fn send_heartbeats(&mut self, now: Instant) {
         let mut alive = Vec::new();
         let mut silent = Vec::new();
         for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
-            let is_alive = socket.beat(now);
+            let is_alive = socket.record_heartbeat(now);
             if is_alive {
                 alive.push((socket.id, socket.address));
             } else {
@@ -297,7 +297,7 @@ impl Signalling {
 
     /// Records that the server has registered the address of a socket. It may be called again for the same socket.
     fn handle_open(&mut self, now: Instant, id: SocketId) {
-        let is_new_own_socket = self.own() == Some(id) && self.registered != Some(id);
+        let is_new_own_socket = self.own_socket() == Some(id) && self.registered != Some(id);
         if is_new_own_socket {
             self.registered = Some(id);
         }
@@ -312,17 +312,17 @@ impl Signalling {
     }
 
     /// Closes a socket whose address another client holds, and schedules the next attempt.
-    fn handle_taken(&mut self, now: Instant, id: SocketId) -> Notice {
+    fn handle_address_taken(&mut self, now: Instant, id: SocketId) -> ServerEvent {
         self.client.close(id);
-        if self.own() == Some(id) {
-            self.own = None;
+        if self.own_socket() == Some(id) {
+            self.own_socket = None;
             self.reopen_at = Some(now + limits::TAKEN_RETRY);
-            return Notice::AddressTaken;
+            return ServerEvent::AddressTaken;
         }
 
-        let Some(host) = &mut self.host else { return Notice::Nothing };
-        let taken_index = host.handle_taken(now, id, &mut self.client);
-        taken_index.map_or(Notice::Nothing, Notice::HostAddressTaken)
+        let Some(host) = &mut self.host else { return ServerEvent::Nothing };
+        let taken_index = host.handle_address_taken(now, id, &mut self.client);
+        taken_index.map_or(ServerEvent::Nothing, ServerEvent::HostAddressTaken)
     }
 
     fn is_for_beacons(&self, id: SocketId) -> bool {
@@ -331,17 +331,20 @@ impl Signalling {
 
     /// All sockets that are open or being opened: the player's own, and then those of the host.
     fn sockets(&self) -> impl Iterator<Item = &Socket> {
-        [&self.own].into_iter().chain(self.host.iter().flat_map(HostSockets::sockets)).flatten()
+        [&self.own_socket]
+            .into_iter()
+            .chain(self.host.iter().flat_map(HostSockets::sockets))
+            .flatten()
     }
 
     fn sockets_mut(&mut self) -> impl Iterator<Item = &mut Socket> {
         let host = self.host.iter_mut().flat_map(HostSockets::sockets_mut);
-        [&mut self.own].into_iter().chain(host).flatten()
+        [&mut self.own_socket].into_iter().chain(host).flatten()
     }
 
-    fn open_own(&mut self, now: Instant) {
+    fn open_own_socket(&mut self, now: Instant) {
         let address = Address::Player { game: self.room, player: self.me };
-        self.own = Some(self.client.open(address, now));
+        self.own_socket = Some(self.client.open(address, now));
         self.reopen_at = None;
     }
 }

@@ -19,6 +19,6 @@ impl Connections {
     }
 
     pub(crate) fn own_socket(&self) -> Option<SocketId> {
-        self.signalling.own()
+        self.signalling.own_socket()
     }
 }

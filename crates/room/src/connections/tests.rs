@@ -126,5 +126,5 @@ fn the_rate_limit_of_a_former_member_is_forgotten() {
     signal(&mut owners, Kind::Offer, 1);
     owners.state.merge(&removal(1));
     signal(&mut owners, Kind::Offer, 2);
-    assert!(owners.connections.offers.keys().eq([&player(2)]));
+    assert!(owners.connections.member_offer_limits.keys().eq([&player(2)]));
 }

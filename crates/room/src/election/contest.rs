@@ -27,28 +27,38 @@ struct Contest {
     /// The earliest time at which this host outbids the rival again.
     pause_until: Instant,
     /// The rival's last claim during the pause.
-    waiting: Option<(LinkId, Claim)>,
+    postponed_claim: Option<(LinkId, Claim)>,
 }
 
 impl Contests {
     /// Records that this host has outbid a rival, and starts the pause before it may do so again.
     pub(super) fn record(&mut self, rival: PlayerId, now: Instant) {
         self.0.retain(|contest| contest.rival != rival);
-        self.0.push(Contest { rival, pause_until: now + limits::OUTBID_PAUSE, waiting: None });
+        self.0.push(Contest {
+            rival,
+            pause_until: now + limits::OUTBID_PAUSE,
+            postponed_claim: None,
+        });
     }
 
     /// Whether this host has outbid `rival`, which does not follow it yet.
-    pub(super) fn has(&self, rival: PlayerId) -> bool {
+    pub(super) fn has_outbid(&self, rival: PlayerId) -> bool {
         self.0.iter().any(|contest| contest.rival == rival)
     }
 
-    /// Keeps a claim for later, if its sender was outbid only just now. Returns whether it did.
-    pub(super) fn hold(&mut self, rival: PlayerId, claim: (LinkId, Claim), now: Instant) -> bool {
+    /// Postpones a claim if `rival` was outbid within [`limits::OUTBID_PAUSE`], replacing any claim postponed earlier.
+    /// Returns whether the claim was postponed.
+    pub(super) fn postpone_if_recently_outbid(
+        &mut self,
+        rival: PlayerId,
+        claim: (LinkId, Claim),
+        now: Instant,
+    ) -> bool {
         let is_paused = |contest: &Contest| contest.rival == rival && contest.pause_until > now;
         let Some(contest) = self.0.iter_mut().find(|contest| is_paused(contest)) else {
             return false;
         };
-        contest.waiting = Some(claim);
+        contest.postponed_claim = Some(claim);
         true
     }
 
@@ -61,11 +71,11 @@ impl Contests {
 
         let mut due = Vec::new();
         for contest in &mut self.0 {
-            let Some(claim) = contest.waiting else { continue };
+            let Some(claim) = contest.postponed_claim else { continue };
             if contest.pause_until > context.now {
                 out.wake_at(contest.pause_until);
             } else {
-                contest.waiting = None;
+                contest.postponed_claim = None;
                 due.push(claim);
             }
         }
@@ -85,7 +95,11 @@ mod tests {
             let mut contests = Contests::default();
             let link = owners.connect(1, &hello(1, Some(term(2, 1))), true);
             contests.record(player(1), owners.now);
-            assert!(contests.hold(player(1), (link, claim(term(4, 1))), owners.now));
+            assert!(contests.postpone_if_recently_outbid(
+                player(1),
+                (link, claim(term(4, 1))),
+                owners.now
+            ));
             owners.now = owners.now + limits::OUTBID_PAUSE;
             if is_outbid_again {
                 contests.record(player(1), owners.now);

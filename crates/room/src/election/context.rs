@@ -53,7 +53,7 @@ impl Context<'_> {
     }
 
     /// Whether this player's clock is synchronised with the host's.
-    pub(super) fn knows_time(&self) -> bool {
+    pub(super) fn is_clock_synchronised(&self) -> bool {
         self.clock.samples() >= limits::CLOCK_BURST
     }
 
@@ -66,23 +66,23 @@ impl Context<'_> {
         position: Position,
     ) -> Case {
         let term = claim.map(|claim| claim.term);
-        let known = self.state.host_term();
+        let known_term = self.state.host_term();
         let holder = term.map(|term| term.host.player);
         Case {
             via,
-            order: term.cmp(&known),
+            order: term.cmp(&known_term),
             position,
             is_from_holder: holder == Some(sender.player()),
             are_members: self.state.is_member(sender.player())
                 && holder.is_some_and(|holder| self.state.is_member(holder)),
-            is_possible: term.is_some_and(|term| self.is_possible(term.number)),
+            is_possible: term.is_some_and(|term| self.is_term_plausible(term.number)),
             is_lone: sender.hosted_alone(),
-            is_over: term.max(known).is_some_and(|term| self.is_over(term)),
+            is_over: term.max(known_term).is_some_and(|term| self.is_over(term)),
         }
     }
 
     /// Whether the rate limit on term numbers allows a rise to `number`.
-    pub(super) fn is_possible(&self, number: u32) -> bool {
+    pub(super) fn is_term_plausible(&self, number: u32) -> bool {
         self.terms.is_possible(self.now, self.state.host_term(), number)
     }
 
@@ -96,7 +96,8 @@ impl Context<'_> {
             || self.peers.iter().any(|(_, peer)| is_reloaded_holder(peer.replica()))
     }
 
-    /// Whether a peer besides `rival` follows this host. A guest that is missing after a sleep may follow the rival.
+    /// Whether a peer besides `rival` follows this host. A guest that has missed a ping since this page woke up, and
+    /// answered none, does not count: it may have switched to the rival while this page slept.
     pub(super) fn has_follower_besides(&self, rival: PlayerId) -> bool {
         self.peers.iter().any(|(_, peer)| {
             peer.player() != rival
@@ -107,9 +108,9 @@ impl Context<'_> {
 
     /// The address at which to dial a player that a peer has named as the host. Returns `None` if that player is not a
     /// member or is already linked, or while a dial to any player is under way.
-    pub(super) fn address_of_unmet(&self, player: PlayerId) -> Option<Address> {
+    pub(super) fn address_if_worth_dialling(&self, player: PlayerId) -> Option<Address> {
         let is_dialling_a_player = self.connections.iter().any(|(_, link)| {
-            link.is_offerer() && link.is_attempt() && link.address().player().is_some()
+            link.is_offerer() && link.is_pending() && link.address().player().is_some()
         });
         let is_linked = self.peers.with_player(player).is_some();
         if !self.state.is_member(player) || is_linked || is_dialling_a_player {
@@ -120,7 +121,7 @@ impl Context<'_> {
 
     /// Whether this player has failed to reach the signalling server at all, and can do nothing without it.
     pub(super) fn is_cut_off(&self, role: Role) -> bool {
-        if !self.connections.is_cut_off() {
+        if !self.connections.is_server_unreachable() {
             return false;
         }
         if role.is_host() {
@@ -145,7 +146,7 @@ impl Context<'_> {
     pub(super) fn searcher(&self) -> Searcher {
         if self.is_member() {
             Searcher::Member
-        } else if self.membership.has_old_state() || self.conditions.newcomer_may_host {
+        } else if self.membership.has_unreadable_save() || self.conditions.newcomer_may_host {
             Searcher::Founder
         } else {
             Searcher::Newcomer

@@ -30,22 +30,22 @@ pub(crate) struct Discovery {
     /// The links that were dialled and are still being made.
     dials: Vec<LinkId>,
     /// Whether anybody answered a dial of this sweep, but no connection was made.
-    was_answered: bool,
+    was_dial_answered: bool,
     /// Whether the channels of a dial of this sweep were open.
-    had_path: bool,
+    had_open_channels: bool,
     /// How many sweeps in a row had a dial that was answered but led to no connection.
     answered_sweeps: u32,
     /// Whether there may be a host that no dial of this sweep has reached: a dial led to a player who
     /// does not host, or its offer was lost.
-    is_undecided: bool,
+    may_have_missed_host: bool,
     /// The refusal received from a dialled peer. That peer is not necessarily in the room.
     refusal: Option<Ending>,
     /// Whether the last whole sweep has found nobody.
     found_nobody: bool,
 }
 
-/// The progress of a sweep. It begins at the addresses where the host most likely is. A host
-/// that vanished may still hold the first host address, so the further ones are dialled too.
+/// The progress of a sweep. A sweep first dials the known host and the first host address. It then dials the other host
+/// addresses, because a vanished host may still occupy the first one.
 #[derive(Clone, Copy, Debug)]
 enum Dialling {
     /// The sweep begins at this time.
@@ -130,10 +130,10 @@ impl Discovery {
             has_second_try: false,
             dialling: Dialling::From(dial_at),
             dials: Vec::new(),
-            was_answered: false,
-            had_path: false,
+            was_dial_answered: false,
+            had_open_channels: false,
             answered_sweeps: 0,
-            is_undecided: false,
+            may_have_missed_host: false,
             refusal: None,
             found_nobody: false,
         }
@@ -163,12 +163,12 @@ impl Discovery {
         }
 
         if self.dials.iter().any(|&id| is_answered(id)) {
-            // Somebody is there, and may be the host. The link's own timeout bounds this wait.
+            // A dial was answered, possibly by the host, so wait for that link to open or to time out.
             self.claim_deadline = now + limits::CLAIM_PATIENCE;
             return false;
         }
 
-        if self.was_answered && self.has_second_try {
+        if self.was_dial_answered && self.has_second_try {
             // The answer shows that the host is alive, although no connection was made. Allow one more sweep.
             self.has_second_try = false;
             // Don't wait for the remaining dials: one whose offer was lost would delay that sweep past the deadline.
@@ -179,6 +179,7 @@ impl Discovery {
             return false;
         }
 
+        // The first player in line has missed its turn. This player never skips itself.
         if self.succession.first() != Some(&me) {
             self.succession.remove(0);
             self.claim_deadline = now + limits::CLAIM_PATIENCE;
@@ -218,9 +219,9 @@ impl Discovery {
     /// Records that the addresses of `step` are being dialled. The first step starts a new sweep.
     pub(super) fn begin_dials(&mut self, step: DiscoveryStep, now: Instant) {
         if step == DiscoveryStep::DialFirst {
-            self.was_answered = false;
-            self.had_path = false;
-            self.is_undecided = false;
+            self.was_dial_answered = false;
+            self.had_open_channels = false;
+            self.may_have_missed_host = false;
             self.dialling = Dialling::FirstUntil(now + limits::NEXT_HOST_ADDRESS_AFTER);
         } else {
             self.dialling = Dialling::Everywhere;
@@ -236,12 +237,14 @@ impl Discovery {
         let Some(position) = self.dials.iter().position(|&dial| dial == id) else { return };
         self.dials.remove(position);
         match end {
-            DialEnd::Gone(Failure::NotOpened { answered: true }) => self.was_answered = true,
+            DialEnd::Gone(Failure::NotOpened { answered: true }) => self.was_dial_answered = true,
             DialEnd::Gone(Failure::BrokenOff) => {
-                self.was_answered = true;
-                self.had_path = true;
+                self.was_dial_answered = true;
+                self.had_open_channels = true;
             }
-            DialEnd::MetGuest | DialEnd::Gone(Failure::OfferLost) => self.is_undecided = true,
+            DialEnd::MetGuest | DialEnd::Gone(Failure::OfferLost) => {
+                self.may_have_missed_host = true
+            }
             DialEnd::Refused(ending) => self.refusal = Some(ending),
             DialEnd::MetRemoved | DialEnd::Gone(Failure::NotOpened { answered: false }) => {}
         }
@@ -260,25 +263,30 @@ impl Discovery {
         is_server_open: bool,
     ) -> Conclusion {
         // Without the server, a failed dial does not show that its address is free.
-        self.found_nobody = !self.was_answered && !self.is_undecided && is_server_open;
-        self.answered_sweeps = if self.was_answered { self.answered_sweeps + 1 } else { 0 };
+        self.found_nobody = !self.was_dial_answered && !self.may_have_missed_host && is_server_open;
+        self.answered_sweeps = if self.was_dial_answered { self.answered_sweeps + 1 } else { 0 };
 
         // Rule 1: a mere newcomer never claims, so in an empty room it waits for a host.
         let may_claim = searcher != Searcher::Newcomer;
         let waits_for_host = self.found_nobody && !may_claim;
-        let pause = if waits_for_host { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
-        self.dialling = Dialling::From(now + pause);
+        let retry_delay =
+            if waits_for_host { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
+        self.dialling = Dialling::From(now + retry_delay);
 
         // A refusal counts only for the sweep in which it arrived.
         let refusal = self.refusal.take();
         if let Some(ending) = refusal
-            && self.is_final(ending, searcher)
+            && self.is_refusal_final(ending, searcher)
         {
             return Conclusion::End(ending);
         }
 
-        let max_sweeps =
-            if self.had_path { limits::BROKEN_OFF_SWEEPS } else { limits::NO_ROUTE_SWEEPS };
+        // A non-member gives up after several sweeps in which somebody answered but no link was established.
+        let max_sweeps = if self.had_open_channels {
+            limits::BROKEN_OFF_SWEEPS
+        } else {
+            limits::NO_ROUTE_SWEEPS
+        };
         if self.answered_sweeps >= max_sweeps && searcher != Searcher::Member {
             Conclusion::End(Ending::NoRoute)
         } else if may_claim && self.found_nobody && self.succession.is_empty() {
@@ -293,7 +301,7 @@ impl Discovery {
     /// - A newcomer's session ends with every refusal.
     /// - Otherwise a version refusal is final only if the peer's version is later and nobody else is in line.
     /// - Any other refusal is final for a founder, but not for a member, which can go on without strangers.
-    fn is_final(&self, refusal: Ending, searcher: Searcher) -> bool {
+    fn is_refusal_final(&self, refusal: Ending, searcher: Searcher) -> bool {
         match refusal {
             _ if searcher == Searcher::Newcomer => true,
             Ending::Version { theirs } => theirs > PROTOCOL_VERSION && self.succession.len() <= 1,

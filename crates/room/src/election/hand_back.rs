@@ -17,31 +17,37 @@ pub(super) struct Hosting {
     /// The former host, whose place this player took because it was lost.
     former: Option<FormerHost>,
     /// The player that this host has last asked to take its place.
-    asked: Option<PlayerId>,
+    asked_to_host: Option<PlayerId>,
     /// When the player that should host is asked next.
-    ask_at: Option<Instant>,
+    next_request_at: Option<Instant>,
     /// When the next beacon is due.
-    beacon_at: Option<Instant>,
+    next_beacon_at: Option<Instant>,
     pub(super) contests: Contests,
 }
 
 impl Hosting {
     pub(super) fn new(former: Option<FormerHost>) -> Self {
-        Self { former, asked: None, ask_at: None, beacon_at: None, contests: Contests::default() }
+        Self {
+            former,
+            asked_to_host: None,
+            next_request_at: None,
+            next_beacon_at: None,
+            contests: Contests::default(),
+        }
     }
 
     /// Rule 5: whether `player` may take over even from an incumbent, because it was asked to or is the former host.
     pub(super) fn yields_to(&self, player: PlayerId) -> bool {
-        self.asked == Some(player)
+        self.asked_to_host == Some(player)
             || self.former.is_some_and(|former| former.replica.player == player)
     }
 
     /// Rule 6: asks a player to host. Does nothing if the player is not connected, or is a display.
-    pub(super) fn ask(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
+    pub(super) fn ask_to_host(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
         if let Some(link) = context.peers.with_player(player)
             && !context.state.is_display(player)
         {
-            self.asked = Some(player);
+            self.asked_to_host = Some(player);
             out.send(link, Message::HandOver);
         }
     }
@@ -54,7 +60,7 @@ impl Hosting {
         if !context.peers.is_relayed(link) || !context.has_several_guests() {
             return None;
         }
-        if let Some(at) = self.beacon_at
+        if let Some(at) = self.next_beacon_at
             && at > context.now
         {
             out.wake_at(at);
@@ -62,7 +68,7 @@ impl Hosting {
         }
 
         let next_beacon = context.now + limits::BEACON_INTERVAL;
-        self.beacon_at = Some(next_beacon);
+        self.next_beacon_at = Some(next_beacon);
         out.wake_at(next_beacon);
         Some(successor)
     }
@@ -75,12 +81,13 @@ impl Hosting {
         };
         let returned = self.former.filter(is_back);
         if context.conditions.is_urgent {
-            // A former host that has returned gets its place back once the urgency is over, however long that takes.
+            // No hand-over happens now. Keep extending the deadlines of a former host that has returned in time, so
+            // that it can still take over when the urgency ends.
             if let Some(former) = returned {
                 let deadline = now + limits::HAND_BACK_TIME;
                 self.former = Some(FormerHost {
-                    reloaded_until: deadline,
-                    same_page_until: deadline,
+                    reloaded_deadline: deadline,
+                    same_page_deadline: deadline,
                     ..former
                 });
             }
@@ -88,7 +95,7 @@ impl Hosting {
         }
 
         let Some(next_host) = better_host(returned, context) else { return };
-        if let Some(at) = self.ask_at
+        if let Some(at) = self.next_request_at
             && at > now
         {
             out.wake_at(at);
@@ -97,9 +104,9 @@ impl Hosting {
 
         // The request is repeated, because a guest ignores it until its clock is synchronised.
         let next_request = now + limits::HAND_BACK_INTERVAL;
-        self.ask_at = Some(next_request);
+        self.next_request_at = Some(next_request);
         out.wake_at(next_request);
-        self.ask(next_host, context, out);
+        self.ask_to_host(next_host, context, out);
     }
 }
 
@@ -123,26 +130,27 @@ fn better_host(returned: Option<FormerHost>, context: &Context) -> Option<Player
 pub(super) struct FormerHost {
     replica: Replica,
     /// The deadline for its return if its page was reloaded.
-    reloaded_until: Instant,
+    reloaded_deadline: Instant,
     /// The deadline for its return if its page was not reloaded.
-    same_page_until: Instant,
+    same_page_deadline: Instant,
 }
 
 impl FormerHost {
-    /// Records a host that was just lost. If that host had only just taken over from this player, its network may fail
-    /// again and again, so it gets its place back only after a reload.
+    /// Records that the host `replica` was just lost. `replaced_by` says which host last took over from this player,
+    /// and when. If `replica` did so within [`limits::HAND_BACK_PAUSE`], its network is unreliable, and handing back
+    /// could change the host again and again. It then gets its place back only after a reload.
     pub(super) fn new(
         replica: Replica,
-        relieved_by: Option<(Replica, Instant)>,
+        replaced_by: Option<(Replica, Instant)>,
         now: Instant,
     ) -> Self {
-        let has_failed_before = relieved_by
+        let has_failed_before = replaced_by
             .is_some_and(|(host, at)| host == replica && at + limits::HAND_BACK_PAUSE > now);
-        let absence = if has_failed_before { Duration::ZERO } else { limits::SHORT_ABSENCE };
+        let max_absence = if has_failed_before { Duration::ZERO } else { limits::SHORT_ABSENCE };
         Self {
             replica,
-            reloaded_until: now + limits::HAND_BACK_TIME,
-            same_page_until: now + absence,
+            reloaded_deadline: now + limits::HAND_BACK_TIME,
+            same_page_deadline: now + max_absence,
         }
     }
 
@@ -151,6 +159,7 @@ impl FormerHost {
         let is_reloaded =
             peer.player == self.replica.player && peer.incarnation > self.replica.incarnation;
         let is_same_page = peer == self.replica;
-        (is_reloaded && now < self.reloaded_until) || (is_same_page && now < self.same_page_until)
+        (is_reloaded && now < self.reloaded_deadline)
+            || (is_same_page && now < self.same_page_deadline)
     }
 }

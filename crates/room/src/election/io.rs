@@ -19,30 +19,30 @@ pub(crate) enum Input {
     Tick,
     /// A peer names the highest term that it knows, if it knows any.
     Claim(LinkId, Option<Claim>, Via),
-    /// A delta of this guest's host was merged. This was the highest term before it.
+    /// A delta from this guest's host was merged. The value is the highest term that was known before the merge.
     Merged(Option<Term>),
-    /// A link was established while this player does not host. `stays` is false if another link to the same player is
-    /// kept instead. `is_known` is false if the peer is neither a member nor invited.
+    /// A link was established while this player does not host. `is_chosen_link` is false if another link to the same
+    /// player is kept instead. `is_known` is false if the peer is neither a member nor invited.
     Met {
         link: LinkId,
-        stays: bool,
+        is_chosen_link: bool,
         is_known: bool,
     },
     /// A dial has led to a peer that is neither a member nor invited.
     MetStranger(LinkId),
     Lost(Lost),
-    /// A peer closes its link.
+    /// The peer of this link has sent a refusal, and is closing the link.
     Refused(LinkId, Refusal),
-    /// A peer hears nothing of the host with this term.
+    /// The peer of this link reports that the holder of this term is silent.
     Suspect(LinkId, Term),
-    /// A beacon has come, or may have been lost.
+    /// A beacon has arrived, or this player has opened a new socket and may have missed beacons.
     Beacon,
     /// The answer to an [`Event::Echo`] has come.
     Echo,
-    /// This player wants another one to host.
+    /// The application asks this host to hand over to the given player.
     HandOver(PlayerId),
     /// The host asks this player to take over.
-    Asked,
+    AskedToHost,
     /// The page slept, or its network was gone.
     Woke,
     /// The page is shown again.
@@ -68,20 +68,20 @@ pub(crate) enum Event {
     Learned(Claim),
     /// This host goes on in a higher term.
     Outbid(Term),
-    /// The host has changed to this player.
+    /// The given player is the new host. It may be the local player or another one.
     HostChanged(PlayerId),
     /// The host was lost without a goodbye, and may come back.
     HostVanished(PlayerId),
-    /// This guest has hosted as well. It may have let players in, or decided something for its group.
+    /// The peer of this link has been hosting too. It may have admitted players, or made decisions for its own group.
     WasRival(LinkId),
     /// Tell a peer the highest term that is known.
-    Tell(LinkId),
+    SendClaim(LinkId),
     Dial(Address),
     /// Dial, and report the link to [`Election::record_dial`](super::Election::record_dial).
     Search(Address),
     /// Send the successor a beacon.
     Beacon(PlayerId),
-    /// Send this player a message through the server.
+    /// Send a message through the server back to the local player, to test the local player's socket.
     Echo,
     /// Ping at once.
     Probe(LinkId),

@@ -20,8 +20,8 @@ pub(super) fn ending(
     let peer = context.peers.get(id)?;
     let has_authority = match role {
         Role::Guest(host_link) => host_link == id,
-        // From anybody but this player's host, a refusal counts only as the answer to this player's hello.
-        _ if peer.has_answered() => false,
+        // Any other peer can only turn this player away right after the handshake, and not after accepting the link.
+        _ if peer.has_accepted_link() => false,
         // A searching player believes the peer that it has dialled at a host address, or at the known host's address.
         Role::Neither => {
             let host = context.state.host_term().map(|term| term.host.player);
@@ -33,8 +33,8 @@ pub(super) fn ending(
             // Otherwise only a rival counts: a member that hosts too.
             _ if !peer.said_it_hosts() => false,
             Refusal::Removed => !is_incumbent,
-            // The rival's own invitation may be the replaced one, without its knowledge. So this host gives up only if
-            // nobody else is connected.
+            // The two hosts have different invite codes, and the rival can't know whether its own code is the outdated
+            // one. So this host gives up only if nobody else is connected to it.
             Refusal::Uninvited => !context.peers.has_any_besides(peer.player()),
             _ => false,
         },

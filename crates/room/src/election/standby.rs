@@ -12,23 +12,23 @@ use crate::limits;
 use crate::outbox::Outbox;
 use crate::peers::Peer;
 
-/// The backoff between a guest's attempts at a standby link.
+/// A guest's state for its standby link: the backoff between dials to the successor.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Standby {
-    /// `None` before the first attempt, and once the successor has accepted a link.
-    last_attempt: Option<Attempt>,
+    /// `None` before the first dial, and once the successor has accepted a link.
+    last_dial: Option<Dial>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Attempt {
+struct Dial {
     player: PlayerId,
     backoff: Duration,
     retry_at: Instant,
 }
 
 impl Standby {
-    /// Maintains the standby link. Returns the links to close, which this guest has dialled and no longer needs, and
-    /// the successor's address if it should be dialled now.
+    /// Keeps this guest linked to the successor that its host names. Returns the links to close, such as the link to a
+    /// former successor, and the successor's address if it should be dialled now.
     pub(super) fn advance(
         &mut self,
         host_link: LinkId,
@@ -37,50 +37,59 @@ impl Standby {
     ) -> (Vec<LinkId>, Option<Address>) {
         let has_standby_link = || {
             let mut links = context.connections.iter();
-            links.any(|(id, link)| id != host_link && link.is_offerer() && !link.is_attempt())
+            links.any(|(id, link)| id != host_link && link.is_offerer() && !link.is_pending())
         };
-        let host_has_lied = context.peers.has_refusals(host_link);
+        // A host counts as a liar once this guest has refused one of its messages, such as a forged count.
+        let host_has_lied = context.peers.has_refused_messages_from(host_link);
         if host_has_lied && context.conditions.is_urgent && has_standby_link() {
-            // Keep the existing link. The host would name another successor as soon as the current one leaves it.
+            // A successor that gets such messages too closes its link to the host, and claims the next term. The host
+            // then names a new successor. Ignore that choice and keep the current standby link, so that this guest can
+            // follow the claim and is not left with the lying host.
             return (Vec::new(), None);
         }
 
         let host = context.peers.get(host_link).map(Peer::player);
+        // `None` if this guest is the successor itself, and so needs no standby link.
         let successor = host
             .and_then(|host| context.presence().successor(host))
             .filter(|&player| player != context.me.player);
-        let mut is_linked = false;
-        let mut unused = Vec::new();
+        let mut has_link_to_successor = false;
+        let mut links_to_close = Vec::new();
         for (id, link) in context.connections.iter() {
             let peer = context.peers.get(id);
+            // Until the handshake is over, only the address says who is at the other end.
             let player = peer.map(Peer::player).or(link.address().player());
             if player == host {
-                // A second link to the host is left to `Peers::choose_link`.
+                // Links to the host stay open here. If there are two, `Peers::choose_link` picks one.
                 continue;
             }
             if player.is_some() && player == successor {
-                is_linked = true;
-                // Until it answers, the successor may still refuse the link, so the backoff must not be reset earlier.
-                if peer.is_some_and(Peer::has_answered) {
-                    self.last_attempt = None;
+                has_link_to_successor = true;
+                // Reset the backoff only once the successor has accepted the link. Otherwise a successor that refuses
+                // each link after the handshake would be dialled again and again without a delay.
+                if peer.is_some_and(Peer::has_accepted_link) {
+                    self.last_dial = None;
                 }
-            } else if link.is_offerer() && link.is_older_than_an_attempt(context.now) {
-                unused.push(id);
+            } else if link.is_offerer() && link.is_older_than_link_timeout(context.now) {
+                // The side that dialled a link closes it. A new link is spared, because the other player may have
+                // dialled at the same time, and the two must first agree on which link to keep.
+                links_to_close.push(id);
             }
         }
 
-        let Some(player) = successor else { return (unused, None) };
-        if is_linked || !context.connections.has_server() {
-            return (unused, None);
+        let Some(player) = successor else { return (links_to_close, None) };
+        if has_link_to_successor || !context.connections.has_server() {
+            return (links_to_close, None);
         }
-        let may_dial = self.try_attempt(player, context.now, out);
-        (unused, may_dial.then_some(Address::Player { game: context.room, player }))
+        let may_dial = self.reserve_dial(player, context.now, out);
+        (links_to_close, may_dial.then_some(Address::Player { game: context.room, player }))
     }
 
-    /// Records an attempt to dial `player`, or returns `false` if the backoff is not over yet. The backoff doubles with
-    /// each attempt at the same player, because there may be no path to it.
-    fn try_attempt(&mut self, player: PlayerId, now: Instant, out: &mut Outbox) -> bool {
-        let last = self.last_attempt.filter(|attempt| attempt.player == player);
+    /// Returns `true` if `player` may be dialled now, and starts the next backoff. Otherwise schedules a wake-up for
+    /// the end of the current backoff. The backoff doubles with each dial to the same player, because there may be no
+    /// path to that player.
+    fn reserve_dial(&mut self, player: PlayerId, now: Instant, out: &mut Outbox) -> bool {
+        let last = self.last_dial.filter(|dial| dial.player == player);
         if let Some(last) = last
             && last.retry_at > now
         {
@@ -90,7 +99,7 @@ impl Standby {
 
         let (min_backoff, max_backoff) = limits::STANDBY_RETRY;
         let backoff = last.map_or(min_backoff, |last| (last.backoff * 2).min(max_backoff));
-        self.last_attempt = Some(Attempt { player, backoff, retry_at: now + backoff });
+        self.last_dial = Some(Dial { player, backoff, retry_at: now + backoff });
         true
     }
 }
@@ -107,8 +116,8 @@ mod tests {
         let mut pause_of = |player| {
             let mut out = Outbox::default();
             assert!(
-                standby.try_attempt(player, now, &mut out)
-                    && !standby.try_attempt(player, now, &mut out)
+                standby.reserve_dial(player, now, &mut out)
+                    && !standby.reserve_dial(player, now, &mut out)
             );
             let before = core::mem::replace(&mut now, out.next_wake().unwrap());
             now.saturating_since(before).as_secs()

@@ -49,20 +49,21 @@ pub(super) struct Suspicion {
     /// The link to the successor that has asked whether the host is there.
     asked_by: Option<LinkId>,
     /// As the successor: when it may ask again.
-    next_question: Instant,
+    next_question_at: Instant,
     /// When the successor's question last made this guest ping a host that was not silent.
     probed_at: Option<Instant>,
-    /// When the last beacon came. Anybody may send one, so it never extends the link's timeout.
-    beacon_at: Instant,
+    /// When the last beacon arrived. Beacons are not authenticated, so they delay only the suspicion, and never the
+    /// timeout of the link to the host.
+    last_beacon_at: Instant,
     /// When the last echo came.
-    echo_at: Instant,
+    last_echo_at: Instant,
 }
 
 /// What follows from another guest's suspicion.
 pub(super) enum Finding {
     HostLost,
     /// This guest should ping the host at once.
-    Doubt,
+    PingHost,
 }
 
 impl Suspicion {
@@ -80,7 +81,7 @@ impl Suspicion {
         }
 
         let was_asked = self.asked_by.is_some();
-        if !context.knows_time() {
+        if !context.is_clock_synchronised() {
             PingPace::ClockBurst
         } else if !context.conditions.is_urgent && !was_asked {
             PingPace::Clock
@@ -99,13 +100,13 @@ impl Suspicion {
     }
 
     pub(super) const fn record_beacon(&mut self, now: Instant) {
-        self.beacon_at = now;
+        self.last_beacon_at = now;
     }
 
     /// Records an echo, and lets the successor ask its witnesses at once.
     pub(super) const fn record_echo(&mut self, now: Instant) {
-        self.echo_at = now;
-        self.next_question = now;
+        self.last_echo_at = now;
+        self.next_question_at = now;
     }
 
     /// Reports a silent host when that is due: the successor asks the other guests, and a guest that was asked
@@ -124,7 +125,7 @@ impl Suspicion {
             return None;
         }
         if is_successor(context) {
-            return self.ask(term, host_link, host, context, out);
+            return self.ask_witnesses(term, host_link, host, context, out);
         }
 
         if let Some(asker) = self.asked_by
@@ -141,7 +142,7 @@ impl Suspicion {
 
     /// As the successor of a silent host: asks the other guests to confirm the silence, if a question is due. Returns
     /// [`Event::Echo`] instead if this guest's own socket may be the cause of the silence.
-    fn ask(
+    fn ask_witnesses(
         &mut self,
         term: Term,
         host_link: LinkId,
@@ -149,27 +150,27 @@ impl Suspicion {
         context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
-        if !is_watched(host_link, context) {
+        if !is_host_watched(host_link, context) {
             return None;
         }
         let suspected_from =
             if host.is_relayed() { self.long_silence_from(host) } else { host.overdue_from() };
-        let ask_at = suspected_from.map(|at| at.max(self.next_question));
+        let ask_at = suspected_from.map(|at| at.max(self.next_question_at));
         if !is_due_or_schedule(ask_at, context.now, out) {
             return None;
         }
 
         let interval = if host.is_relayed() { limits::PING_RETRY } else { limits::WATCH_RETRY };
-        self.next_question = context.now + interval;
-        out.wake_at(self.next_question);
+        self.next_question_at = context.now + interval;
+        out.wake_at(self.next_question_at);
 
-        let is_certain = self.is_certain(host, context.now);
-        if host.is_relayed() && !is_certain {
+        let is_silence_certain = self.is_silence_certain(host, context.now);
+        if host.is_relayed() && !is_silence_certain {
             return Some(Event::Echo);
         }
         for (link, peer) in context.peers.iter() {
             // The confirmation of a relayed witness counts only once this guest is certain itself.
-            if link != host_link && (is_certain || !peer.liveness().is_relayed()) {
+            if link != host_link && (is_silence_certain || !peer.liveness().is_relayed()) {
                 out.send_live(link, &Message::Suspect(term));
             }
         }
@@ -183,19 +184,21 @@ impl Suspicion {
             return Some(confirmed);
         }
         // On the relay, the beacons must have stopped too.
-        let last_sign_of_life = host.heard_at().max(self.beacon_at);
+        let last_sign_of_life = host.heard_at().max(self.last_beacon_at);
         Some(confirmed.max(last_sign_of_life + limits::BEACON_TIMEOUT))
     }
 
-    /// As the successor: whether its own evidence is so strong that a relayed witness is enough. On the relay it knows
-    /// of the host's silence only up to the last echo.
-    fn is_certain(&self, host: &Liveness, now: Instant) -> bool {
-        let known_until = if host.is_relayed() { self.echo_at } else { now };
+    /// As the successor: whether the host has been silent for so long that even a relayed witness is enough. If the
+    /// link to the host is relayed, only the silence before the last echo counts, because this guest's own socket may
+    /// have stalled since.
+    fn is_silence_certain(&self, host: &Liveness, now: Instant) -> bool {
+        let known_until = if host.is_relayed() { self.last_echo_at } else { now };
         self.long_silence_from(host).is_some_and(|at| at <= known_until)
     }
 
-    /// Handles a peer's message that the host of `term` is silent. The successor takes the message as a confirmation,
-    /// and any other guest as a question.
+    /// Handles another guest's report that the host of `term` is silent. For the successor, the report is a witness's
+    /// confirmation, and the host is lost if the successor suspects it too. For any other guest, the report is the
+    /// successor's question, and may call for a ping. Returns `None` if there is nothing to do now.
     pub(super) fn receive(
         &mut self,
         link: LinkId,
@@ -213,7 +216,7 @@ impl Suspicion {
             // A stalled relay looks like a lost host, so the successor then needs stronger evidence of its own.
             let involves_relay = host.is_relayed() || context.peers.is_relayed(link);
             let is_lost = if involves_relay {
-                self.is_certain(host, context.now)
+                self.is_silence_certain(host, context.now)
             } else {
                 host.suspicious_from().is_some_and(|at| at <= context.now)
             };
@@ -229,41 +232,43 @@ impl Suspicion {
             return None;
         }
         self.probed_at = Some(context.now);
-        Some(Finding::Doubt)
+        Some(Finding::PingHost)
     }
 }
 
-/// Rule 2: returns the deferred claims that are now due: the successor's claim as soon as a [watched](is_watched) host
-/// is silent or has lied, and any member's claim once the host is lost.
+/// Rule 2: returns the deferred claims that are now due: the successor's claim as soon as a [watched](is_host_watched)
+/// host is silent or has lied, and any member's claim once the host is lost. A host counts as a liar once this guest
+/// has refused one of its messages.
 pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
     let host_link = match role {
-        Role::Guest(link) if is_watched(link, context) => Some(link),
+        Role::Guest(link) if is_host_watched(link, context) => Some(link),
         Role::Guest(_) | Role::Host => return Vec::new(),
         Role::Neither => None,
     };
     let host = host_link.and_then(|link| context.peers.get(link));
-    let has_lied = host_link.is_some_and(|link| context.peers.has_refusals(link));
-    let due = match host {
-        Some(host) if !has_lied => host.liveness().suspicious_from(),
+    let host_has_lied = host_link.is_some_and(|link| context.peers.has_refused_messages_from(link));
+    let due_at = match host {
+        Some(host) if !host_has_lied => host.liveness().suspicious_from(),
         _ => Some(context.now),
     };
-    if due.is_none() {
+    if due_at.is_none() {
         // This guest still hears its host.
         return Vec::new();
     }
 
     let mut claims = Vec::new();
     for (link, peer) in context.peers.iter().filter(|(_, peer)| peer.claims_to_host()) {
-        // A host that has lied may have named another successor since this player made its standby link.
+        // When the successor breaks with a lying host, that host names a new successor. So the peer of a link that this
+        // guest has dialled, its standby link, still counts as the successor.
         let is_successor_of = |host: &Peer| {
             context.presence().successor(host.player()) == Some(peer.player())
-                || (has_lied && context.connections.get(link).is_some_and(Link::is_offerer))
+                || (host_has_lied && context.connections.get(link).is_some_and(Link::is_offerer))
         };
         if let Some(claim) = peer.claim()
             && Some(claim.term) > context.state.host_term()
             && context.state.is_member(peer.player())
             && host.is_none_or(is_successor_of)
-            && is_due_or_schedule(due, context.now, out)
+            && is_due_or_schedule(due_at, context.now, out)
         {
             claims.push((link, claim));
         }
@@ -273,7 +278,7 @@ pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec
 
 /// Whether the guests watch the host, because the link's timeout is too long to wait for. They do so while the
 /// application is urgent, and on the relay.
-fn is_watched(host_link: LinkId, context: &Context) -> bool {
+fn is_host_watched(host_link: LinkId, context: &Context) -> bool {
     context.conditions.is_urgent || context.peers.is_relayed(host_link)
 }
 

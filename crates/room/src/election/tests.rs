@@ -7,8 +7,8 @@ use crate::connections::Failure;
 use crate::testing::{MICRO, Owners, claim, hello, player, removal, replica, term};
 
 impl Election {
-    pub(crate) fn set_relieved_by(&mut self, host: Replica, now: Instant) {
-        self.relieved_by = Some((host, now));
+    pub(crate) fn set_replaced_by(&mut self, host: Replica, now: Instant) {
+        self.replaced_by = Some((host, now));
     }
 }
 
@@ -100,7 +100,8 @@ fn after_loss(me: u64) -> (Election, Owners, Vec<Event>) {
     let mut owners = Owners::new(me, 3);
     let mut election = Election::new(limits::TERMS, owners.now);
     let link = owners.link(0);
-    let met = step(&mut election, &owners, Input::Met { link, stays: true, is_known: true });
+    let met =
+        step(&mut election, &owners, Input::Met { link, is_chosen_link: true, is_known: true });
     assert_eq!((met, election.role()), (Vec::from([Event::BecameGuest(link)]), Role::Guest(link)));
     let lost = Lost { link, failure: Failure::BrokenOff, peer: owners.peers.remove(link) };
     let events = step(&mut election, &owners, Input::Lost(lost));
@@ -155,7 +156,10 @@ fn a_host_that_steps_down_tells_everybody_and_searches_if_it_has_no_link_to_the_
     let link = owners.link(1);
     let claim = claim(term(5, 2));
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Hello));
-    assert_eq!(events[1..], [Event::HostChanged(player(2)), Event::SteppedDown, Event::Tell(link)]);
+    assert_eq!(
+        events[1..],
+        [Event::HostChanged(player(2)), Event::SteppedDown, Event::SendClaim(link)]
+    );
     assert_eq!(election.search().map(Discovery::succession), Some(&[player(0)][..]));
 }
 

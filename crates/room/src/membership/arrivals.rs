@@ -21,24 +21,26 @@ pub(crate) struct Arrival {
     pub(crate) was_member: bool,
     /// The room's present invite code, if the peer has proved that it knows it.
     pub(crate) code: Option<InviteCode>,
-    pub(crate) reception: Reception,
+    pub(crate) decision: Decision,
 }
 
 /// What becomes of a peer that has arrived.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Reception {
-    /// The election and then a host judge it further. It `is_known` if it is a member or invited.
+pub(crate) enum Decision {
+    /// The peer goes on to the election, and to enrolment if this player hosts. `is_known` says whether the peer is a
+    /// member or invited.
     Accepted { is_known: bool },
-    /// It is told why this host can't take it.
+    /// This host refuses the peer, and closes the link.
     Refused(RefusalReason),
     /// This player looks for its host, and the peer only knows the room's id, or an older invitation.
     Stranger,
 }
 
 impl Membership {
-    /// Judges the sender of a hello. A removed player is refused. If that player hosts, it is first sent the signed
-    /// removal, because it may not believe a bare refusal.
-    pub(crate) fn receive(
+    /// Decides what happens to a peer whose handshake has just ended. Returns an error for a removed player, whose link
+    /// must not be established. If that player hosts, it is first sent its signed removal, because a host may ignore a
+    /// bare refusal.
+    pub(crate) fn judge_arrival(
         &self,
         id: LinkId,
         hello: &Hello,
@@ -48,7 +50,7 @@ impl Membership {
     ) -> Result<Arrival, RefusalReason> {
         let player = hello.replica().player;
         if context.state.is_removed(player) {
-            if peers::hosts(hello) {
+            if peers::is_from_host(hello) {
                 let removals = context.state.removal(player).copied().into_iter().collect();
                 out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
             }
@@ -61,13 +63,13 @@ impl Membership {
             .conditions
             .required_feature
             .is_some_and(|feature| !hello.features().contains(feature));
-        let reception = match context.role {
-            Role::Host if is_outdated => Reception::Refused(RefusalReason::Outdated),
-            Role::Neither if !is_known => Reception::Stranger,
-            Role::Host | Role::Guest(_) | Role::Neither => Reception::Accepted { is_known },
+        let decision = match context.role {
+            Role::Host if is_outdated => Decision::Refused(RefusalReason::Outdated),
+            Role::Neither if !is_known => Decision::Stranger,
+            Role::Host | Role::Guest(_) | Role::Neither => Decision::Accepted { is_known },
         };
         let code = is_invited.then_some(self.codes.present());
-        Ok(Arrival { was_member, code, reception })
+        Ok(Arrival { was_member, code, decision })
     }
 
     /// As the host: decides whether a peer may join. Returns the delta that makes it a member, or `None` if it already

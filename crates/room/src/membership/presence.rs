@@ -135,7 +135,8 @@ impl Membership {
         let was_alone = self.presence.is_alone(self.me);
         if was_alone {
             self.awaited.wait_for_lost(context.now);
-            // If this host reloaded from a save in which it was alone, it would not look for its successor.
+            // Save at once. After a reload from a save in which it was alone, this player would start hosting without a
+            // search, although a guest has taken over.
             out.saving.save_at_once();
         }
         let turnover = self.set_presence(players, context, out);

@@ -59,7 +59,8 @@ impl Membership {
         has_own_profile.then(|| self.profile.profile.clone())
     }
 
-    /// If the profile has changed, asks the shell to sign it and returns it as a delta.
+    /// Sets this player's profile. If the profile has changed or was never signed, asks the shell to sign it, and
+    /// returns the delta to merge.
     pub(crate) fn set_profile(
         &mut self,
         profile: Profile,
@@ -67,12 +68,12 @@ impl Membership {
         out: &mut Outbox,
     ) -> Option<Delta> {
         let stamp = match state.stamped_profile(self.me) {
-            Some(held) if held.profile == profile => {
-                self.profile = held;
+            Some(stored) if stored.profile == profile => {
+                self.profile = stored;
                 return None;
             }
             // The higher stamp wins when profiles are merged.
-            Some(held) => held.stamp.saturating_add(1),
+            Some(stored) => stored.stamp.saturating_add(1),
             None if self.profile.profile != profile => self.profile.stamp.saturating_add(1),
             // The state has lost the profile, but the other players still have it.
             None if self.profile.signed_by.is_some() => return None,
@@ -90,7 +91,7 @@ impl Membership {
     }
 
     /// Applies a signature to this player's request, its profile or a removal. Returns the delta to merge, if any.
-    pub(crate) fn sign(
+    pub(crate) fn apply_signature(
         &mut self,
         statement: Statement,
         signed_by: SignedBy,
@@ -113,7 +114,7 @@ impl Membership {
             return Some(self.profile_delta());
         }
 
-        let removal = self.sign_removal(statement, signed_by);
+        let removal = self.complete_removal(statement, signed_by);
         // The removal is dropped if this player has stepped down while the shell was signing it.
         if context.role.is_host() { removal } else { None }
     }

@@ -19,8 +19,10 @@ use crate::status::Ending;
 /// How a player treats its own removal, which a peer sends just before refusing the link.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum OwnRemoval {
+    /// The session ends.
     Believed,
-    /// The message does not count as an answer to our hello, so the refusal that follows keeps its authority.
+    /// The delta is dropped. It does not count as the peer's acceptance of the link, so the refusal that follows can
+    /// still end the session.
     Ignored,
 }
 
@@ -32,21 +34,21 @@ impl Membership {
             && context.state.is_member(player)
             && let Some(term) = context.state.host_term()
         {
-            self.removals.push((player, term));
+            self.unsigned_removals.push((player, term));
             out.command(Command::Sign { statement: Removal::statement(player, term) });
         }
     }
 
     /// Completes the pending removal that this signature is for, and returns it as a delta.
-    pub(super) fn sign_removal(
+    pub(super) fn complete_removal(
         &mut self,
         statement: Statement,
         signed_by: SignedBy,
     ) -> Option<Delta> {
         let mut statements =
-            self.removals.iter().map(|&(player, term)| Removal::statement(player, term));
+            self.unsigned_removals.iter().map(|&(player, term)| Removal::statement(player, term));
         let index = statements.position(|pending| pending == statement)?;
-        let (player, term) = self.removals.swap_remove(index);
+        let (player, term) = self.unsigned_removals.swap_remove(index);
         Some(Delta {
             removals: Vec::from([Removal { player, term, signed_by }]),
             ..Delta::default()
@@ -78,11 +80,12 @@ impl Membership {
     ) -> Option<OwnRemoval> {
         let removal = delta.removals.iter().find(|removal| removal.player == self.me)?;
         let sender = context.peers.get(id)?;
-        if sender.has_answered() {
+        if sender.has_accepted_link() {
             return None;
         }
 
-        // The sender does not matter. A host believes a signer that was once its own host, and is still a member.
+        // The removal is signed, so only its signer matters. A host believes a signer that was once its own host and is
+        // still a member. Otherwise any member could depose the host by signing a removal.
         let signer = removal.term.host.player;
         let is_believed =
             context.role.is_host() && self.has_followed(signer) && context.state.is_member(signer);

@@ -58,9 +58,12 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
     for role in [Role::Host, Role::Neither] {
         let mut owners = Owners { role, ..Owners::new(0, 2) };
         let (membership, context) = owners.membership();
-        assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &context), None);
+        assert_eq!(
+            membership.apply_signature(statement, signed.removals[0].signed_by, &context),
+            None
+        );
         membership.order_removal(player(1), &context, &mut Outbox::default());
-        let written = membership.sign(statement, signed.removals[0].signed_by, &context);
+        let written = membership.apply_signature(statement, signed.removals[0].signed_by, &context);
         assert_eq!(written.as_ref(), role.is_host().then_some(&signed));
     }
 }
@@ -128,9 +131,9 @@ fn an_order_to_remove_a_player_ends_with_its_signature_or_its_term() {
     let mut owners = Owners::new(0, 2);
     let (membership, context) = owners.membership();
     membership.order_removal(player(1), &context, &mut Outbox::default());
-    let written = [(); 2].map(|()| membership.sign(statement, signed_by, &context));
+    let written = [(); 2].map(|()| membership.apply_signature(statement, signed_by, &context));
     assert_eq!(written, [Some(removal(1)), None]);
     membership.order_removal(player(1), &context, &mut Outbox::default());
     membership.begin_hosting(term(3, 0), &context);
-    assert_eq!(membership.sign(statement, signed_by, &context), None);
+    assert_eq!(membership.apply_signature(statement, signed_by, &context), None);
 }

@@ -6,7 +6,7 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use super::greeting::Greeting;
+use super::greeting::Handshake;
 use super::peer::Peer;
 use super::rate_limits::RateLimits;
 use super::unverified::Unverified;
@@ -18,7 +18,7 @@ pub(super) struct Contact {
     pub(super) progress: Progress,
     /// A message whose signatures are being verified, and those after it.
     pub(super) unverified: Option<Unverified>,
-    /// How many of its messages were refused, without those that may only be late.
+    /// How many messages on this link were refused, except those that an honest peer sends when it lags behind.
     pub(super) refusals: u32,
     pub(super) rate_limits: RateLimits,
     /// Whether it is heard through the server's relay.
@@ -32,7 +32,7 @@ pub(super) enum Progress {
     /// [`limits::EARLY_MESSAGES`].
     Negotiating(Vec<Vec<u8>>),
     /// The channels are open, and the two sides tell each other who they are.
-    Greeting(Greeting),
+    Handshake(Handshake),
     /// The peer has proved who it is, and was accepted.
     Established(Box<Peer>),
 }
@@ -89,17 +89,17 @@ impl Contact {
     }
 
     /// The state of the handshake, while it lasts.
-    pub(super) fn greeting(&self) -> Option<&Greeting> {
+    pub(super) fn handshake(&self) -> Option<&Handshake> {
         match &self.progress {
-            Progress::Greeting(greeting) => Some(greeting),
+            Progress::Handshake(handshake) => Some(handshake),
             _ => None,
         }
     }
 
     /// The state of the handshake, to be changed.
-    pub(super) fn greeting_mut(&mut self) -> Option<&mut Greeting> {
+    pub(super) fn handshake_mut(&mut self) -> Option<&mut Handshake> {
         match &mut self.progress {
-            Progress::Greeting(greeting) => Some(greeting),
+            Progress::Handshake(handshake) => Some(handshake),
             _ => None,
         }
     }
@@ -126,7 +126,7 @@ impl Contact {
         self.rate_limits.allow_backlog(now, span);
         match &mut self.progress {
             Progress::Negotiating(_) => {}
-            Progress::Greeting(greeting) => greeting.extend_deadlines(span),
+            Progress::Handshake(handshake) => handshake.extend_deadlines(span),
             Progress::Established(peer) => peer.liveness.extend_deadlines(span),
         }
     }
@@ -135,10 +135,12 @@ impl Contact {
     pub(super) fn deadline(&self) -> Option<Instant> {
         match &self.progress {
             Progress::Negotiating(_) => None,
-            Progress::Greeting(greeting) if self.is_relayed => {
-                Some(greeting.since() + limits::RELAYED_TIMEOUT)
+            Progress::Handshake(handshake) if self.is_relayed => {
+                Some(handshake.started_at() + limits::RELAYED_TIMEOUT)
             }
-            Progress::Greeting(greeting) => Some(greeting.since() + limits::HANDSHAKE_TIMEOUT),
+            Progress::Handshake(handshake) => {
+                Some(handshake.started_at() + limits::HANDSHAKE_TIMEOUT)
+            }
             Progress::Established(peer) => peer.liveness.deadline(),
         }
     }

@@ -13,44 +13,44 @@ use crate::connections::Binding;
 
 /// The state of a handshake, until the link is established.
 #[derive(Clone, Debug)]
-pub(crate) struct Greeting {
-    since: Instant,
+pub(crate) struct Handshake {
+    started_at: Instant,
     binding: Binding,
     own_hello: PartHash,
     peers_hello: Option<Box<Hello>>,
     restart_key: Option<Statement>,
-    has_proved: bool,
+    has_sent_proof: bool,
     has_peer_proved: bool,
     is_peer_invited: bool,
 }
 
-impl Greeting {
+impl Handshake {
     /// A handshake in which this side sends its hello now.
     pub(crate) fn new(binding: Binding, own_hello: &Hello, now: Instant) -> Self {
         Self {
-            since: now,
+            started_at: now,
             binding,
             own_hello: hash_hello(own_hello),
             peers_hello: None,
             restart_key: None,
-            has_proved: false,
+            has_sent_proof: false,
             has_peer_proved: false,
             is_peer_invited: false,
         }
     }
 
     /// Since when the channels have been open.
-    pub(crate) fn since(&self) -> Instant {
-        self.since
+    pub(crate) fn started_at(&self) -> Instant {
+        self.started_at
     }
 
     /// Extends the time for the handshake by a span in which this page was stalled.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
-        self.since = self.since + span;
+        self.started_at = self.started_at + span;
     }
 
     /// The player that the peer's address names; `None` for a host address.
-    pub(crate) fn addressed(&self) -> Option<PlayerId> {
+    pub(crate) fn addressed_player(&self) -> Option<PlayerId> {
         self.binding.player
     }
 
@@ -73,12 +73,12 @@ impl Greeting {
 
     /// Whether the handshake waits for this side's signature of `statement`.
     pub(crate) fn awaits_own_proof(&self, statement: Statement) -> bool {
-        !self.has_proved && self.statement(self.binding.side) == Some(statement)
+        !self.has_sent_proof && self.statement(self.binding.side) == Some(statement)
     }
 
     /// Records that this side has sent its proof.
     pub(crate) fn record_own_proof(&mut self) {
-        self.has_proved = true;
+        self.has_sent_proof = true;
     }
 
     /// The peer's hello, and the statement that the peer has to sign. `None` before its hello and after its proof.
@@ -98,8 +98,8 @@ impl Greeting {
     }
 
     /// Once both sides have proved themselves, takes the peer's hello and whether the peer knows the invite code.
-    pub(crate) fn take_outcome(&mut self) -> Option<(Box<Hello>, bool)> {
-        if !self.has_proved || !self.has_peer_proved {
+    pub(crate) fn take_handshake_outcome(&mut self) -> Option<(Box<Hello>, bool)> {
+        if !self.has_sent_proof || !self.has_peer_proved {
             return None;
         }
         let hello = self.peers_hello.take()?;

@@ -19,7 +19,7 @@ use protocol::peer::{Hello, Message};
 use protocol::time::Instant;
 
 use super::contact::{Contact, Progress};
-use super::greeting::Greeting;
+use super::greeting::Handshake;
 use super::{Peer, Peers};
 use crate::connections::{Binding, Connections, Link};
 use crate::identity::Identity;
@@ -30,7 +30,7 @@ use crate::output::{Command, RefusalReason};
 
 impl Peers {
     /// Starts the handshake by sending this side's hello. Returns the messages that arrived before the channels opened.
-    pub(crate) fn greet(
+    pub(crate) fn start_handshake(
         &mut self,
         now: Instant,
         id: LinkId,
@@ -39,12 +39,12 @@ impl Peers {
         out: &mut Outbox,
     ) -> Vec<Vec<u8>> {
         let contact = self.contacts.entry(id).or_insert_with(|| Contact::new(now));
-        let greeting = Progress::Greeting(Greeting::new(binding, &hello, now));
+        let handshake = Progress::Handshake(Handshake::new(binding, &hello, now));
         out.send(id, Message::Hello(hello));
-        let previous = core::mem::replace(&mut contact.progress, greeting);
+        let previous = core::mem::replace(&mut contact.progress, handshake);
         match previous {
             Progress::Negotiating(early) => early,
-            Progress::Greeting(_) | Progress::Established(_) => Vec::new(),
+            Progress::Handshake(_) | Progress::Established(_) => Vec::new(),
         }
     }
 
@@ -60,7 +60,7 @@ impl Peers {
     ) -> Result<(), RefusalReason> {
         let replica = hello.replica();
         let is_incarnation_possible = self.is_incarnation_possible(replica, last_incarnation);
-        let greeting = self.greeting_mut(id).ok_or(RefusalReason::OutOfPlace)?;
+        let handshake = self.handshake_mut(id).ok_or(RefusalReason::OutOfPlace)?;
 
         if hello.game != identity.room {
             return Err(RefusalReason::OtherGame);
@@ -69,7 +69,7 @@ impl Peers {
             return Err(RefusalReason::OtherApplication);
         }
         let contradicts_address =
-            greeting.addressed().is_some_and(|player| player != replica.player);
+            handshake.addressed_player().is_some_and(|player| player != replica.player);
         if contradicts_address || replica.player == identity.me.player {
             return Err(RefusalReason::Impersonation);
         }
@@ -77,13 +77,14 @@ impl Peers {
             return Err(RefusalReason::Impossible);
         }
 
-        let statement = greeting.receive_hello(hello).ok_or(RefusalReason::OutOfPlace)?;
+        let statement = handshake.receive_hello(hello).ok_or(RefusalReason::OutOfPlace)?;
         out.command(Command::Sign { statement });
         Ok(())
     }
 
-    /// Sends this side's proof, if a handshake waits for the signature of this statement. Returns its link.
-    pub(crate) fn prove(
+    /// Sends this side's proof on the link whose handshake waits for the signature of `statement`. Returns that link,
+    /// or `None` if the signature is not for a handshake.
+    pub(crate) fn send_proof(
         &mut self,
         statement: Statement,
         signature: Signature,
@@ -91,10 +92,10 @@ impl Peers {
         out: &mut Outbox,
     ) -> Option<LinkId> {
         for (&id, contact) in self.contacts.iter_mut() {
-            if let Some(greeting) = contact.greeting_mut()
-                && greeting.awaits_own_proof(statement)
+            if let Some(handshake) = contact.handshake_mut()
+                && handshake.awaits_own_proof(statement)
             {
-                greeting.record_own_proof();
+                handshake.record_own_proof();
                 out.send(id, Message::Proof { signature, invitation: codes.prove(statement) });
                 return Some(id);
             }
@@ -111,20 +112,21 @@ impl Peers {
         code: InviteCode,
         is_host: bool,
     ) {
-        let Some(greeting) = self.greeting_mut(id) else { return };
-        let Some((hello, statement)) = greeting.awaited_proof() else { return };
-        // If one of two hosts has replaced the invitation, neither admits the other.
-        let is_invited = if is_host && hosts(hello) {
+        let Some(handshake) = self.handshake_mut(id) else { return };
+        let Some((hello, statement)) = handshake.awaited_proof() else { return };
+        // A proof also covers the sender's former codes. Between two hosts only the latest code counts, so that if one
+        // host has replaced the invitation, neither treats the other as invited.
+        let is_invited = if is_host && is_from_host(hello) {
             invitation.shows_latest(code, statement)
         } else {
             invitation.shows(code, statement)
         };
-        greeting.record_peers_proof(is_invited);
+        handshake.record_peers_proof(is_invited);
     }
 
     /// Once both sides have proved themselves, takes the peer's hello and whether the peer knows the invite code.
-    pub(crate) fn take_outcome(&mut self, id: LinkId) -> Option<(Box<Hello>, bool)> {
-        self.greeting_mut(id)?.take_outcome()
+    pub(crate) fn take_handshake_outcome(&mut self, id: LinkId) -> Option<(Box<Hello>, bool)> {
+        self.handshake_mut(id)?.take_handshake_outcome()
     }
 
     /// Accepts the sender of a hello as the link's peer. Returns the shared key that authenticates ICE restarts.
@@ -137,13 +139,14 @@ impl Peers {
         proved_code: Option<InviteCode>,
     ) -> Option<Statement> {
         let contact = self.contacts.get_mut(&id)?;
-        let key = contact.greeting()?.restart_key();
+        let key = contact.handshake()?.restart_key();
         contact.establish(Peer::new(hello, is_member, proved_code, now));
         key
     }
 
-    /// Marks all links to a player as unconfirmed: it has made a new link, so it may have lost the others.
-    pub(crate) fn doubt_links_with(&mut self, player: PlayerId) {
+    /// Marks all links to a player as unconfirmed. Call this when a new link to that player is established: the older
+    /// links may be closed at the player's end, so each must carry a message before it is relied on again.
+    pub(crate) fn unconfirm_links_to(&mut self, player: PlayerId) {
         for (_, contact) in self.contacts.iter_mut() {
             if let Some(peer) = contact.peer_mut()
                 && peer.player() == player
@@ -162,7 +165,7 @@ impl Peers {
         let Some(peer) = self.get_mut(id) else { return false };
         let was_confirmed = peer.is_confirmed;
         peer.is_confirmed = true;
-        peer.has_answered = true;
+        peer.has_accepted_link = true;
         !was_confirmed
     }
 
@@ -178,7 +181,7 @@ impl Peers {
             return (true, Vec::new());
         };
 
-        let mut stays = true;
+        let mut is_chosen_link = true;
         let mut to_close = Vec::new();
         for (other_id, other_peer) in self.iter() {
             let is_duplicate = other_id != id && other_peer.player() == peer.player();
@@ -188,7 +191,7 @@ impl Peers {
             let Some(other_link) = connections.get(other_id) else { continue };
             let wins = outlasts(me, (link, peer), (other_link, other_peer));
             if !wins {
-                stays = false;
+                is_chosen_link = false;
             }
 
             // The spare link stays open until a message has arrived on the winning link while both existed. By then
@@ -201,11 +204,11 @@ impl Peers {
                 to_close.push(spare_id);
             }
         }
-        (stays, to_close)
+        (is_chosen_link, to_close)
     }
 
-    fn greeting_mut(&mut self, id: LinkId) -> Option<&mut Greeting> {
-        self.contacts.get_mut(&id)?.greeting_mut()
+    fn handshake_mut(&mut self, id: LinkId) -> Option<&mut Handshake> {
+        self.contacts.get_mut(&id)?.handshake_mut()
     }
 
     /// Whether the replica's incarnation is plausible: not too far above the player's highest known incarnation.
@@ -218,7 +221,7 @@ impl Peers {
 }
 
 /// Whether the sender of a hello hosts.
-pub(crate) fn hosts(hello: &Hello) -> bool {
+pub(crate) fn is_from_host(hello: &Hello) -> bool {
     hello.host_term().is_some_and(|term| term.host == hello.replica())
 }
 
@@ -236,6 +239,6 @@ fn outlasts(
         let own_offer_wins = me > peer.player();
         link.is_offerer() == own_offer_wins
     } else {
-        link.number() > other.number()
+        link.creation_order() > other.creation_order()
     }
 }

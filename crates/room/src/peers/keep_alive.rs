@@ -48,7 +48,7 @@ impl Peers {
         out.wake_at(now + pace.min_interval());
     }
 
-    /// Answers a ping with the room's time. A ping tells the round trip that its sender has measured.
+    /// Answers a ping with the room's time, and records the round trip that the peer has reported in the ping.
     pub(crate) fn answer_ping(
         &mut self,
         id: LinkId,
@@ -63,7 +63,8 @@ impl Peers {
         out.send_live(id, &Message::Pong { nonce, now });
     }
 
-    /// Records a pong. If it comes from the host, it is a clock sample, and this returns when the ping was sent.
+    /// Records a pong. Returns when the matching ping was sent, but only for a pong from this player's host, because
+    /// only those pongs are clock samples.
     pub(crate) fn receive_pong(
         &mut self,
         now: Instant,
@@ -98,7 +99,7 @@ impl Peers {
     }
 
     /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.
-    pub(crate) fn forgive_silence(&mut self, now: Instant) {
+    pub(crate) fn reset_silence(&mut self, now: Instant) {
         for peer in self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut()) {
             peer.liveness.restart(now);
         }

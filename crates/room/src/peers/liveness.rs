@@ -20,7 +20,7 @@ const MAX_UNANSWERED_PINGS: usize = 64;
 
 /// A clock burst slows down at this many unanswered pings. A stalled socket delivers them all at once later, and the
 /// host treats more than [`limits::PINGS`] as a flood.
-const STALLED_PINGS: usize = 40;
+const MAX_UNANSWERED_BURST_PINGS: usize = 40;
 
 /// When a peer was heard and pinged.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub(crate) struct Liveness {
     /// When the first ping was sent since the peer was last heard.
     silent_since: Option<Instant>,
     /// The nonces of unanswered pings, and when each was sent.
-    pings: Vec<(u32, Instant)>,
+    unanswered_pings: Vec<(u32, Instant)>,
     /// When the last ping was sent.
     pinged_at: Option<Instant>,
     /// Whether the peer has answered a ping since this page woke up, or was met after that.
@@ -76,7 +76,7 @@ impl Liveness {
         Self {
             heard_at: now,
             silent_since: None,
-            pings: Vec::new(),
+            unanswered_pings: Vec::new(),
             pinged_at: None,
             has_answered_since_wake: true,
             round_trip: None,
@@ -107,10 +107,10 @@ impl Liveness {
 
     /// Records a sent ping. The peer counts as silent from the first such ping until its next message.
     pub(crate) fn record_ping(&mut self, nonce: u32, now: Instant) {
-        if self.pings.len() == MAX_UNANSWERED_PINGS {
-            self.pings.remove(0);
+        if self.unanswered_pings.len() == MAX_UNANSWERED_PINGS {
+            self.unanswered_pings.remove(0);
         }
-        self.pings.push((nonce, now));
+        self.unanswered_pings.push((nonce, now));
         self.pinged_at = Some(now);
         self.silent_since.get_or_insert(now);
     }
@@ -118,8 +118,8 @@ impl Liveness {
     /// Records a pong, and measures its round trip. Returns when its ping was sent, or `None` if that ping is not
     /// known.
     pub(crate) fn record_pong(&mut self, nonce: u32, now: Instant) -> Option<Instant> {
-        let position = self.pings.iter().position(|&(pending, _)| pending == nonce)?;
-        let (_, sent) = self.pings.remove(position);
+        let position = self.unanswered_pings.iter().position(|&(pending, _)| pending == nonce)?;
+        let (_, sent) = self.unanswered_pings.remove(position);
         let round_trip = now.saturating_since(sent);
         self.round_trip = Some(round_trip);
         self.measured.record(round_trip.min(limits::PING_TIMEOUT));
@@ -129,11 +129,12 @@ impl Liveness {
 
     /// Forgets the pings that were sent, so that the next one is due at once.
     pub(crate) fn forget_pings(&mut self) {
-        self.pings.clear();
+        self.unanswered_pings.clear();
         self.pinged_at = None;
     }
 
-    /// Extends the deadlines by a span in which this page was stalled. They all count from the start of the silence.
+    /// Moves the start of the peer's silence later by a span in which this page was stalled, which delays the link's
+    /// timeout. The recorded times of pings and messages don't change.
     pub(super) fn extend_deadlines(&mut self, span: Duration) {
         self.silent_since = self.silent_since.map(|since| since + span);
     }
@@ -153,14 +154,14 @@ impl Liveness {
 
     /// Whether the first ping after this page woke up got no answer, and had to be repeated.
     pub(crate) fn is_missing_since_wake(&self) -> bool {
-        !self.has_answered_since_wake && self.pings.len() > 1
+        !self.has_answered_since_wake && self.unanswered_pings.len() > 1
     }
 
     /// When the next ping is due at this pace. The time may be in the past.
     pub(crate) fn next_ping(&self, now: Instant, pace: PingPace) -> Instant {
         // If no ping was sent yet, the first is due at once.
         let after_last_ping = |interval: Duration| self.pinged_at.map_or(now, |at| at + interval);
-        if self.is_held_back(pace) {
+        if self.has_enough_pings_on_relay(pace) {
             // The relay delays pings but does not lose them, so quick retries would only add to its load.
             return after_last_ping(limits::CLOCK_INTERVAL);
         }
@@ -175,7 +176,7 @@ impl Liveness {
             PingPace::WhenQuiet(_) if is_silent => last_activity + limits::PING_RETRY,
             PingPace::WhenQuiet(quiet) => last_activity + quiet,
 
-            PingPace::ClockBurst if self.pings.len() >= STALLED_PINGS => {
+            PingPace::ClockBurst if self.unanswered_pings.len() >= MAX_UNANSWERED_BURST_PINGS => {
                 after_last_ping(limits::CLOCK_RETRY)
             }
             PingPace::ClockBurst => after_last_ping(limits::CLOCK_BURST_INTERVAL),
@@ -197,14 +198,14 @@ impl Liveness {
     }
 
     /// Whether the link is relayed and already has as many pings in flight as this pace needs.
-    fn is_held_back(&self, pace: PingPace) -> bool {
+    fn has_enough_pings_on_relay(&self, pace: PingPace) -> bool {
         let needed = if pace == PingPace::ClockBurst { limits::CLOCK_BURST } else { 1 };
-        self.is_relayed && self.awaits_pong() && self.pings.len() >= needed
+        self.is_relayed && self.awaits_pong() && self.unanswered_pings.len() >= needed
     }
 
     /// Whether the last ping has no answer yet.
     fn awaits_pong(&self) -> bool {
-        self.pings.last().is_some_and(|&(_, sent)| Some(sent) == self.pinged_at)
+        self.unanswered_pings.last().is_some_and(|&(_, sent)| Some(sent) == self.pinged_at)
     }
 
     /// When the first ping was sent since the peer was last heard; `None` if none was.
@@ -215,7 +216,8 @@ impl Liveness {
     /// When the peer counts as gone, if nothing is heard of it until then. `None` if it was heard since
     /// the last ping.
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        // After a sleep the link is most likely dead, and no stall explains the silence.
+        // A relayed link gets a longer timeout, because the relay may stall. That does not apply to a peer that has not
+        // answered since this page woke up: such a link has most likely died during the sleep.
         let may_stall = self.is_relayed && self.has_answered_since_wake;
         let timeout = if may_stall { limits::RELAYED_TIMEOUT } else { limits::PING_TIMEOUT };
         Some(self.silent_since? + timeout)
@@ -223,7 +225,7 @@ impl Liveness {
 
     /// The time at which a pong becomes overdue; `None` if the peer was heard since the last ping.
     pub(crate) fn overdue_from(&self) -> Option<Instant> {
-        Some(self.silent_since? + self.measured.timeout().max(min_wait()))
+        Some(self.silent_since? + self.measured.timeout().max(min_pong_wait()))
     }
 
     /// The time at which the peer's silence becomes suspicious: several pongs are overdue, or the silence is confirmed.
@@ -232,7 +234,7 @@ impl Liveness {
         if self.is_relayed {
             return self.confirmed_from();
         }
-        let retries_overdue = self.overdue_from()? + min_wait();
+        let retries_overdue = self.overdue_from()? + min_pong_wait();
         match self.confirmed_from() {
             Some(confirmed) => Some(confirmed.min(retries_overdue)),
             None => Some(retries_overdue),
@@ -247,9 +249,10 @@ impl Liveness {
         if self.is_relayed {
             return Some(silent_since + limits::RELAYED_SUSPICION);
         }
-        let mut unanswered = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
+        let mut unanswered =
+            self.unanswered_pings.iter().filter(|&&(_, sent)| sent >= silent_since);
         let &(_, last_sent_at) = unanswered.nth(limits::CONFIRMING_PINGS - 1)?;
-        Some(last_sent_at + self.measured.average().max(min_wait()))
+        Some(last_sent_at + self.measured.average().max(min_pong_wait()))
     }
 
     /// The round trip of the last answered ping, or what the peer has measured.
@@ -264,7 +267,7 @@ impl Liveness {
 }
 
 /// Half of the suspicion time. It is both the minimum wait for a pong and the time allowed for two more pings.
-fn min_wait() -> Duration {
+fn min_pong_wait() -> Duration {
     limits::SUSPICION / 2
 }
 

@@ -22,7 +22,7 @@ pub struct Peer {
     /// The invite code of the room that the peer has proved to know.
     proved_code: Option<InviteCode>,
     /// Whether the peer has sent anything after the handshake, which shows that it has accepted our hello.
-    pub(super) has_answered: bool,
+    pub(super) has_accepted_link: bool,
     /// Whether the peer has sent anything on this link since the newest link to its player was established.
     pub(super) is_confirmed: bool,
     /// The highest term that the peer knows, as it last reported.
@@ -56,7 +56,7 @@ impl Peer {
             hosted_alone: hosts && !hello.has_guests,
             features: hello.features(),
             proved_code,
-            has_answered: false,
+            has_accepted_link: false,
             is_confirmed: false,
             claim: hello.claim,
             said_goodbye: false,
@@ -138,7 +138,7 @@ impl Peer {
 
     /// Whether the peer has sent anything but a refusal after the handshake, which shows that it has accepted our
     /// hello.
-    pub(crate) fn has_answered(&self) -> bool {
-        self.has_answered
+    pub(crate) fn has_accepted_link(&self) -> bool {
+        self.has_accepted_link
     }
 }

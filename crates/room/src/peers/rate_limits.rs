@@ -72,23 +72,24 @@ impl RateLimits {
     }
 
     /// Charges for a message of any kind. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn admit_any(&mut self, now: Instant) -> bool {
+    pub(crate) fn charge_message(&mut self, now: Instant) -> bool {
         self.messages.take(now, 1)
     }
 
     /// Charges for a notice. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn admit_notice(&mut self, now: Instant) -> bool {
+    pub(crate) fn charge_notice(&mut self, now: Instant) -> bool {
         self.notices.take(now, 1)
     }
 
-    /// Charges for a refused message that may only be late. Returns `false` if that exceeds the rate limit.
-    pub(super) fn admit_late(&mut self, now: Instant) -> bool {
+    /// Charges for a refused message that an honest peer may send when it lags behind. Returns `false` if that exceeds
+    /// the rate limit.
+    pub(super) fn charge_late_message(&mut self, now: Instant) -> bool {
         self.late.take(now, 1)
     }
 
     /// Charges a message to the rate limit of its kind. Returns `false` if that exceeds the limit. Only kinds that are
     /// answered or passed on have a limit of their own.
-    pub(crate) fn admit(&mut self, now: Instant, message: &Message) -> bool {
+    pub(crate) fn charge_by_kind(&mut self, now: Instant, message: &Message) -> bool {
         match message {
             Message::Ping { .. } => self.pings.take(now, 1),
             Message::Checksum(_) | Message::Digest(_) => self.digests.take(now, 1),
@@ -116,7 +117,7 @@ impl RateLimits {
 /// The rate limits for a player's expensive requests, shared by all its links. Otherwise a player could reset them by
 /// reconnecting.
 #[derive(Clone, Debug)]
-pub(crate) struct Account {
+pub(crate) struct PlayerLimits {
     /// Signatures that are verified.
     signatures: TokenBucket,
     /// Messages with false proofs.
@@ -125,7 +126,7 @@ pub(crate) struct Account {
     answers: TokenBucket,
 }
 
-impl Account {
+impl PlayerLimits {
     pub(crate) const fn new(now: Instant) -> Self {
         Self {
             signatures: TokenBucket::new(limits::SIGNATURES, now),
@@ -135,17 +136,17 @@ impl Account {
     }
 
     /// Charges for verifying `number` signatures. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn admit_signatures(&mut self, now: Instant, number: usize) -> bool {
+    pub(crate) fn charge_signatures(&mut self, now: Instant, number: usize) -> bool {
         self.signatures.take(now, u32::try_from(number).unwrap_or(u32::MAX))
     }
 
     /// Charges for a message with false proofs. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn admit_false_proofs(&mut self, now: Instant) -> bool {
+    pub(crate) fn charge_false_proofs(&mut self, now: Instant) -> bool {
         self.false_proofs.take(now, 1)
     }
 
     /// Charges for the bytes of an answer to a pull. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn admit_answer(&mut self, now: Instant, bytes: usize) -> bool {
+    pub(crate) fn charge_answer(&mut self, now: Instant, bytes: usize) -> bool {
         self.answers.take(now, u32::try_from(bytes).unwrap_or(u32::MAX))
     }
 }
@@ -160,14 +161,14 @@ mod tests {
     #[test]
     fn answers_are_bounded_in_bytes() {
         let now = Instant::from_micros(0);
-        let mut account = Account::new(now);
+        let mut player_limits = PlayerLimits::new(now);
         let burst = usize::try_from(limits::ANSWER_BYTES.burst).unwrap();
         let per_second = usize::try_from(limits::ANSWER_BYTES.per_second).unwrap();
-        assert!(!account.admit_answer(now, burst + 1));
-        assert!(account.admit_answer(now, burst));
-        assert!(!account.admit_answer(now, 1));
+        assert!(!player_limits.charge_answer(now, burst + 1));
+        assert!(player_limits.charge_answer(now, burst));
+        assert!(!player_limits.charge_answer(now, 1));
         let later = now + Duration::from_secs(1);
-        assert!(!account.admit_answer(later, per_second + 1));
-        assert!(account.admit_answer(later, per_second));
+        assert!(!player_limits.charge_answer(later, per_second + 1));
+        assert!(player_limits.charge_answer(later, per_second));
     }
 }

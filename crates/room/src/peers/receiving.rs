@@ -3,7 +3,7 @@
 //! 1. It is charged to the link's rate limit for messages of all kinds.
 //! 2. If it comes too early, a control message is [buffered](Contact::buffer_if_blocked), and a live one is dropped.
 //! 3. It is decoded, and charged to the link's rate limit for messages of its kind.
-//! 4. It is refused if it may not come at this point ([`is_in_place`]).
+//! 4. It is refused if it may not come at this point ([`is_expected`]).
 //! 5. The shell verifies its signatures ([`verification`]).
 
 use alloc::vec::Vec;
@@ -36,7 +36,7 @@ pub(crate) enum Read<'a> {
 
 impl Peers {
     /// Charges a received message to its link's rate limit. A message on a closed link passes, and `read` drops it.
-    pub(crate) fn admit(
+    pub(crate) fn charge_message(
         &mut self,
         now: Instant,
         id: LinkId,
@@ -46,7 +46,7 @@ impl Peers {
             return Ok(());
         }
         let contact = self.contacts.entry(id).or_insert_with(|| Contact::new(now));
-        if contact.rate_limits.admit_any(now) { Ok(()) } else { Err(RefusalReason::Flood) }
+        if contact.rate_limits.charge_message(now) { Ok(()) } else { Err(RefusalReason::Flood) }
     }
 
     pub(crate) fn set_relayed(&mut self, id: LinkId, is_relayed: bool) {
@@ -74,7 +74,7 @@ impl Peers {
         let is_established = player.is_some();
 
         match channel {
-            // There is no order between the channels, so the message has overtaken the handshake.
+            // A live message can overtake the end of the handshake on the control channel, so drop it without blame.
             Channel::Live if !is_established => return Ok(None),
             // The live channel has no order, so its messages never wait.
             Channel::Live => {}
@@ -92,7 +92,7 @@ impl Peers {
         let mut message = match wire::decode(bytes, is_host_link)? {
             Decoded::Message(message) => message,
             Decoded::Notices(notices) => {
-                admit_notices(contact, &notices, channel, is_host_link, now)?;
+                check_notices(contact, &notices, channel, is_host_link, now)?;
                 return Ok(Some(Read::Notices(notices)));
             }
         };
@@ -100,19 +100,20 @@ impl Peers {
             // An honest host never reports more players than that.
             players.truncate(limits::LINKS);
         }
-        if !contact.rate_limits.admit(now, &message) {
+        if !contact.rate_limits.charge_by_kind(now, &message) {
             return Err(RefusalReason::Flood);
         }
-        if !is_in_place(&message, channel, is_established) {
+        if !is_expected(&message, channel, is_established) {
             return Err(RefusalReason::OutOfPlace);
         }
 
-        let (checks, cost) = verification::checks(context, contact.greeting(), &message)?;
-        // A host forwards a guest's proofs, so it accepts only half as many as the other guests accept from the host.
+        let (checks, cost) = verification::checks(context, contact.handshake(), &message)?;
+        // A host with several guests forwards signed entries, and the receivers charge those to the host. Charging
+        // double here keeps one guest from pushing the host over the other guests' rate limits.
         let cost = if context.guests > 1 { 2 * cost } else { cost };
         // A peer is not charged during its handshake, in which only one message is verified.
         if let Some(player) = player {
-            let is_within_rate = self.account(now, player).admit_signatures(now, cost);
+            let is_within_rate = self.limits_of(now, player).charge_signatures(now, cost);
             if !is_within_rate {
                 return Err(RefusalReason::Flood);
             }
@@ -136,8 +137,8 @@ impl Peers {
         are_valid: bool,
     ) -> Result<Option<Unverified>, RefusalReason> {
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
-        let Some(waiting) = contact.unverified.take() else { return Ok(None) };
-        if are_valid { Ok(Some(waiting)) } else { Err(RefusalReason::FalseSignature) }
+        let Some(messages) = contact.unverified.take() else { return Ok(None) };
+        if are_valid { Ok(Some(messages)) } else { Err(RefusalReason::FalseSignature) }
     }
 
     /// Defers the loss of a link whose messages are still being verified, and returns whether it did. Those messages
@@ -159,7 +160,7 @@ impl Peers {
 }
 
 /// Checks that a contact may send these notices on this channel, and charges them to its rate limit.
-fn admit_notices(
+fn check_notices(
     contact: &mut Contact,
     notices: &[Notice],
     channel: Channel,
@@ -168,7 +169,7 @@ fn admit_notices(
 ) -> Result<(), RefusalReason> {
     let Some(peer) = contact.peer() else { return Err(RefusalReason::OutOfPlace) };
     if notices.is_empty() {
-        // This is an unknown extension of a later version, which may use either channel.
+        // An extension that this version does not know decodes to no notices. It may use either channel.
         return Ok(());
     }
     if channel != Channel::Control {
@@ -178,11 +179,11 @@ fn admit_notices(
         // A host repeats notices with its presence reports, so only the limit on all messages applies.
         return Ok(());
     }
-    if contact.rate_limits.admit_notice(now) { Ok(()) } else { Err(RefusalReason::Flood) }
+    if contact.rate_limits.charge_notice(now) { Ok(()) } else { Err(RefusalReason::Flood) }
 }
 
 /// Whether a message may come on this channel, before or after the handshake.
-fn is_in_place(message: &Message, channel: Channel, is_established: bool) -> bool {
+fn is_expected(message: &Message, channel: Channel, is_established: bool) -> bool {
     match message {
         Message::Refused(_) => channel == Channel::Control,
         Message::Hello(_) | Message::Proof { .. } => channel == Channel::Control && !is_established,

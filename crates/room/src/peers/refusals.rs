@@ -13,8 +13,9 @@ use crate::output::{Event, RefusalReason};
 use crate::role::Role;
 
 impl Peers {
-    /// Refuses a message. Returns the refusal to send if the link must close: at once for some reasons, and otherwise
-    /// after too many refusals. Messages that may only be late have a rate limit instead.
+    /// Counts and reports a refused message. Returns the refusal to send if the caller must close the link, and `None`
+    /// if the link stays open. Some reasons close the link at once, and the others after [`limits::REFUSALS`] messages.
+    /// Messages that an honest peer sends when it lags behind have a rate limit instead.
     pub(crate) fn refuse(
         &mut self,
         now: Instant,
@@ -24,7 +25,7 @@ impl Peers {
     ) -> Option<Refusal> {
         let contact = self.contacts.get_mut(&id)?;
         let is_tolerated = if reason.may_be_late() {
-            contact.rate_limits.admit_late(now)
+            contact.rate_limits.charge_late_message(now)
         } else {
             contact.refusals += 1;
             contact.refusals <= limits::REFUSALS
@@ -43,13 +44,15 @@ impl Peers {
         out.event(Event::Refused { player: self.get(id).map(Peer::player), refusal: None, reason });
     }
 
-    /// Whether a message on a link was refused, other than one that may only have been late.
-    pub(crate) fn has_refusals(&self, id: LinkId) -> bool {
+    /// Whether this player has refused a message on a link. Messages that an honest peer sends when it lags behind
+    /// don't count, so the election treats `true` as evidence that the peer has lied.
+    pub(crate) fn has_refused_messages_from(&self, id: LinkId) -> bool {
         self.contacts.get(&id).is_some_and(|contact| contact.refusals > 0)
     }
 
-    /// Handles false proofs from a peer. A host is always to blame for them. A guest is not if it `was_asked`, because
-    /// its answer also forwards the entries of others.
+    /// Decides whether to refuse a peer's delta that contains false proofs. A player that does not host always refuses
+    /// it. A host tolerates it, within a rate limit, if the guest `was_asked` for its state: the answer includes other
+    /// players' entries, with which an honest guest may have been deceived.
     pub(crate) fn charge_false_proofs(
         &mut self,
         now: Instant,
@@ -61,7 +64,7 @@ impl Peers {
             return Err(RefusalReason::FalseProof);
         }
         let Some(player) = self.get(id).map(Peer::player) else { return Ok(()) };
-        if !self.account(now, player).admit_false_proofs(now) {
+        if !self.limits_of(now, player).charge_false_proofs(now) {
             return Err(RefusalReason::Flood);
         }
         if was_asked { Ok(()) } else { Err(RefusalReason::FalseProof) }
@@ -78,7 +81,7 @@ impl Peers {
         let Some(player) = self.get(id).map(Peer::player) else { return Ok(()) };
         let bytes =
             parts.iter().filter_map(|part| out.encode(part)).map(|encoded| encoded.len()).sum();
-        if !self.account(now, player).admit_answer(now, bytes) {
+        if !self.limits_of(now, player).charge_answer(now, bytes) {
             return Err(RefusalReason::Flood);
         }
         for part in parts {

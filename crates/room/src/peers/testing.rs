@@ -8,8 +8,8 @@ use crate::input::LinkId;
 impl Peers {
     /// The statement that the peer of a link has to sign.
     pub(crate) fn awaited_proof(&self, id: LinkId) -> Option<Statement> {
-        let greeting = self.contacts.get(&id)?.greeting()?;
-        let (_hello, statement) = greeting.awaited_proof()?;
+        let handshake = self.contacts.get(&id)?.handshake()?;
+        let (_hello, statement) = handshake.awaited_proof()?;
         Some(statement)
     }
 }

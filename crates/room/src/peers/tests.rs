@@ -13,7 +13,7 @@ impl Peers {
     }
 
     pub(crate) fn use_up_signatures(&mut self, now: Instant, player: PlayerId) {
-        while self.account(now, player).admit_signatures(now, 1) {}
+        while self.limits_of(now, player).charge_signatures(now, 1) {}
     }
 }
 
@@ -80,7 +80,7 @@ fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
     let Owners { mut peers, now, .. } = Owners::new(0, 2);
     let connected = player(1);
     let absent = player(2);
-    let mut may_err = |player| peers.account(now, player).admit_false_proofs(now);
+    let mut may_err = |player| peers.limits_of(now, player).charge_false_proofs(now);
     for player in [connected, absent] {
         let errors = (0..100).filter(|_| may_err(player)).count();
         assert_eq!(u32::try_from(errors), Ok(limits::FALSE_PROOFS.burst));

@@ -13,25 +13,30 @@ use crate::limits;
 pub(crate) struct Unverified {
     message: Box<Message>,
     /// The messages after it, in their order.
-    behind: Vec<Vec<u8>>,
+    queued: Vec<Vec<u8>>,
     /// How many bytes they take.
-    bytes: usize,
+    queued_bytes: usize,
     is_link_down: bool,
 }
 
 impl Unverified {
     pub(crate) fn new(message: Message) -> Self {
-        Self { message: Box::new(message), behind: Vec::new(), bytes: 0, is_link_down: false }
+        Self {
+            message: Box::new(message),
+            queued: Vec::new(),
+            queued_bytes: 0,
+            is_link_down: false,
+        }
     }
 
     /// Buffers a message that arrived meanwhile. Returns `false` and drops the message if the buffer would exceed
     /// [`limits::UNVERIFIED_BYTES`].
     pub(crate) fn buffer(&mut self, bytes: &[u8]) -> bool {
         // The overhead counts too, so that empty messages can't grow the buffer without bound.
-        self.bytes += bytes.len() + size_of::<Vec<u8>>();
-        let has_space = self.bytes <= limits::UNVERIFIED_BYTES;
+        self.queued_bytes += bytes.len() + size_of::<Vec<u8>>();
+        let has_space = self.queued_bytes <= limits::UNVERIFIED_BYTES;
         if has_space {
-            self.behind.push(bytes.to_vec());
+            self.queued.push(bytes.to_vec());
         }
         has_space
     }
@@ -47,6 +52,6 @@ impl Unverified {
 
     /// The message that was verified, and those after it.
     pub(crate) fn into_messages(self) -> (Message, Vec<Vec<u8>>) {
-        (*self.message, self.behind)
+        (*self.message, self.queued)
     }
 }

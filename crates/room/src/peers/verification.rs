@@ -11,7 +11,7 @@ use protocol::peer::{Hello, Message};
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
-use super::greeting::Greeting;
+use super::greeting::Handshake;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::state::RoomState;
@@ -32,15 +32,16 @@ pub(crate) struct Context<'a> {
 /// come on the control channel only.
 pub(super) fn checks(
     context: &Context,
-    greeting: Option<&Greeting>,
+    handshake: Option<&Handshake>,
     message: &Message,
 ) -> Result<(Vec<Check>, usize), RefusalReason> {
-    let mut checks = Checks { room: context.room, held: context.state, list: Vec::new(), work: 0 };
+    let mut checks =
+        Checks { room: context.room, state: context.state, signatures: Vec::new(), extra_cost: 0 };
     match message {
         Message::Proof { signature, .. } => {
-            let awaited = greeting.and_then(Greeting::awaited_proof);
+            let awaited = handshake.and_then(Handshake::awaited_proof);
             let (hello, statement) = awaited.ok_or(RefusalReason::OutOfPlace)?;
-            checks.list.push(Check { key: hello.key, statement, signature: *signature });
+            checks.signatures.push(Check { key: hello.key, statement, signature: *signature });
             checks.add_hello(hello)?;
         }
         Message::Claim(claim) => checks.add_claim(Some(*claim))?,
@@ -67,17 +68,17 @@ pub(super) fn checks(
         | Message::Broadcast { .. }
         | Message::SealHash { .. } => {}
     }
-    let cost = checks.list.len().saturating_add(checks.work);
-    Ok((checks.list, cost))
+    let cost = checks.signatures.len().saturating_add(checks.extra_cost);
+    Ok((checks.signatures, cost))
 }
 
 /// Collects the signatures to verify, skipping entries that the state already holds.
 #[derive(Debug)]
 pub struct Checks<'a> {
     room: RoomId,
-    held: &'a RoomState,
-    list: Vec<Check>,
-    work: usize,
+    state: &'a RoomState,
+    signatures: Vec<Check>,
+    extra_cost: usize,
 }
 
 impl Checks<'_> {
@@ -98,16 +99,17 @@ impl Checks<'_> {
         if PlayerId::of(self.room, key) != player {
             return Err(RefusalReason::FalseSignature);
         }
-        self.list.push(Check { key, statement, signature });
+        self.signatures.push(Check { key, statement, signature });
         Ok(())
     }
 
     /// Charges the sender for other checks of its message, which take as long as verifying this many `signatures`.
     pub const fn add_work(&mut self, signatures: usize) {
-        self.work = self.work.saturating_add(signatures);
+        self.extra_cost = self.extra_cost.saturating_add(signatures);
     }
 
-    /// Adds the signatures of a hello. Its profile may still be unsigned, and is then not merged.
+    /// Adds the signatures of a hello. An unsigned profile is allowed, because a hello does not wait for that
+    /// signature. The host does not merge such a profile.
     fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
         let player = hello.replica().player;
         self.add_request(player, hello.request)?;
@@ -124,7 +126,7 @@ impl Checks<'_> {
         }
         for removal in &delta.removals {
             let Removal { player, term, signed_by } = *removal;
-            if self.held.removal(player) != Some(removal) {
+            if self.state.removal(player) != Some(removal) {
                 self.add(term.host.player, Removal::statement(player, term), Some(signed_by))?;
             }
         }
@@ -137,7 +139,7 @@ impl Checks<'_> {
     /// Adds the holder's signature of a claim, unless the state already has the claim with that signature.
     fn add_claim(&mut self, claim: Option<Claim>) -> Result<(), RefusalReason> {
         let Some(Claim { term, signed_by }) = claim else { return Ok(()) };
-        let is_verified = signed_by.is_some() && claim == self.held.claim();
+        let is_verified = signed_by.is_some() && claim == self.state.claim();
         if is_verified {
             return Ok(());
         }
@@ -151,7 +153,7 @@ impl Checks<'_> {
         request: Option<SignedBy>,
     ) -> Result<(), RefusalReason> {
         let is_verified = request.is_some()
-            && self.held.member(player).is_some_and(|member| member.request == request);
+            && self.state.member(player).is_some_and(|member| member.request == request);
         if is_verified {
             return Ok(());
         }
@@ -164,7 +166,7 @@ impl Checks<'_> {
         player: PlayerId,
         profile: &StampedProfile,
     ) -> Result<(), RefusalReason> {
-        if self.held.stamped_profile(player).as_ref() == Some(profile) {
+        if self.state.stamped_profile(player).as_ref() == Some(profile) {
             return Ok(());
         }
         self.add(player, profile.statement(player), profile.signed_by)

@@ -63,8 +63,9 @@ impl Room {
         state.screen_from_host(self.now, delta, &mut self.terms)
     }
 
-    /// Merges the delta of a host or a guest, and follows its term and its removals. The application must have screened
-    /// the delta, with [`screen_from_host`](Self::screen_from_host) or [`RoomState::screen_from_guest`].
+    /// Merges a peer's delta, and closes the links to the players that it removes. A delta from this player's host can
+    /// also change the host, or end the session by removing this player. The application must have screened the delta,
+    /// with [`screen_from_host`](Self::screen_from_host) or [`RoomState::screen_from_guest`].
     ///
     /// # Errors
     ///
@@ -109,7 +110,7 @@ impl Room {
 
         let codes_before = app.conditions().invite_codes;
         let merged = app.merge(self, delta, from);
-        self.membership.follow_codes(codes_before, app.conditions().invite_codes);
+        self.membership.adopt_codes(codes_before, app.conditions().invite_codes);
         merged
     }
 }
@@ -165,7 +166,8 @@ impl Room {
         })
     }
 
-    /// Refuses a message of a peer, which may end its link.
+    /// Refuses a peer's message, and reports that as an event. Also closes the link if the reason is [serious
+    /// enough](RefusalReason::refusal), or if too many of the link's messages were refused.
     pub fn refuse(&mut self, app: &mut dyn Application, link: LinkId, reason: RefusalReason) {
         self.election.record_own_refusal(link, reason);
         if let Some(refusal) = self.peers.refuse(self.now, link, reason, &mut self.outbox) {

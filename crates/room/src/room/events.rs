@@ -51,7 +51,7 @@ impl Room {
 
     /// Closes all links with the players whom a delta has removed.
     pub(super) fn dismiss_removed(&mut self, app: &mut dyn Application, delta: &Delta) {
-        for link in self.peers.removed_by(&delta.removals) {
+        for link in self.peers.links_to_removed(&delta.removals) {
             self.dismiss(app, link, Refusal::Removed);
         }
     }
@@ -67,11 +67,11 @@ impl Room {
         }
     }
 
-    /// Removes closed links from the application and from `peers`, and queues them in `lost`.
+    /// Removes closed links from the application and from `peers`, and queues them in `lost_links`.
     pub(super) fn collect_lost(&mut self, app: &mut dyn Application) {
         while let Some((link, failure)) = self.connections.poll_closed() {
             let peer = self.peers.remove(link);
-            self.lost.push_back(Lost { link, failure, peer });
+            self.lost_links.push_back(Lost { link, failure, peer });
             app.handle_change(self, Change::Unlinked(link));
         }
     }
@@ -147,7 +147,7 @@ impl Room {
             E::HostChanged(host) => out.event(Event::HostChanged { host }),
             E::HostVanished(host) => self.membership.record_loss(host),
             E::WasRival(link) => app.handle_change(self, Change::GuestWasRival(link)),
-            E::Tell(link) => self.send_claim(app.state(), link),
+            E::SendClaim(link) => self.send_claim(app.state(), link),
             E::Dial(address) => _ = self.connections.dial(now, address, app.state(), out),
             E::Search(address) => {
                 if let Some(link) = self.connections.dial(now, address, app.state(), out) {
@@ -183,7 +183,8 @@ impl Room {
             }
         }
 
-        // On the relay all links share one socket, and a lost packet holds back what follows. So the claims go first.
+        // Send all claims before anything else. Relayed links share one socket, so a lost packet of one guest's state
+        // would otherwise delay the claims to the remaining guests.
         for &(link, _) in &guests {
             self.send_claim(app.state(), link);
         }
@@ -196,7 +197,8 @@ impl Room {
 
     /// Charges a claim to the rate limit on term numbers, and merges it.
     fn raise_term(&mut self, app: &mut dyn Application, claim: Claim) {
-        self.terms.take(self.now, app.state().host_term(), claim.term.number);
+        // The election has already checked that the rise is within the limit, so the result is not needed.
+        self.terms.try_accept(self.now, app.state().host_term(), claim.term.number);
         self.merge(app, &Delta { claim: Some(claim), ..Delta::default() });
     }
 
@@ -255,15 +257,15 @@ impl Room {
         signature: Signature,
     ) {
         let proved_link =
-            self.peers.prove(statement, signature, self.membership.codes(), &mut self.outbox);
+            self.peers.send_proof(statement, signature, self.membership.codes(), &mut self.outbox);
         if let Some(link) = proved_link {
             self.conclude_handshake(app, link);
             return;
         }
 
-        // Queued messages may wait for the same signature as the state does.
+        // Messages in the outbox may wait for this signature. The state needs it too, so don't return yet.
         let signed_by = SignedBy { key: self.identity.key, signature };
-        self.outbox.sign(statement, signed_by);
+        self.outbox.apply_signature(statement, signed_by);
 
         if let Some(term) = app.state().host_term()
             && term.statement() == statement
@@ -274,7 +276,7 @@ impl Room {
         }
 
         let signed_delta = self.with_membership(app, |membership, context, _| {
-            membership.sign(statement, signed_by, context)
+            membership.apply_signature(statement, signed_by, context)
         });
         if let Some(delta) = signed_delta {
             self.merge(app, &delta);

@@ -13,7 +13,7 @@ use super::events::Enrolment;
 use crate::clock::ClockJump;
 use crate::election::{Input, Via};
 use crate::input::LinkId;
-use crate::membership::{OwnRemoval, Reception, Turnover};
+use crate::membership::{Decision, OwnRemoval, Turnover};
 use crate::output::RefusalReason;
 use crate::peers::{self, Read};
 use crate::role::Role;
@@ -34,7 +34,8 @@ impl Room {
         let has_guests =
             self.role().is_host() && self.peers.has_any_besides(self.identity.me.player);
         let hello = self.membership.hello(link, &self.identity, app.state().claim(), has_guests);
-        let early_messages = self.peers.greet(self.now, link, binding, hello, &mut self.outbox);
+        let early_messages =
+            self.peers.start_handshake(self.now, link, binding, hello, &mut self.outbox);
         for bytes in early_messages {
             self.read(app, link, Channel::Control, &bytes);
         }
@@ -56,7 +57,7 @@ impl Room {
         channel: Channel,
         bytes: &[u8],
     ) {
-        match self.peers.admit(self.now, link, &self.connections) {
+        match self.peers.charge_message(self.now, link, &self.connections) {
             Ok(()) => self.read(app, link, channel, bytes),
             Err(reason) => self.refuse(app, link, reason),
         }
@@ -69,8 +70,8 @@ impl Room {
         link: LinkId,
         are_valid: bool,
     ) {
-        let waiting = match self.peers.end_verification(link, are_valid) {
-            Ok(Some(waiting)) => waiting,
+        let verified = match self.peers.end_verification(link, are_valid) {
+            Ok(Some(verified)) => verified,
             // The link was closed in the meantime.
             Ok(None) => return,
             Err(reason) => {
@@ -79,8 +80,8 @@ impl Room {
             }
         };
 
-        let is_link_down = waiting.is_link_down();
-        let (mut message, queued) = waiting.into_messages();
+        let is_link_down = verified.is_link_down();
+        let (mut message, queued) = verified.into_messages();
         self.dispatch(app, link, &mut message);
         for bytes in &queued {
             self.read(app, link, Channel::Control, bytes);
@@ -107,7 +108,9 @@ impl Room {
                     self.route_notice(app, link, notice);
                 }
             }
-            Ok(Some(Read::Data(data))) => self.pass_on(app, link, Received::Data(channel, data)),
+            Ok(Some(Read::Data(data))) => {
+                self.pass_to_application(app, link, Received::Data(channel, data))
+            }
             // The message has to wait, or was dropped.
             Ok(None) => {}
             Err(reason) => self.refuse(app, link, reason),
@@ -116,7 +119,8 @@ impl Room {
 
     /// Handles a message whose signatures are valid. Ignores it if the sender's role does not allow such a message.
     fn dispatch(&mut self, app: &mut dyn Application, link: LinkId, message: &mut Message) {
-        // A peer may send this player's removal just before it refuses the link. That delta must not confirm the link.
+        // A peer may send this player's removal just before it refuses the link. Handle that delta before `confirm`,
+        // which would record that the peer has accepted the link. The refusal could then no longer end this session.
         if let Message::Delta(delta) = message {
             let own_removal = self.with_membership(app, |membership, context, _| {
                 membership.own_removal(link, delta, context)
@@ -172,7 +176,7 @@ impl Room {
             Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),
             Message::Suspect(term) => self.elect(app, Input::Suspect(link, term)),
-            Message::HandOver => self.elect(app, Input::Asked),
+            Message::HandOver => self.elect(app, Input::AskedToHost),
             Message::Digest(ref digest) => {
                 self.receive_claim(app, link, digest.claim, Via::Digest);
                 app.receive(self, link, Received::Message(message))?;
@@ -197,12 +201,17 @@ impl Room {
             _ => true,
         };
         if is_news {
-            self.pass_on(app, link, Received::Notice(notice));
+            self.pass_to_application(app, link, Received::Notice(notice));
         }
     }
 
     /// Passes a peer's notice or data to the application, and refuses it if the application returns an error.
-    fn pass_on(&mut self, app: &mut dyn Application, link: LinkId, received: Received<'_>) {
+    fn pass_to_application(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        received: Received<'_>,
+    ) {
         if let Err(reason) = app.receive(self, link, received) {
             self.refuse(app, link, reason);
         }
@@ -245,9 +254,9 @@ impl Room {
 impl Room {
     /// Establishes the link or refuses the peer, once both sides have proved themselves.
     pub(super) fn conclude_handshake(&mut self, app: &mut dyn Application, link: LinkId) {
-        let Some((hello, is_invited)) = self.peers.take_outcome(link) else { return };
+        let Some((hello, is_invited)) = self.peers.take_handshake_outcome(link) else { return };
         let arrival = self.with_membership(app, |membership, context, out| {
-            membership.receive(link, &hello, is_invited, context, out)
+            membership.judge_arrival(link, &hello, is_invited, context, out)
         });
         let Some(arrival) = self.or_refuse(app, link, arrival) else { return };
 
@@ -257,26 +266,26 @@ impl Room {
         self.connections.establish(link, restart_key);
         app.handle_change(self, Change::Linked(link));
 
-        match arrival.reception {
-            Reception::Refused(reason) => self.refuse(app, link, reason),
-            Reception::Stranger => self.elect(app, Input::MetStranger(link)),
-            Reception::Accepted { is_known } => {
+        match arrival.decision {
+            Decision::Refused(reason) => self.refuse(app, link, reason),
+            Decision::Stranger => self.elect(app, Input::MetStranger(link)),
+            Decision::Accepted { is_known } => {
                 self.membership.record_return(hello.replica().player);
-                self.peers.doubt_links_with(hello.replica().player);
-                let stays = self.keep_one_link(app, link);
+                self.peers.unconfirm_links_to(hello.replica().player);
+                let is_chosen_link = self.keep_one_link(app, link);
                 // The peer's term is judged first, because it may change this player's role.
                 self.elect(app, Input::Claim(link, hello.claim, Via::Hello));
                 match self.role() {
-                    Role::Host => self.admit(app, link, &hello, arrival.was_member),
+                    Role::Host => self.admit_guest(app, link, &hello, arrival.was_member),
                     Role::Guest(_) | Role::Neither => {
-                        self.elect(app, Input::Met { link, stays, is_known });
+                        self.elect(app, Input::Met { link, is_chosen_link, is_known });
                     }
                 }
             }
         }
 
-        // Features are announced last, because a peer may take any message but a refusal as the sign that it was
-        // accepted.
+        // Announce features last. A peer treats any message but a refusal as the sign that it was accepted, so a
+        // refusal from the code above must reach the peer first.
         for &feature in Feature::ANNOUNCED {
             self.peers.notify(link, &Notice::Understands(feature), &mut self.outbox);
         }
@@ -284,16 +293,22 @@ impl Room {
 
     /// Closes redundant links to the player at the other end of `link`. Returns whether `link` is the one to keep.
     fn keep_one_link(&mut self, app: &mut dyn Application, link: LinkId) -> bool {
-        let (stays, spare) =
+        let (is_chosen_link, spare) =
             self.peers.choose_link(link, self.identity.me.player, &self.connections);
         for spare_link in spare {
             self.close(app, spare_link);
         }
-        stays
+        is_chosen_link
     }
 
     /// As the host: makes the peer of a new link a guest, or refuses it if it can't be a member.
-    fn admit(&mut self, app: &mut dyn Application, link: LinkId, hello: &Hello, was_member: bool) {
+    fn admit_guest(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        hello: &Hello,
+        was_member: bool,
+    ) {
         let enrolment = self.enrol(app, link);
         if enrolment == Enrolment::Refused {
             return;

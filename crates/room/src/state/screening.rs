@@ -19,21 +19,21 @@ impl RoomState {
     /// can't be true. The application decides when a guest may send members and removals at all.
     pub fn screen_from_guest(&self, delta: &mut Delta, term: Term, guest: PlayerId) {
         // A guest must not fill the state with members, because newcomers need space too.
-        let places = PLAYERS.saturating_sub(self.remembered());
-        self.screen_with_places(delta, term, guest, places);
+        let max_new_members = PLAYERS.saturating_sub(self.remembered());
+        self.screen_with_places(delta, term, guest, max_new_members);
     }
 
-    /// As [`screen_from_guest`](Self::screen_from_guest), keeping at most `places` unknown members.
+    /// As [`screen_from_guest`](Self::screen_from_guest), keeping at most `max_new_members` unknown members.
     pub(crate) fn screen_with_places(
         &self,
         delta: &mut Delta,
         term: Term,
         guest: PlayerId,
-        places: usize,
+        max_new_members: usize,
     ) {
         let Delta { claim, members, removals, profiles, .. } = delta;
         *claim = None;
-        self.admit_members(members, places);
+        self.limit_new_members(members, max_new_members);
         let is_member = |player| self.remembers_with(members, player);
         removals.retain(|removal| is_removal_possible(removal, Some(term), &is_member));
         profiles.retain(|&(player, _)| player == guest || is_member(player));
@@ -50,7 +50,9 @@ impl RoomState {
         let Delta { claim, members, removals, profiles, .. } = delta;
         let known = self.host_term();
         let is_term_possible = match claim {
-            Some(claim) if known < Some(claim.term) => terms.take(now, known, claim.term.number),
+            Some(claim) if known < Some(claim.term) => {
+                terms.try_accept(now, known, claim.term.number)
+            }
             _ => true,
         };
         if !is_term_possible {
@@ -61,7 +63,8 @@ impl RoomState {
         members.retain(is_seat_possible);
         let had_impossible_seat = members.len() < offered_members;
 
-        // These entries may merely have arrived before their member or their term, so the host is not to blame.
+        // A removal or a profile may arrive before the member or the term that it refers to. Such an entry is dropped,
+        // but the host is not to blame.
         let highest = known.max(claim.map(|claim| claim.term));
         let is_member = |player| self.remembers_with(members, player);
         removals.retain(|removal| is_removal_possible(removal, highest, &is_member));
@@ -70,15 +73,15 @@ impl RoomState {
         !is_term_possible || had_impossible_seat
     }
 
-    /// Keeps all known members, and at most `places` unknown ones.
-    fn admit_members(&self, members: &mut Vec<Member>, mut places: usize) {
+    /// Keeps all known members, and at most `max_new_members` unknown ones.
+    fn limit_new_members(&self, members: &mut Vec<Member>, mut max_new_members: usize) {
         members.retain(|member| {
             if self.remembers(member.player) {
                 return true;
             }
-            let is_admitted = places > 0 && is_seat_possible(member);
+            let is_admitted = max_new_members > 0 && is_seat_possible(member);
             if is_admitted {
-                places -= 1;
+                max_new_members -= 1;
             }
             is_admitted
         });

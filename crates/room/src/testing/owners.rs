@@ -77,7 +77,7 @@ impl Owners {
         let out = &mut Outbox::default();
         let link = self.connections.attempt(Side::Offerer, address(index), now);
         let binding = self.connections.open(link).expect("it is new");
-        self.peers.greet(now, link, binding, hello.clone(), out);
+        self.peers.start_handshake(now, link, binding, hello.clone(), out);
         self.peers.receive_hello(link, hello, &self.identity, 0, out).expect("it is honest");
         let code = is_invited.then_some(self.membership.codes().present());
         let key = self.peers.establish(now, link, hello, self.state.is_member(player(index)), code);

@@ -20,7 +20,7 @@ fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
     for (link, at) in links.into_iter().zip([long_ago, long_ago, long_ago + MICRO]) {
         script.room_mut().peers.record_ping(link, at);
     }
-    script.elect(election::Input::Asked);
+    script.elect(election::Input::AskedToHost);
     assert_eq!(links.map(|link| script.is_open(link)), [true, false, true]);
     script.input(Input::Tick);
     assert!(script.sent(links[2]).contains(&Message::Claim(claim(term(2, 1)))));
@@ -63,10 +63,10 @@ fn a_member_that_wakes_up_keeps_the_line_of_succession() {
 
 #[test]
 fn a_lost_host_that_is_back_is_asked_once_a_second_unless_it_has_just_failed_before() {
-    for (relieved_by, questions) in [(2, 3), (0, 0)] {
+    for (replaced_by, questions) in [(2, 3), (0, 0)] {
         let mut script = Script::guest(1, 3);
         let now = script.now;
-        script.room_mut().election.set_relieved_by(replica(relieved_by), now);
+        script.room_mut().election.set_replaced_by(replica(replaced_by), now);
         script.lose(0);
         let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
         script.input(Input::Tick);

@@ -14,11 +14,11 @@ use crate::limits;
 pub(super) struct HostSockets {
     room: RoomId,
     /// The socket under the address that this host has.
-    held: Option<Socket>,
+    registered: Option<Socket>,
     /// Whether the server last reported that this host holds the first address. Reset when the page sleeps.
-    has_first: bool,
-    /// An attempt at an address with a lower index.
-    wanted: Option<Socket>,
+    has_first_address: bool,
+    /// The socket that is trying to register a host address, with a lower index than the current one if there is one.
+    pending: Option<Socket>,
     /// When the next attempt is due.
     retry_at: Option<Instant>,
     /// How many sockets were closed since one last stayed open.
@@ -26,7 +26,7 @@ pub(super) struct HostSockets {
     /// The sockets that carry nothing but beacons.
     beacons: [Option<Socket>; limits::BEACON_SOCKETS],
     /// The earliest time at which closed beacon sockets may be reopened.
-    beacons_from: Instant,
+    reopen_beacons_at: Instant,
 }
 
 /// The host address.
@@ -35,22 +35,22 @@ impl HostSockets {
     pub(super) fn new(room: RoomId, now: Instant, client: &mut Client) -> Self {
         Self {
             room,
-            held: None,
-            has_first: false,
-            wanted: Some(client.open(Address::Host { game: room, index: 0 }, now)),
+            registered: None,
+            has_first_address: false,
+            pending: Some(client.open(Address::Host { game: room, index: 0 }, now)),
             retry_at: None,
             failures: 0,
             beacons: Default::default(),
-            beacons_from: Instant::default(),
+            reopen_beacons_at: Instant::default(),
         }
     }
 
-    pub(super) const fn has_first(&self) -> bool {
-        self.has_first
+    pub(super) const fn has_first_address(&self) -> bool {
+        self.has_first_address
     }
 
     pub(super) const fn is_registered(&self) -> bool {
-        self.held.is_some()
+        self.registered.is_some()
     }
 
     pub(super) const fn retry_at(&self) -> Option<Instant> {
@@ -59,15 +59,15 @@ impl HostSockets {
 
     /// The indices of the host addresses after the one that this host holds, or after the first if it holds none.
     pub(super) fn later_addresses(&self) -> Range<u8> {
-        let own_index = self.held_index().unwrap_or(0);
+        let own_index = self.registered_index().unwrap_or(0);
         own_index + 1..limits::HOST_ADDRESSES
     }
 
     /// Stops assuming that this host holds the first address, and makes a heartbeat due. The address counts as held
     /// again when the heartbeat comes back.
-    pub(super) const fn doubt(&mut self, now: Instant) {
-        self.has_first = false;
-        if let Some(socket) = &mut self.held {
+    pub(super) const fn recheck_address(&mut self, now: Instant) {
+        self.has_first_address = false;
+        if let Some(socket) = &mut self.registered {
             socket.heartbeat_at = now;
         }
     }
@@ -83,7 +83,7 @@ impl HostSockets {
         if !is_retry_due {
             return;
         }
-        if self.wanted.is_some() {
+        if self.pending.is_some() {
             // The previous attempt is still under way.
             self.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);
         } else {
@@ -92,41 +92,42 @@ impl HostSockets {
         }
     }
 
-    /// Records that the server has registered the address of a socket. A wanted address replaces the one held so far.
+    /// Records that the server has registered the address of a socket. If that is the pending socket, it replaces the
+    /// socket of this host's previous address.
     pub(super) fn handle_open(&mut self, id: SocketId, client: &mut Client) {
-        if has_id(&self.wanted, id) {
-            if let Some(former) = &self.held {
+        if has_id(&self.pending, id) {
+            if let Some(former) = &self.registered {
                 client.close(former.id);
             }
-            self.held = self.wanted.take();
+            self.registered = self.pending.take();
         }
-        if has_id(&self.held, id) {
-            self.has_first = self.held_index() == Some(0);
+        if has_id(&self.registered, id) {
+            self.has_first_address = self.registered_index() == Some(0);
         }
     }
 
-    /// Forgets a socket whose address another client holds. If this host was trying to register that address, returns
-    /// its index.
-    pub(super) fn handle_taken(
+    /// Forgets a socket whose address another client holds, and schedules a retry of the first address. If the socket
+    /// was still trying to register, moves on to the next address, and returns the index of the taken one.
+    pub(super) fn handle_address_taken(
         &mut self,
         now: Instant,
         id: SocketId,
         client: &mut Client,
     ) -> Option<u8> {
-        self.has_first = false;
+        self.has_first_address = false;
         self.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);
-        if has_id(&self.held, id) {
-            self.held = None;
+        if has_id(&self.registered, id) {
+            self.registered = None;
         }
-        if !has_id(&self.wanted, id) {
+        if !has_id(&self.pending, id) {
             return None;
         }
-        let refused = self.wanted.take()?;
+        let refused = self.pending.take()?;
         let index = host_index(&refused)?;
 
         // Try the next address, if there is one that is better than what this host already holds.
         let next = index + 1;
-        if next < self.held_index().unwrap_or(limits::HOST_ADDRESSES) {
+        if next < self.registered_index().unwrap_or(limits::HOST_ADDRESSES) {
             self.try_address(next, now, client);
         }
         Some(index)
@@ -135,7 +136,7 @@ impl HostSockets {
     /// Forgets a closed socket. If it was for a host address, schedules a retry. A socket for beacons is reopened on
     /// demand.
     pub(super) fn handle_closed(&mut self, now: Instant, id: SocketId, client: &mut Client) {
-        let was_for_host_address = has_id(&self.held, id) || has_id(&self.wanted, id);
+        let was_for_host_address = has_id(&self.registered, id) || has_id(&self.pending, id);
         for socket in self.sockets_mut() {
             if has_id(socket, id) {
                 *socket = None;
@@ -149,18 +150,18 @@ impl HostSockets {
 
     /// Resets the backoff if `id`, which has stayed open until a heartbeat, is the socket of the held address.
     pub(super) fn record_stable(&mut self, id: SocketId) {
-        if has_id(&self.held, id) {
+        if has_id(&self.registered, id) {
             self.failures = 0;
         }
     }
 
-    fn held_index(&self) -> Option<u8> {
-        self.held.as_ref().and_then(host_index)
+    fn registered_index(&self) -> Option<u8> {
+        self.registered.as_ref().and_then(host_index)
     }
 
     /// Opens a socket that tries to register the host address with this index.
     fn try_address(&mut self, index: u8, now: Instant, client: &mut Client) {
-        self.wanted = Some(client.open(Address::Host { game: self.room, index }, now));
+        self.pending = Some(client.open(Address::Host { game: self.room, index }, now));
     }
 }
 
@@ -168,11 +169,11 @@ impl HostSockets {
 impl HostSockets {
     /// Opens the missing sockets for beacons, at most once within the maximum backoff.
     pub(super) fn open_beacons(&mut self, now: Instant, me: PlayerId, client: &mut Client) {
-        if now < self.beacons_from {
+        if now < self.reopen_beacons_at {
             return;
         }
         let (_, max_backoff) = limits::BACKOFF;
-        self.beacons_from = now + max_backoff;
+        self.reopen_beacons_at = now + max_backoff;
 
         for (socket, offset) in self.beacons.iter_mut().zip(1..) {
             if socket.is_none() {
@@ -185,7 +186,7 @@ impl HostSockets {
 
     /// Sends `player` a beacon on each socket for beacons, and on the socket of the host address.
     pub(super) fn send_beacon(&self, player: PlayerId, client: &mut Client) {
-        for socket in self.beacons.iter().chain([&self.held]).flatten() {
+        for socket in self.beacons.iter().chain([&self.registered]).flatten() {
             client.send_sign_of_life(socket.id, Address::Player { game: self.room, player });
         }
     }
@@ -195,11 +196,11 @@ impl HostSockets {
     }
 
     pub(super) fn sockets(&self) -> impl Iterator<Item = &Option<Socket>> {
-        [&self.held, &self.wanted].into_iter().chain(&self.beacons)
+        [&self.registered, &self.pending].into_iter().chain(&self.beacons)
     }
 
     pub(super) fn sockets_mut(&mut self) -> impl Iterator<Item = &mut Option<Socket>> {
-        [&mut self.held, &mut self.wanted].into_iter().chain(&mut self.beacons)
+        [&mut self.registered, &mut self.pending].into_iter().chain(&mut self.beacons)
     }
 }
 

@@ -38,7 +38,7 @@ impl Socket {
 
     /// Records a heartbeat, and schedules the next. Returns whether the socket is alive. A socket is lost if nothing
     /// has come back since the previous heartbeat, though the browser may take minutes to say so.
-    pub(super) fn beat(&mut self, now: Instant) -> bool {
+    pub(super) fn record_heartbeat(&mut self, now: Instant) -> bool {
         self.heartbeat_at = now + SIGNAL_HEARTBEAT;
         let silent_since = *self.silent_since.get_or_insert(now);
         now < silent_since + SIGNAL_HEARTBEAT
@@ -79,9 +79,9 @@ impl Client {
     }
 
     /// Sends a heartbeat. The server does not answer it, so a message to the socket's own address goes with it.
-    pub(super) fn send_heartbeat(&mut self, socket: SocketId, own: Address) {
+    pub(super) fn send_heartbeat(&mut self, socket: SocketId, own_address: Address) {
         self.commands.push(Command::Signal { socket, envelope: Envelope::bare(Kind::Heartbeat) });
-        self.send_sign_of_life(socket, own);
+        self.send_sign_of_life(socket, own_address);
     }
 
     pub(super) fn take_commands(&mut self) -> Vec<Command> {

@@ -14,7 +14,7 @@ fn signalling(seed: u64) -> Signalling {
     Signalling::new(room, me, "a secret".into(), seed, START)
 }
 
-fn receive(signalling: &mut Signalling, now: Instant, id: SocketId, kind: Kind) -> Notice {
+fn receive(signalling: &mut Signalling, now: Instant, id: SocketId, kind: Kind) -> ServerEvent {
     signalling.handle_message(now, id, Envelope::bare(kind))
 }
 
@@ -40,13 +40,15 @@ fn changes(signalling: &mut Signalling) -> (Vec<(SocketId, Option<u8>)>, Vec<Soc
 fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
     let mut signalling = signalling(7);
     assert_eq!(changes(&mut signalling), (Vec::from([(OWN, None)]), Vec::new()));
-    assert!(!signalling.is_open() && !signalling.was_reached() && signalling.knows(OWN));
+    assert!(
+        !signalling.is_open() && !signalling.has_reached_server() && signalling.has_socket(OWN)
+    );
     let mut now = START;
     let mut socket = OWN;
     let (first, longest) = limits::BACKOFF;
     for failures in 1..8 {
         signalling.handle_closed(now, socket);
-        assert_eq!((signalling.own(), signalling.failures()), (None, failures));
+        assert_eq!((signalling.own_socket(), signalling.failures()), (None, failures));
         let at = signalling.advance(now).expect("it tries again");
         let pause = (first * 2_u32.pow(failures - 1)).min(longest);
         assert!((pause / 2..=pause).contains(&at.saturating_since(now)), "failure {failures}");
@@ -54,11 +56,11 @@ fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
         assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()));
         signalling.advance(at);
         now = at;
-        socket = signalling.own().expect("it was opened");
+        socket = signalling.own_socket().expect("it was opened");
         assert_eq!(changes(&mut signalling), (Vec::from([(socket, None)]), Vec::new()));
     }
     receive(&mut signalling, now, socket, Kind::Open);
-    assert!(signalling.is_open() && signalling.was_reached());
+    assert!(signalling.is_open() && signalling.has_reached_server());
     signalling.advance(now + SIGNAL_HEARTBEAT);
     assert_eq!(signalling.failures(), 0);
 }
@@ -91,7 +93,7 @@ fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
     for failures in 1..8 {
         changes(&mut signalling);
         // The player's own socket is well.
-        signalling.forgive_silence();
+        signalling.reset_silence();
         receive(&mut signalling, now, socket, Kind::Error);
         let at = signalling.host.as_ref().and_then(HostSockets::retry_at).expect("it tries again");
         let pause = (limits::BACKOFF.0 * 2_u32.pow(failures - 1)).min(limits::BACKOFF.1);
@@ -143,7 +145,7 @@ fn a_socket_on_which_nothing_comes_back_is_opened_again() {
     }
     assert_eq!(changes(&mut signalling), (Vec::from([(OWN, None)]), Vec::new()));
     signalling.advance(now + SIGNAL_HEARTBEAT);
-    signalling.forgive_silence();
+    signalling.reset_silence();
     signalling.advance(now + 2 * SIGNAL_HEARTBEAT);
     assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()), "the machine slept");
     let lost_at = now + 3 * SIGNAL_HEARTBEAT;
@@ -158,15 +160,15 @@ fn a_socket_on_which_nothing_comes_back_is_opened_again() {
 fn an_address_that_is_taken_or_refused_is_asked_for_again() {
     let mut signalling = signalling(7);
     signalling.take_commands();
-    assert_eq!(receive(&mut signalling, START, OWN, Kind::IdTaken), Notice::AddressTaken);
+    assert_eq!(receive(&mut signalling, START, OWN, Kind::IdTaken), ServerEvent::AddressTaken);
     assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([OWN])));
     assert_eq!(signalling.advance(START), Some(START + limits::TAKEN_RETRY));
     signalling.retry(START);
-    let second = signalling.own().expect("the player did not want to wait");
+    let second = signalling.own_socket().expect("the player did not want to wait");
     changes(&mut signalling);
-    assert_eq!(receive(&mut signalling, START, second, Kind::Error), Notice::Nothing);
+    assert_eq!(receive(&mut signalling, START, second, Kind::Error), ServerEvent::Nothing);
     assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([second])));
-    assert!(signalling.own().is_none() && signalling.failures() == 1);
+    assert!(signalling.own_socket().is_none() && signalling.failures() == 1);
     signalling.close();
     assert_eq!(signalling.advance(START + limits::BACKOFF.1), None, "it stays closed");
     assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()));
@@ -181,7 +183,7 @@ fn a_host_takes_the_first_address_that_is_free_and_goes_on_trying_for_a_lower_on
     let mut socket = SocketId(2);
     for index in 0..2 {
         let notice = receive(&mut signalling, START, socket, Kind::IdTaken);
-        assert_eq!(notice, Notice::HostAddressTaken(index));
+        assert_eq!(notice, ServerEvent::HostAddressTaken(index));
         let next = SocketId(socket.0 + 1);
         assert_eq!(
             changes(&mut signalling),
@@ -243,5 +245,5 @@ fn a_socket_is_not_closed_for_its_silence_while_the_page_was_offline() {
     signalling.advance(START + SIGNAL_HEARTBEAT);
     signalling.retry(START + 2 * SIGNAL_HEARTBEAT);
     signalling.advance(START + 2 * SIGNAL_HEARTBEAT);
-    assert_eq!(signalling.own(), Some(OWN));
+    assert_eq!(signalling.own_socket(), Some(OWN));
 }

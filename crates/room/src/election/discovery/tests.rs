@@ -169,8 +169,9 @@ fn a_refusal_counts_for_those_who_can_not_go_on_without_its_sender() {
 #[test]
 fn a_member_gives_up_only_for_a_later_version() {
     let search = Discovery::new(START);
-    let is_final = |theirs| search.is_final(Ending::Version { theirs }, Searcher::Member);
-    assert!(is_final(PROTOCOL_VERSION + 1) && !is_final(PROTOCOL_VERSION));
+    let is_refusal_final =
+        |theirs| search.is_refusal_final(Ending::Version { theirs }, Searcher::Member);
+    assert!(is_refusal_final(PROTOCOL_VERSION + 1) && !is_refusal_final(PROTOCOL_VERSION));
 }
 
 #[test]

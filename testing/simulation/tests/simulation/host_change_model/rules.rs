@@ -59,7 +59,7 @@ impl Game {
 
 /// Messages.
 impl Game {
-    /// `Session::dispatch`.
+    /// `Room::dispatch`.
     pub(crate) fn dispatch(
         &self,
         world: &mut World,
@@ -82,9 +82,9 @@ impl Game {
         }
     }
 
-    /// `Session::conclude_handshake`, and `Session::admit` that it ends with for a host.
+    /// `Room::conclude_handshake`, and `Room::admit_guest` that it ends with for a host.
     /// `gives_way` is whether the peer hosts without guests. Every player is a
-    /// member. A link to the peer's former incarnation is replaced at once, as in `Session::keep_one_link`.
+    /// member. A link to the peer's former incarnation is replaced at once, as in `Room::keep_one_link`.
     fn receive_hello(
         &self,
         world: &mut World,
@@ -301,7 +301,7 @@ impl Game {
         }
     }
 
-    /// `Session::settle`.
+    /// `Room::settle`.
     pub(crate) fn drop_link(&self, world: &mut World, me: PlayerIndex, peer: PlayerIndex) {
         world.close(me, peer);
         match world.tabs[me].role {
@@ -324,7 +324,7 @@ impl Game {
         }
     }
 
-    /// `Input::Resumed`, and what `Session::new` does for a player that
+    /// `Input::Resumed`, and what `Room::new` does for a player that
     /// opens its page again.
     pub(crate) fn resume_role(&self, world: &mut World, me: PlayerIndex) {
         world.tabs[me].life = Life::There;
@@ -380,7 +380,7 @@ pub(crate) fn dials(world: &World, me: PlayerIndex) -> Players {
     Players::ALL.iter().filter(is_dial).collect()
 }
 
-/// `Context::address_of_unmet`.
+/// `Context::address_if_worth_dialling`.
 fn meet(world: &mut World, me: PlayerIndex, player: PlayerIndex) {
     let is_linked = world.ends[me][player].progress != Progress::Closed;
     if player != me && !is_linked && world.can_reach(me, player) {
@@ -405,7 +405,7 @@ fn cancel_dials(world: &mut World, me: PlayerIndex) {
     }
 }
 
-/// `Session::update_presence`.
+/// `Room::update_presence`.
 fn update_presence(world: &mut World, me: PlayerIndex) {
     let established = world.established(me);
     if established.with(me) != world.tabs[me].presence {
