@@ -17,10 +17,11 @@ pub use crate::stall::StallDetector as Deafness;
 const PATH_NOTICE: u8 = 0x7f;
 
 impl Input {
-    /// The peer of a link is now heard through the server's relay, or directly again. A shell without a relay never
-    /// needs this input.
+    /// The input that tells a session that a link's peer is now heard through the server's relay, or directly again. A
+    /// shell without a relay never needs this input.
     #[must_use]
     pub fn path_changed(link: LinkId, is_relayed: bool) -> Self {
+        // A new variant of `Input` would break existing shells, so this is encoded as a live message.
         let bytes = Vec::from([PATH_NOTICE, is_relayed.into()]);
         Self::Received { link, channel: Channel::Live, bytes }
     }

@@ -103,7 +103,7 @@ impl<S: Driven> Engine<S> {
         Self { session, transport }
     }
 
-    /// Takes in what the network, the keys or the timer report at `now`.
+    /// Handles an input from the shell: for example a network event, a signature or a timer tick.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
         match (&mut self.transport, incoming) {
             (Some(transport), incoming) => transport.handle_input(now, incoming),
@@ -116,7 +116,8 @@ impl<S: Driven> Engine<S> {
     /// Lets the page's user act on the session at `now`.
     pub fn act<T>(&mut self, now: Instant, act: impl FnOnce(&mut S) -> T) -> T {
         if let Some(transport) = &mut self.transport {
-            // The action bypasses the transport, which still needs its time in order to detect a stalled page.
+            // An overloaded page still gets its user's actions while its timers are delayed. The transport needs the
+            // time of each action to detect such a stall, although it never sees the action itself.
             transport.record_action(now);
         }
         act(&mut self.session)
@@ -132,8 +133,12 @@ impl<S: Driven> Engine<S> {
         }
     }
 
-    /// The next transfer, for a shell that counts or checks each one before it [completes](Self::complete) it. The
-    /// session gets its next input only when the transport has all the commands that followed from the last one.
+    /// Takes the next input, command or task that waits in the session or the transport. The caller must pass it to
+    /// [`complete`](Self::complete). A shell uses this pair of methods instead of [`poll_task`](Self::poll_task) in
+    /// order to count or check each transfer.
+    ///
+    /// The session is drained first, so it gets its next input only after the transport has all the commands that
+    /// resulted from the previous input.
     #[inline]
     pub fn poll_transfer(&mut self) -> Option<Transfer<S::Event>> {
         match self.session.poll_task() {
@@ -146,7 +151,8 @@ impl<S: Driven> Engine<S> {
         }
     }
 
-    /// Hands a transfer to the session or the transport, or returns it if it is a task for the shell.
+    /// Delivers a transfer from [`poll_transfer`](Self::poll_transfer) to the session or the transport. If the transfer
+    /// is meant for the shell, returns it as a task. Without a transport, that includes every command.
     #[inline]
     pub fn complete(
         &mut self,

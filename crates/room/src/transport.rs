@@ -8,6 +8,14 @@
 //! The [engine](crate::engine) gives each command of the session to [`Transport::carry_out`], and each callback of the
 //! network to [`Transport::handle_input`]. After either call it takes the transport's reports until there are none.
 //!
+//! Some terms recur in these files:
+//!
+//! - An *introduction* is an extra line in a link's offer or answer, with the sender's player id and public key. A link
+//!   can use the relay only if both ends send one. Otherwise it is *WebRTC-only*.
+//! - A *packet* is a message with a header of sequence numbers. For the relay, a packet is encrypted into a *record*,
+//!   which travels in a binary WebSocket *frame*.
+//! - A *note* is a message between the two transports of a link, mostly for WebRTC signalling. No session sees it.
+//!
 //! | file | owns |
 //! | --- | --- |
 //! | `routing.rs` | the links by id; it only routes |
@@ -19,6 +27,7 @@
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
 //! | `hearing.rs` | whether the peer is heard, and on which path |
+//! | `shell.rs` | the queue of outputs for the shell and the session |
 //! | `clock.rs` | the time of all these, which stands still while the page is stalled |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].

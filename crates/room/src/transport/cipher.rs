@@ -47,7 +47,8 @@ impl KeyPair {
         self.public
     }
 
-    /// The link's route. Only valid for the offerer's key pair.
+    /// The tag that identifies this link's records on the relay. It comes from the offerer's public key, so the result
+    /// is meaningless for the answerer's key pair.
     pub(super) fn route(&self) -> Route {
         truncated(self.public)
     }

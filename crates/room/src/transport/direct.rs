@@ -17,26 +17,26 @@ use protocol::transport::Note;
 
 use super::io::WebRtc;
 use super::limits;
-use super::shell::Shell;
+use super::shell::Outbox;
 
 /// The number of the first attempt.
-pub(super) const FIRST: u32 = 1;
+pub(super) const FIRST_ATTEMPT: u32 = 1;
 
-/// The attempts of one end.
+/// One end's direct WebRTC path: the current attempt to open it, and the schedule of retries.
 #[derive(Debug)]
 pub(super) struct Direct {
     link: LinkId,
     side: Side,
     /// The number of the latest attempt; 0 before the first.
-    attempt: u32,
-    began_at: Instant,
+    latest_attempt: u32,
+    attempt_began_at: Instant,
     connection: Option<Connection>,
     /// How many attempts in a row have not opened.
-    failures: usize,
+    consecutive_failures: usize,
     /// When the offerer begins the next attempt.
     retry_at: Option<Instant>,
-    /// The notes for the peer, which the link takes after each call.
-    notes: Vec<Note>,
+    /// Signalling messages for the peer's transport. The link drains this queue and sends them.
+    outgoing_notes: Vec<Note>,
 }
 
 /// The peer connection of the latest attempt.
@@ -44,20 +44,20 @@ pub(super) struct Direct {
 struct Connection {
     id: LinkId,
     is_open: bool,
-    candidates: Candidates,
+    candidate_delivery: CandidateDelivery,
     /// How many candidates the peer has sent; `None` until the peer's description arrives.
-    peers_candidates: Option<usize>,
+    peer_candidate_count: Option<usize>,
 }
 
 /// How this end's candidates reach the peer: by the same path as its description.
 #[derive(Debug)]
-enum Candidates {
+enum CandidateDelivery {
     /// Buffered until the description is sent.
-    Held(Vec<Candidate>),
+    Buffered(Vec<Candidate>),
     /// Sent through the signalling server.
     Signalled,
-    /// Sent as notes on the link.
-    Noted,
+    /// Sent on the link itself, as [`Note`]s.
+    InBand,
 }
 
 /// Beginning and ending attempts.
@@ -66,111 +66,116 @@ impl Direct {
         Self {
             link,
             side,
-            attempt: 0,
-            began_at: now,
+            latest_attempt: 0,
+            attempt_began_at: now,
             connection: None,
-            failures: 0,
+            consecutive_failures: 0,
             retry_at: None,
-            notes: Vec::new(),
+            outgoing_notes: Vec::new(),
         }
     }
 
-    /// As the offerer: begins the next attempt.
-    pub(super) fn offer(&mut self, now: Instant, shell: &mut Shell) {
+    /// As the offerer: begins the next attempt to open a direct path, unless the shell has no WebRTC.
+    pub(super) fn offer(&mut self, now: Instant, outbox: &mut Outbox) {
         self.retry_at = None;
-        if let Some(link) = self.begin(now, self.attempt + 1, shell) {
-            shell.command(Command::MakeOffer { link });
+        if let Some(link) = self.begin_attempt(now, self.latest_attempt + 1, outbox) {
+            outbox.command(Command::MakeOffer { link });
         }
     }
 
     /// Handles the peer's description of an attempt: an offer if this end is the answerer, and otherwise an answer.
-    pub(super) fn take_description(
+    pub(super) fn receive_description(
         &mut self,
         now: Instant,
         attempt: u32,
         sdp: String,
-        shell: &mut Shell,
+        outbox: &mut Outbox,
     ) {
         if self.side == Side::Answerer {
-            self.answer(now, attempt, sdp, shell);
+            self.answer(now, attempt, sdp, outbox);
             return;
         }
-        // Only the first answer to the current attempt counts.
+        // Only the first answer to the current attempt counts. The candidate count is `None` until that answer.
         if let Some(connection) = self.connection_of(attempt)
-            && connection.peers_candidates.is_none()
+            && connection.peer_candidate_count.is_none()
         {
-            connection.peers_candidates = Some(0);
+            connection.peer_candidate_count = Some(0);
             let answer = Description { kind: "answer".into(), sdp };
-            shell.command(Command::TakeAnswer { link: connection.id, answer });
+            outbox.command(Command::TakeAnswer { link: connection.id, answer });
         }
     }
 
     /// As the answerer: begins the attempt that the peer offers. Declines it if it follows the previous attempt too
     /// closely, or if the shell has no WebRTC.
-    fn answer(&mut self, now: Instant, attempt: u32, sdp: String, shell: &mut Shell) {
-        if attempt <= self.attempt {
+    fn answer(&mut self, now: Instant, attempt: u32, sdp: String, outbox: &mut Outbox) {
+        if attempt <= self.latest_attempt {
             // The offer is repeated or outdated.
             return;
         }
-        let is_too_soon = self.attempt > 0 && now < self.began_at + limits::ATTEMPT_INTERVAL;
-        let begun = if is_too_soon { None } else { self.begin(now, attempt, shell) };
-        let Some(link) = begun else {
-            self.notes.push(Note::GivenUp { attempt });
+        let is_too_soon =
+            self.latest_attempt > 0 && now < self.attempt_began_at + limits::ATTEMPT_INTERVAL;
+        let new_connection =
+            if is_too_soon { None } else { self.begin_attempt(now, attempt, outbox) };
+        let Some(link) = new_connection else {
+            self.outgoing_notes.push(Note::GivenUp { attempt });
             return;
         };
-        shell.command(Command::MakeAnswer {
+        outbox.command(Command::MakeAnswer {
             link,
             offer: Description { kind: "offer".into(), sdp },
         });
     }
 
-    /// Starts an attempt and returns its connection id, or `None` if the shell has no WebRTC. The first attempt reuses
-    /// the link's id, so that the link can fall back to plain WebRTC if the peer does not support the relay.
-    fn begin(&mut self, now: Instant, attempt: u32, shell: &mut Shell) -> Option<LinkId> {
-        if shell.webrtc == WebRtc::Missing {
+    /// Replaces any earlier peer connection with a new one, and returns its id, or `None` if the shell has no WebRTC.
+    /// The first connection has the link's own id. If the peer turns out not to support the relay, the session's
+    /// commands can then go to that connection unchanged.
+    fn begin_attempt(&mut self, now: Instant, attempt: u32, outbox: &mut Outbox) -> Option<LinkId> {
+        if outbox.webrtc == WebRtc::Missing {
             return None;
         }
-        self.close(shell);
-        let id = if self.attempt == 0 { self.link } else { shell.new_connection() };
-        self.attempt = attempt;
-        self.began_at = now;
+        self.close(outbox);
+        let id = if self.latest_attempt == 0 { self.link } else { outbox.new_connection_id() };
+        self.latest_attempt = attempt;
+        self.attempt_began_at = now;
         self.connection = Some(Connection {
             id,
             is_open: false,
-            candidates: Candidates::Held(Vec::new()),
+            candidate_delivery: CandidateDelivery::Buffered(Vec::new()),
             // An answerer has the peer's description from the start.
-            peers_candidates: (self.side == Side::Answerer).then_some(0),
+            peer_candidate_count: (self.side == Side::Answerer).then_some(0),
         });
         Some(id)
     }
 
-    /// Ends the attempt, and tells the peer.
-    pub(super) fn give_up(&mut self, now: Instant, shell: &mut Shell) {
+    /// Closes the current peer connection, if any, and tells the peer. The offerer will try again.
+    pub(super) fn give_up(&mut self, now: Instant, outbox: &mut Outbox) {
         if self.connection.is_some() {
-            self.notes.push(Note::GivenUp { attempt: self.attempt });
-            self.end(now, self.attempt, shell);
+            self.outgoing_notes.push(Note::GivenUp { attempt: self.latest_attempt });
+            self.end_attempt(now, self.latest_attempt, outbox);
         }
     }
 
-    /// Ends `attempt` if it is the current one, and schedules the next.
-    pub(super) fn end(&mut self, now: Instant, attempt: u32, shell: &mut Shell) {
+    /// Closes the peer connection of `attempt` if that is the current attempt, and schedules a retry.
+    pub(super) fn end_attempt(&mut self, now: Instant, attempt: u32, outbox: &mut Outbox) {
         let Some(connection) = self.connection_of(attempt) else { return };
         let was_open = connection.is_open;
-        self.close(shell);
+        self.close(outbox);
         if was_open {
             // A direct path was possible a moment ago, so there is no reason to back off.
             self.retry_soon(now);
             return;
         }
 
-        let pause = limits::ATTEMPT_PAUSES[self.failures.min(limits::ATTEMPT_PAUSES.len() - 1)];
-        self.failures += 1;
-        self.schedule_retry(now + pause);
+        let backoff =
+            limits::ATTEMPT_PAUSES[self.consecutive_failures.min(limits::ATTEMPT_PAUSES.len() - 1)];
+        self.consecutive_failures += 1;
+        self.schedule_retry(now + backoff);
     }
 
-    /// Resets the backoff. The network may have changed, so earlier failures prove nothing.
+    /// Resets the backoff, and schedules an attempt unless a peer connection exists. The network may have changed, so
+    /// earlier failures say nothing about the next attempt.
     pub(super) fn retry_soon(&mut self, now: Instant) {
-        self.failures = 0;
+        self.consecutive_failures = 0;
         if self.connection.is_none() {
             self.schedule_retry(now);
         }
@@ -178,8 +183,8 @@ impl Direct {
 
     /// Schedules the next attempt for `at` or later. Only the offerer starts attempts.
     fn schedule_retry(&mut self, at: Instant) {
-        // Stay well clear of the interval within which the answerer declines offers.
-        let earliest = self.began_at + 2 * limits::ATTEMPT_INTERVAL;
+        // The answerer declines an offer within `ATTEMPT_INTERVAL` of the last one. Wait twice as long, for a margin.
+        let earliest = self.attempt_began_at + 2 * limits::ATTEMPT_INTERVAL;
         self.retry_at = match self.side {
             Side::Offerer => Some(at.max(earliest)),
             Side::Answerer => None,
@@ -187,39 +192,39 @@ impl Direct {
     }
 
     /// Retries soon, because this end's network may have changed. An answerer has to ask the offerer to do so.
-    pub(super) fn change_network(&mut self, now: Instant) {
+    pub(super) fn handle_network_change(&mut self, now: Instant) {
         match self.side {
             Side::Offerer => self.retry_soon(now),
-            Side::Answerer if !self.is_open() => self.notes.push(Note::Retry),
+            Side::Answerer if !self.is_open() => self.outgoing_notes.push(Note::Retry),
             Side::Answerer => {}
         }
     }
 
     /// Closes the connection, if there is one.
-    pub(super) fn close(&mut self, shell: &mut Shell) {
+    pub(super) fn close(&mut self, outbox: &mut Outbox) {
         if let Some(connection) = self.connection.take() {
-            shell.command(Command::Close { link: connection.id });
+            outbox.command(Command::Close { link: connection.id });
         }
     }
 
-    /// Restarts the attempt's timeout, because the peer may have answered late.
+    /// Restarts the attempt's timeout when the link opens, so that the wait for the peer's answer does not count.
     pub(super) const fn restart_timeout(&mut self, now: Instant) {
-        self.began_at = now;
+        self.attempt_began_at = now;
     }
 
     /// Gives up an attempt that has timed out, or starts the next attempt if it is due.
-    pub(super) fn advance(&mut self, now: Instant, shell: &mut Shell) {
+    pub(super) fn advance(&mut self, now: Instant, outbox: &mut Outbox) {
         if self.next_wake().is_none_or(|at| now < at) {
             return;
         }
-        if self.connection.is_some() { self.give_up(now, shell) } else { self.offer(now, shell) }
+        if self.connection.is_some() { self.give_up(now, outbox) } else { self.offer(now, outbox) }
     }
 
     /// When the pending attempt times out, or when the next attempt begins.
     pub(super) fn next_wake(&self) -> Option<Instant> {
         match &self.connection {
             Some(connection) if connection.is_open => None,
-            Some(_) => Some(self.began_at + limits::ATTEMPT_TIMEOUT),
+            Some(_) => Some(self.attempt_began_at + limits::ATTEMPT_TIMEOUT),
             None => self.retry_at,
         }
     }
@@ -243,71 +248,81 @@ impl Direct {
     }
 
     /// Whether the connection's description is in the link's offer or answer.
-    pub(super) fn is_signalled(&self) -> bool {
-        self.connection
-            .as_ref()
-            .is_some_and(|connection| matches!(connection.candidates, Candidates::Signalled))
+    pub(super) fn is_description_signalled(&self) -> bool {
+        self.connection.as_ref().is_some_and(|connection| {
+            matches!(connection.candidate_delivery, CandidateDelivery::Signalled)
+        })
     }
 
-    /// Records that both channels are open.
-    pub(super) fn open(&mut self) {
+    /// Records that the peer connection's control and live channels are open.
+    pub(super) fn mark_open(&mut self) {
         if let Some(connection) = &mut self.connection {
             connection.is_open = true;
         }
     }
 
     /// Records that this end's description went into the link's offer or answer, and sends the buffered candidates.
-    pub(super) fn signal_description(&mut self, shell: &mut Shell) {
-        self.release_candidates(Candidates::Signalled, shell);
+    pub(super) fn mark_description_signalled(&mut self, outbox: &mut Outbox) {
+        self.release_candidates(CandidateDelivery::Signalled, outbox);
     }
 
-    /// Sends this end's description as a note, because it came too late for the link's offer or answer.
-    pub(super) fn note_description(&mut self, sdp: String, shell: &mut Shell) {
-        self.notes.push(Note::Description { attempt: self.attempt, sdp });
-        self.release_candidates(Candidates::Noted, shell);
+    /// Queues WebRTC's description, and then the buffered candidates, to be sent on the link itself. This is for
+    /// retries, and for a first description that came too late for the link's offer or answer.
+    pub(super) fn send_description_in_band(&mut self, sdp: String, outbox: &mut Outbox) {
+        self.outgoing_notes.push(Note::Description { attempt: self.latest_attempt, sdp });
+        self.release_candidates(CandidateDelivery::InBand, outbox);
     }
 
-    /// Sets the `way` by which candidates reach the peer from now on, and sends those that were buffered.
-    fn release_candidates(&mut self, way: Candidates, shell: &mut Shell) {
+    /// Sets how ICE candidates reach the peer from now on, and sends those that were buffered.
+    fn release_candidates(&mut self, delivery: CandidateDelivery, outbox: &mut Outbox) {
         let Some(connection) = &mut self.connection else { return };
-        let previous = core::mem::replace(&mut connection.candidates, way);
-        if let Candidates::Held(held) = previous {
-            for candidate in held {
-                self.pass_candidate(candidate, shell);
+        let previous = core::mem::replace(&mut connection.candidate_delivery, delivery);
+        if let CandidateDelivery::Buffered(buffered) = previous {
+            for candidate in buffered {
+                self.send_candidate(candidate, outbox);
             }
         }
     }
 
     /// Sends a candidate of this end to the peer, or buffers it until the description is sent.
-    pub(super) fn pass_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
+    pub(super) fn send_candidate(&mut self, candidate: Candidate, outbox: &mut Outbox) {
         let link = self.link;
-        let attempt = self.attempt;
-        match self.connection.as_mut().map(|connection| &mut connection.candidates) {
-            Some(Candidates::Held(held)) => held.push(candidate),
-            Some(Candidates::Signalled) => shell.report(Input::Gathered { link, candidate }),
-            Some(Candidates::Noted) => self.notes.push(Note::Candidate { attempt, candidate }),
+        let attempt = self.latest_attempt;
+        match self.connection.as_mut().map(|connection| &mut connection.candidate_delivery) {
+            Some(CandidateDelivery::Buffered(buffered)) => buffered.push(candidate),
+            Some(CandidateDelivery::Signalled) => {
+                outbox.notify_session(Input::Gathered { link, candidate });
+            }
+            Some(CandidateDelivery::InBand) => {
+                self.outgoing_notes.push(Note::Candidate { attempt, candidate });
+            }
             None => {}
         }
     }
 
     /// Gives a candidate of the peer to WebRTC. It is ignored if it belongs to another attempt, precedes the peer's
     /// description, or exceeds the limit of [`CANDIDATES`].
-    pub(super) fn take_candidate(&mut self, attempt: u32, candidate: Candidate, shell: &mut Shell) {
-        if let Some(Connection { id, peers_candidates: Some(count), .. }) =
+    pub(super) fn receive_candidate(
+        &mut self,
+        attempt: u32,
+        candidate: Candidate,
+        outbox: &mut Outbox,
+    ) {
+        if let Some(Connection { id, peer_candidate_count: Some(count), .. }) =
             self.connection_of(attempt)
             && *count < CANDIDATES
         {
             *count += 1;
-            shell.command(Command::TakeCandidate { link: *id, candidate });
+            outbox.command(Command::TakeCandidate { link: *id, candidate });
         }
     }
 
-    pub(super) fn take_notes(&mut self) -> Vec<Note> {
-        core::mem::take(&mut self.notes)
+    pub(super) fn take_outgoing_notes(&mut self) -> Vec<Note> {
+        core::mem::take(&mut self.outgoing_notes)
     }
 
     /// The connection of `attempt`, if that attempt is still the current one.
     fn connection_of(&mut self, attempt: u32) -> Option<&mut Connection> {
-        if attempt == self.attempt { self.connection.as_mut() } else { None }
+        if attempt == self.latest_attempt { self.connection.as_mut() } else { None }
     }
 }

@@ -6,7 +6,7 @@ use core::hash::Hasher;
 
 use super::limits;
 
-/// The way by which a message came.
+/// The path on which a message arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Path {
     Direct,
@@ -20,7 +20,7 @@ pub(super) struct Duplicates(VecDeque<(u64, Path)>);
 impl Duplicates {
     /// Records an arrival, and returns whether the same message has already arrived by the other path. Each arrival
     /// cancels at most one copy, so a message that the peer really sends twice is delivered twice.
-    pub(super) fn is_duplicate(&mut self, path: Path, message: &[u8]) -> bool {
+    pub(super) fn check_duplicate(&mut self, path: Path, message: &[u8]) -> bool {
         let mut hasher = fnv::FnvHasher::default();
         hasher.write(message);
         let hash = hasher.finish();
@@ -48,18 +48,18 @@ mod tests {
     fn a_message_that_is_sent_twice_on_both_paths_arrives_twice() {
         let mut duplicates = Duplicates::default();
         let found = [Direct, Direct, Relay, Relay, Relay]
-            .map(|path| duplicates.is_duplicate(path, b"wave"));
+            .map(|path| duplicates.check_duplicate(path, b"wave"));
         assert_eq!(found, [false, false, true, true, false]);
-        assert!(!duplicates.is_duplicate(Direct, b"another"));
+        assert!(!duplicates.check_duplicate(Direct, b"another"));
     }
 
     #[test]
     fn only_the_latest_messages_are_remembered() {
         let mut duplicates = Duplicates::default();
         for number in 0..=limits::AWAITED_DUPLICATES {
-            duplicates.is_duplicate(Direct, &number.to_be_bytes());
+            duplicates.check_duplicate(Direct, &number.to_be_bytes());
         }
-        assert!(duplicates.is_duplicate(Relay, &1_usize.to_be_bytes()));
-        assert!(!duplicates.is_duplicate(Relay, &0_usize.to_be_bytes()));
+        assert!(duplicates.check_duplicate(Relay, &1_usize.to_be_bytes()));
+        assert!(!duplicates.check_duplicate(Relay, &0_usize.to_be_bytes()));
     }
 }

@@ -20,20 +20,20 @@ use protocol::transport::{Content, Header, Note, Packet, Record, Route};
 use super::cipher::Cipher;
 use super::direct::{self, Direct};
 use super::duplicates::{Duplicates, Path};
-use super::hearing::Hearing;
+use super::hearing::PathHealth;
 use super::limits;
-use super::shell::Shell;
+use super::shell::Outbox;
 use super::stream::Stream;
 
 /// The maximum length of a ping. Longer messages need not be decoded to look for one.
-const PING_BYTES: usize = 12;
+const MAX_PING_BYTES: usize = 12;
 
 /// What a link needs to act.
 pub(super) struct Context<'a> {
     pub(super) now: Instant,
     /// The socket to the relay, while it is open.
-    pub(super) relay: Option<SocketId>,
-    pub(super) shell: &'a mut Shell,
+    pub(super) relay_socket: Option<SocketId>,
+    pub(super) outbox: &'a mut Outbox,
 }
 
 /// One end of a link.
@@ -45,12 +45,12 @@ pub(super) struct Link {
     cipher: Cipher,
     stream: Stream,
     direct: Direct,
-    hearing: Hearing,
+    health: PathHealth,
     duplicates: Duplicates,
     /// Whether messages take the relay.
     is_relaying: bool,
     /// Whether the session was last told that the peer is heard through the relay.
-    is_heard_relayed: bool,
+    is_reported_as_relayed: bool,
     resends: Resends,
     congestion: Congestion,
     is_over: bool,
@@ -60,18 +60,18 @@ pub(super) struct Link {
 #[derive(Debug, Default)]
 struct Resends {
     /// Whether the unacknowledged items are to be sent again.
-    is_wanted: bool,
+    is_pending: bool,
     /// The earliest time of the next retransmission.
-    send_from: Instant,
+    next_send_at: Instant,
     /// The earliest time at which a gap leads to another request.
-    ask_from: Instant,
+    next_request_at: Instant,
 }
 
 /// Whether the direct path is congested, and whether the session was told so and therefore holds back its deltas.
 #[derive(Debug, Default)]
 struct Congestion {
-    of_direct: bool,
-    reported: bool,
+    is_direct_congested: bool,
+    is_reported: bool,
 }
 
 /// Commands of the session.
@@ -90,131 +90,137 @@ impl Link {
             cipher,
             stream: Stream::default(),
             direct,
-            hearing: Hearing::default(),
+            health: PathHealth::default(),
             duplicates: Duplicates::default(),
             is_relaying: true,
-            is_heard_relayed: false,
+            is_reported_as_relayed: false,
             resends: Resends::default(),
             congestion: Congestion::default(),
             is_over: false,
         }
     }
 
-    /// Sends a message of the session on the paths in use. Only a control message is retransmitted if it is lost.
+    /// Sends a message of the session on the direct path, the relay or both. A control message is buffered for
+    /// retransmission, while a live message may be lost.
     pub(super) fn send(&mut self, channel: Channel, bytes: peer::Bytes, cx: &mut Context<'_>) {
         self.choose_paths(cx);
         if channel == Channel::Control {
-            self.send_item(Content::Control, &bytes, cx);
+            self.send_reliably(Content::Control, &bytes, cx);
             return;
         }
 
         // The peer answers each ping, so the session's pings show whether a path works.
-        let is_ping =
-            bytes.len() <= PING_BYTES && matches!(peer::decode(&bytes), Ok(Message::Ping { .. }));
+        let is_ping = bytes.len() <= MAX_PING_BYTES
+            && matches!(peer::decode(&bytes), Ok(Message::Ping { .. }));
         if is_ping {
-            self.hearing.record_ping(cx.now, self.direct.is_open());
+            self.health.record_ping(cx.now, self.direct.is_open());
         }
         if self.is_relaying {
-            self.relay(&Packet { header: self.header(Content::Live), body: &bytes }, cx);
+            self.send_relayed(&Packet { header: self.header(Content::Live), body: &bytes }, cx);
         }
         if let Some(link) = self.direct.open_connection() {
             // On the direct path, a live message has no packet header.
-            cx.shell.command(Command::Send { link, channel, bytes });
+            cx.outbox.command(Command::Send { link, channel, bytes });
         }
     }
 
     /// Handles a candidate that came through the signalling server. Only the first attempt sends them that way.
-    pub(super) fn take_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
-        self.direct.take_candidate(direct::FIRST, candidate, shell);
+    pub(super) fn receive_candidate(&mut self, candidate: Candidate, outbox: &mut Outbox) {
+        self.direct.receive_candidate(direct::FIRST_ATTEMPT, candidate, outbox);
     }
 
-    /// Tells the peer, and closes the direct path.
+    /// Closes the direct path. Also tells the peer that the link is closing, unless the link is over already.
     pub(super) fn close(&mut self, cx: &mut Context<'_>) {
         if !self.is_over {
-            self.send_item(Content::Note, &Note::Close.encode(), cx);
+            self.send_reliably(Content::Note, &Note::Close.encode(), cx);
         }
-        self.direct.close(cx.shell);
+        self.direct.close(cx.outbox);
     }
 }
 
-/// What arrives.
+/// Receiving.
 impl Link {
     /// Handles the shell's input about the present peer connection.
-    pub(super) fn handle_connection(&mut self, input: Input, cx: &mut Context<'_>) {
+    pub(super) fn handle_connection_input(&mut self, input: Input, cx: &mut Context<'_>) {
         match input {
             Input::Described { description, .. } => {
-                self.direct.note_description(description.sdp, cx.shell);
+                self.direct.send_description_in_band(description.sdp, cx.outbox);
             }
-            Input::Gathered { candidate, .. } => self.direct.pass_candidate(candidate, cx.shell),
+            Input::Gathered { candidate, .. } => self.direct.send_candidate(candidate, cx.outbox),
             Input::LinkUp { link } => {
-                self.direct.open();
-                // The peer accepts items only in order, so the new path must first repeat those that it may lack.
+                self.direct.mark_open();
+                // Control messages may still be in flight on the relay, and the peer drops any that arrive out of
+                // order. Repeat the unacknowledged ones on the direct path, so that later ones can't overtake them.
                 for item in self.stream.unacknowledged() {
                     let header = Header { sent: item.number, ..self.header(item.content) };
-                    send_directly(link, &Packet { header, body: &item.body }, cx.shell);
+                    send_directly(link, &Packet { header, body: &item.body }, cx.outbox);
                 }
             }
             Input::LinkDown { .. } => {
-                if self.direct.is_open() && cx.relay.is_none() {
+                if self.direct.is_open() && cx.relay_socket.is_none() {
                     // The link has lost its only path.
                     self.is_over = true;
                 }
-                self.direct.give_up(cx.now, cx.shell);
+                self.direct.give_up(cx.now, cx.outbox);
             }
             Input::Received { channel, bytes, .. } => {
-                self.hearing.hear_directly();
-                self.report_path(false, cx.shell);
+                self.health.record_direct_arrival();
+                self.report_path(false, cx.outbox);
                 if channel == Channel::Control {
-                    self.receive(&bytes, cx);
-                } else if !self.duplicates.is_duplicate(Path::Direct, &bytes) {
-                    cx.shell.report(Input::Received { link: self.id, channel, bytes });
+                    self.receive_packet(&bytes, cx);
+                } else if !self.duplicates.check_duplicate(Path::Direct, &bytes) {
+                    cx.outbox.notify_session(Input::Received { link: self.id, channel, bytes });
                 }
             }
-            Input::Congested { .. } => self.congestion.of_direct = true,
-            Input::Drained { .. } => self.congestion.of_direct = false,
+            Input::Congested { .. } => self.congestion.is_direct_congested = true,
+            Input::Drained { .. } => self.congestion.is_direct_congested = false,
             _ => {}
         }
     }
 
-    /// Handles a record from the relay. A forged, repeated or outdated record is ignored.
+    /// Decrypts and handles a packet from the relay, and asks for a retransmission if its header reveals a loss. A
+    /// forged, repeated or outdated record is ignored.
     pub(super) fn handle_record(&mut self, record: &Record<'_>, cx: &mut Context<'_>) {
         let Some(packet) = self.cipher.open(record) else { return };
-        let Some(header) = self.receive(&packet, cx) else { return };
+        let Some(header) = self.receive_packet(&packet, cx) else { return };
 
-        self.hearing.hear_relayed(cx.now, header.needs_relay);
+        self.health.record_relayed_arrival(cx.now, header.needs_relay);
         // While the direct path works, a relayed packet does not count as a change of path.
-        if !self.direct.is_open() || self.hearing.doubts() {
-            self.report_path(true, cx.shell);
+        if !self.direct.is_open() || self.health.is_direct_unresponsive() {
+            self.report_path(true, cx.outbox);
         }
 
         if header.wants_resend {
-            self.resends.is_wanted = true;
+            self.resends.is_pending = true;
         }
-        // The relay preserves order, so any earlier item that is still missing has been lost.
-        if header.sent > self.stream.received() && self.resends.ask_from <= cx.now {
+        // The header says how many reliable messages the peer has sent. The relay preserves order, so any of them that
+        // have not arrived by now are lost.
+        if header.sent > self.stream.received() && self.resends.next_request_at <= cx.now {
             self.ask_for_resend(cx);
         }
     }
 
-    /// Handles the replacement of this player's socket to the relay. Anything in flight on the old socket is lost.
+    /// Recovers after this player's socket to the relay was replaced, which suggests a change of network. Frames in
+    /// flight on the old socket are lost, so both ends must retransmit if the relay is in use.
     pub(super) fn handle_new_socket(&mut self, cx: &mut Context<'_>) {
-        self.direct.change_network(cx.now);
+        self.direct.handle_network_change(cx.now);
         if self.is_relaying {
-            self.resends.is_wanted = true;
+            self.resends.is_pending = true;
             self.ask_for_resend(cx);
         }
     }
 
     /// Tells the session on which path the peer is heard, if that has changed.
-    fn report_path(&mut self, is_relayed: bool, shell: &mut Shell) {
-        if self.is_heard_relayed != is_relayed {
-            self.is_heard_relayed = is_relayed;
-            shell.report_path(self.id, is_relayed);
+    fn report_path(&mut self, is_relayed: bool, outbox: &mut Outbox) {
+        if self.is_reported_as_relayed != is_relayed {
+            self.is_reported_as_relayed = is_relayed;
+            outbox.report_path(self.id, is_relayed);
         }
     }
 
-    /// Handles a packet from either path, and returns its header. A malformed packet ends the link.
-    fn receive(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
+    /// Handles a packet from the direct path or the relay, and returns its header. If the packet is malformed, ends the
+    /// link and returns `None`.
+    fn receive_packet(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
         let Some(Packet { header, body }) = Packet::decode(bytes) else {
             self.is_over = true;
             return None;
@@ -226,16 +232,16 @@ impl Link {
         match header.content {
             Content::Nothing => {}
             Content::Live => {
-                // Live messages are wrapped in packets only on the relay.
-                let is_duplicate = self.duplicates.is_duplicate(Path::Relay, body);
+                // This packet came through the relay, because the direct path sends live messages without a header.
+                let is_duplicate = self.duplicates.check_duplicate(Path::Relay, body);
                 if !is_duplicate {
-                    cx.shell.report(received(Channel::Live));
+                    cx.outbox.notify_session(received(Channel::Live));
                 }
             }
             Content::Control => {
                 let is_next = self.stream.accept(header.sent, body);
                 if is_next {
-                    cx.shell.report(received(Channel::Control));
+                    cx.outbox.notify_session(received(Channel::Control));
                 }
             }
             Content::Note => {
@@ -248,115 +254,118 @@ impl Link {
         Some(header)
     }
 
-    /// Handles a note. Unknown notes, which a later version may send, are ignored.
+    /// Handles a message from the peer's transport. Unknown kinds, which a later version may send, are ignored.
     fn receive_note(&mut self, body: &[u8], cx: &mut Context<'_>) {
         match Note::decode(body) {
             Some(Note::Close) => self.is_over = true,
             Some(Note::Description { attempt, sdp }) => {
-                self.direct.take_description(cx.now, attempt, sdp, cx.shell);
+                self.direct.receive_description(cx.now, attempt, sdp, cx.outbox);
             }
             Some(Note::Candidate { attempt, candidate }) => {
-                self.direct.take_candidate(attempt, candidate, cx.shell);
+                self.direct.receive_candidate(attempt, candidate, cx.outbox);
             }
-            Some(Note::GivenUp { attempt }) => self.direct.end(cx.now, attempt, cx.shell),
+            Some(Note::GivenUp { attempt }) => self.direct.end_attempt(cx.now, attempt, cx.outbox),
             Some(Note::Retry) => self.direct.retry_soon(cx.now),
             None => {}
         }
     }
 }
 
-/// What is due.
+/// Timeouts and retransmission.
 impl Link {
-    /// Applies the timeouts, sends pending notes and acknowledgements, and reports changes of congestion. To be called
-    /// after anything happened to the link, and at [`Self::next_wake`].
+    /// Applies the timeouts, sends pending signalling messages and acknowledgements, and reports changes of congestion.
+    /// Call this after every command or input for the link, and at [`Self::next_wake`].
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) {
         if self.is_over {
             return;
         }
 
-        let is_direct_dead = self.hearing.advance(cx.now);
+        let is_direct_dead = self.health.advance(cx.now);
         if is_direct_dead {
-            self.direct.give_up(cx.now, cx.shell);
+            self.direct.give_up(cx.now, cx.outbox);
         }
-        self.direct.advance(cx.now, cx.shell);
+        self.direct.advance(cx.now, cx.outbox);
         self.choose_paths(cx);
 
-        for note in self.direct.take_notes() {
-            self.send_item(Content::Note, &note.encode(), cx);
+        for note in self.direct.take_outgoing_notes() {
+            self.send_reliably(Content::Note, &note.encode(), cx);
         }
         if self.stream.owes_acknowledgement() {
             self.send_packet(Content::Nothing, &[], cx);
         }
 
-        // The session need not hold back while the relay carries its messages too.
-        let is_congested = self.congestion.of_direct && !self.is_relaying;
-        if self.congestion.reported != is_congested {
-            self.congestion.reported = is_congested;
+        // A session holds messages back from a congested link. That is needless while the relay carries them too.
+        let is_congested = self.congestion.is_direct_congested && !self.is_relaying;
+        if self.congestion.is_reported != is_congested {
+            self.congestion.is_reported = is_congested;
             let link = self.id;
             let input =
                 if is_congested { Input::Congested { link } } else { Input::Drained { link } };
-            cx.shell.report(input);
+            cx.outbox.notify_session(input);
         }
     }
 
-    /// Whether an answer is overdue on all paths, so that the socket may be dead.
-    pub(super) fn take_silence(&mut self, now: Instant) -> bool {
-        self.hearing.take_silence(now)
+    /// Returns `true`, once, when a ping has gone unanswered on all paths. This page's socket may then be dead.
+    pub(super) fn poll_ping_timeout(&mut self, now: Instant) -> bool {
+        self.health.poll_ping_timeout(now)
     }
 
     pub(super) fn next_wake(&self) -> Option<Instant> {
-        let resend = self.resends.is_wanted.then_some(self.resends.send_from);
-        [self.hearing.next_wake(), self.direct.next_wake(), resend].into_iter().flatten().min()
+        let resend = self.resends.is_pending.then_some(self.resends.next_send_at);
+        [self.health.next_wake(), self.direct.next_wake(), resend].into_iter().flatten().min()
     }
 
-    /// Decides whether messages take the relay. On a switch to the relay, unacknowledged items are resent first.
+    /// Decides whether messages take the relay, and retransmits through it if that is due. A switch to the relay calls
+    /// for a retransmission, because the direct path may have lost the latest control messages.
     fn choose_paths(&mut self, cx: &mut Context<'_>) {
         if !self.direct.is_open() {
-            // The next direct path must not inherit the doubt or the congestion of a closed one.
-            self.hearing.forget_direct();
-            self.congestion.of_direct = false;
+            // A later direct path must not inherit the overdue pings or the congestion of the closed one.
+            self.health.reset_direct();
+            self.congestion.is_direct_congested = false;
         }
 
-        let is_relaying = !self.direct.is_open() || self.hearing.wants_both_paths(cx.now);
+        let is_relaying = !self.direct.is_open() || self.health.wants_both_paths(cx.now);
         if is_relaying && !self.is_relaying {
-            self.resends.is_wanted = true;
+            self.resends.is_pending = true;
         }
         self.is_relaying = is_relaying;
 
-        if self.resends.is_wanted && self.resends.send_from <= cx.now {
+        if self.resends.is_pending && self.resends.next_send_at <= cx.now {
             self.resend(cx);
         }
     }
 
-    /// Sends all unacknowledged items through the relay. The larger they are, the longer the next resend must wait.
+    /// Retransmits all unacknowledged messages through the relay. As a rate limit, the wait before the next
+    /// retransmission grows with their size.
     fn resend(&mut self, cx: &mut Context<'_>) {
         let bytes = self.stream.unacknowledged_bytes() as u64;
         let transfer_time = Duration::from_millis(bytes * 1_000 / limits::RESEND_BYTES_PER_SECOND);
-        self.resends.is_wanted = false;
-        self.resends.send_from = cx.now + limits::RESEND_INTERVAL + transfer_time;
+        self.resends.is_pending = false;
+        self.resends.next_send_at = cx.now + limits::RESEND_INTERVAL + transfer_time;
 
-        let bare = self.header(Content::Nothing);
+        let base_header = self.header(Content::Nothing);
         if bytes == 0 {
             // Even with nothing to resend, the header tells the peer whether this end needs the relay.
-            self.relay(&Packet { header: bare, body: &[] }, cx);
+            self.send_relayed(&Packet { header: base_header, body: &[] }, cx);
         }
         for item in self.stream.unacknowledged() {
-            let header = Header { content: item.content, sent: item.number, ..bare };
-            relay(self.peer, &mut self.cipher, &Packet { header, body: &item.body }, cx);
+            let header = Header { content: item.content, sent: item.number, ..base_header };
+            send_relayed(self.peer, &mut self.cipher, &Packet { header, body: &item.body }, cx);
         }
     }
 
     fn ask_for_resend(&mut self, cx: &mut Context<'_>) {
-        self.resends.ask_from = cx.now + limits::RESEND_INTERVAL;
+        self.resends.next_request_at = cx.now + limits::RESEND_INTERVAL;
         let header = Header { wants_resend: true, ..self.header(Content::Nothing) };
-        self.relay(&Packet { header, body: &[] }, cx);
+        self.send_relayed(&Packet { header, body: &[] }, cx);
     }
 }
 
 /// Packets.
 impl Link {
-    /// Sends a control message or a note, and holds it until it is acknowledged. Too large a backlog ends the link.
-    fn send_item(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
+    /// Sends a message that must arrive in order, and buffers it until the peer acknowledges it. Ends the link if the
+    /// buffer exceeds its limit.
+    fn send_reliably(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
         self.stream.push(content, body);
         if self.stream.unacknowledged_bytes() > limits::UNACKNOWLEDGED_BYTES {
             self.is_over = true;
@@ -370,15 +379,15 @@ impl Link {
         // Every header acknowledges the items received so far.
         self.stream.record_acknowledgement();
         if self.is_relaying {
-            self.relay(&packet, cx);
+            self.send_relayed(&packet, cx);
         }
         if let Some(connection) = self.direct.open_connection() {
-            send_directly(connection, &packet, cx.shell);
+            send_directly(connection, &packet, cx.outbox);
         }
     }
 
-    fn relay(&mut self, packet: &Packet<'_>, cx: &mut Context<'_>) {
-        relay(self.peer, &mut self.cipher, packet, cx);
+    fn send_relayed(&mut self, packet: &Packet<'_>, cx: &mut Context<'_>) {
+        send_relayed(self.peer, &mut self.cipher, packet, cx);
     }
 
     fn header(&self, content: Content) -> Header {
@@ -386,7 +395,7 @@ impl Link {
             content,
             sent: self.stream.sent(),
             received: self.stream.received(),
-            needs_relay: self.hearing.doubts(),
+            needs_relay: self.health.is_direct_unresponsive(),
             wants_resend: false,
         }
     }
@@ -411,21 +420,29 @@ impl Link {
         self.is_over
     }
 
-    /// Whether the link has had time for a direct path, and has none.
+    /// Whether the link has no direct path although it is old enough to have opened one.
     pub(super) fn is_relayed(&self, now: Instant) -> bool {
         !self.direct.is_open() && now >= self.opened_at + limits::SETTLING
     }
 }
 
 /// Sends a packet through the relay. Without a socket the packet is dropped, like one that is lost in transit.
-fn relay(peer: PlayerId, cipher: &mut Cipher, packet: &Packet<'_>, cx: &mut Context<'_>) {
-    let Some(socket) = cx.relay else { return };
+fn send_relayed(peer: PlayerId, cipher: &mut Cipher, packet: &Packet<'_>, cx: &mut Context<'_>) {
+    let Some(socket) = cx.relay_socket else { return };
     let Some(record) = cipher.seal(&packet.encode()) else { return };
     let is_live = packet.header.content == Content::Live;
     let channel = if is_live { Channel::Live } else { Channel::Control };
-    cx.shell.frame(socket, channel, Frame::Record { channel, peer, record: &record }.encode());
+    cx.outbox.send_frame(
+        socket,
+        channel,
+        Frame::Record { channel, peer, record: &record }.encode(),
+    );
 }
 
-fn send_directly(link: LinkId, packet: &Packet<'_>, shell: &mut Shell) {
-    shell.command(Command::Send { link, channel: Channel::Control, bytes: packet.encode().into() });
+fn send_directly(link: LinkId, packet: &Packet<'_>, outbox: &mut Outbox) {
+    outbox.command(Command::Send {
+        link,
+        channel: Channel::Control,
+        bytes: packet.encode().into(),
+    });
 }

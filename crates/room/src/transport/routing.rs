@@ -19,9 +19,9 @@ use super::clock::Clock;
 use super::io::{Incoming, Report, WebRtc};
 use super::limits;
 use super::link::{Context, Link};
-use super::opening::Opening;
-use super::shell::Shell;
-use super::socket::{Change, Socket};
+use super::opening::OpeningLink;
+use super::shell::Outbox;
+use super::socket::{Socket, SocketChange};
 
 /// The transport of one session. See the [module](super)'s documentation.
 #[derive(Debug)]
@@ -31,21 +31,24 @@ pub struct Transport {
     /// Whether the server announced a relay when it last registered a socket; `None` before the first time.
     has_relay: Option<bool>,
     socket: Option<Socket>,
-    /// The session bounds their number.
-    links: LiteMap<LinkId, Carrier>,
-    shell: Shell,
+    /// The session limits how many links there are.
+    links: LiteMap<LinkId, LinkState>,
+    outbox: Outbox,
     clock: Clock,
 }
 
-/// How a link of the session is carried.
+/// The transport's state for one link of the session.
 #[derive(Debug)]
-enum Carrier {
-    /// Only by the peer connection that has the link's id, without the relay.
-    Plain {
+enum LinkState {
+    /// The server or the peer does not support the relay. Commands and inputs pass through to the peer connection that
+    /// has the link's id.
+    WebRtcOnly {
         /// While the link's description is awaited: the deadline after which WebRTC counts as silent.
-        awaited_until: Option<Instant>,
+        description_deadline: Option<Instant>,
     },
-    Opening(Box<Opening>),
+    /// The two ends are still exchanging their ids and public keys.
+    Opening(Box<OpeningLink>),
+    /// The link can use the relay, and a direct path whenever one is open.
     Open(Box<Link>),
 }
 
@@ -59,12 +62,12 @@ impl Transport {
             has_relay: None,
             socket: None,
             links: LiteMap::new(),
-            shell: Shell::new(webrtc),
+            outbox: Outbox::new(webrtc),
             clock: Clock::default(),
         }
     }
 
-    /// Takes a command of the session. Those that do not concern the network pass through.
+    /// Handles a command of the session. Commands that do not concern the network pass through to the shell.
     #[doc(alias = "execute")]
     pub fn carry_out(&mut self, now: Instant, command: Command) {
         let now = self.clock.read(now);
@@ -74,31 +77,33 @@ impl Transport {
                 if address.player() == Some(self.me) =>
             {
                 self.socket = Some(Socket::new(now, socket, address, token.clone()));
-                self.shell.command(command);
+                self.outbox.command(command);
             }
             Command::CloseSocket { socket } => match &self.socket {
-                Some(own) if own.name() == socket => {
-                    own.close(&mut self.shell);
+                Some(own_socket) if own_socket.id_in_session() == socket => {
+                    own_socket.close(&mut self.outbox);
                     self.socket = None;
                 }
-                _ => self.shell.command(command),
+                _ => self.outbox.command(command),
             },
             Command::Signal { socket, envelope } => match &self.socket {
-                Some(own) if own.name() == socket => own.signal(envelope, &mut self.shell),
-                _ => self.shell.command(Command::Signal { socket, envelope }),
+                Some(own_socket) if own_socket.id_in_session() == socket => {
+                    own_socket.signal(envelope, &mut self.outbox);
+                }
+                _ => self.outbox.command(Command::Signal { socket, envelope }),
             },
             Command::MakeOffer { link } | Command::MakeAnswer { link, .. }
                 if !self.links.contains_key(&link) =>
             {
-                self.begin(now, link, command);
+                self.begin_link(now, link, command);
             }
             Command::MakeOffer { link }
             | Command::MakeAnswer { link, .. }
             | Command::TakeAnswer { link, .. }
             | Command::TakeCandidate { link, .. }
-            | Command::Send { link, .. } => self.command_link(now, link, command),
-            Command::Close { link } => self.close(now, link),
-            command => self.shell.command(command),
+            | Command::Send { link, .. } => self.carry_out_for_link(now, link, command),
+            Command::Close { link } => self.close_link(now, link),
+            command => self.outbox.command(command),
         }
     }
 
@@ -111,7 +116,7 @@ impl Transport {
             Incoming::Frame { socket, bytes } => return self.handle_frame(now, socket, &bytes),
         };
         match input {
-            Input::Signalled { socket, envelope } => self.handle_message(now, socket, envelope),
+            Input::Signalled { socket, envelope } => self.handle_signalling(now, socket, envelope),
             Input::SocketClosed { socket } => self.handle_closed(now, socket),
             // An empty candidate marks the end of gathering. PeerJS does not send it, and ICE does not need it.
             Input::Gathered { candidate, .. } if candidate.candidate.is_empty() => {}
@@ -121,17 +126,17 @@ impl Transport {
             | Input::LinkDown { link }
             | Input::Received { link, .. }
             | Input::Congested { link }
-            | Input::Drained { link } => self.handle_connection(now, link, input),
+            | Input::Drained { link } => self.handle_connection_input(now, link, input),
             Input::Tick => {
                 self.advance(now);
-                self.shell.report(input);
+                self.outbox.notify_session(input);
             }
             Input::Resumed => {
                 // The socket may have died while the page was hidden, asleep or offline.
-                self.doubt_socket(now);
-                self.shell.report(input);
+                self.probe_socket_if_quiet(now);
+                self.outbox.notify_session(input);
             }
-            input => self.shell.report(input),
+            input => self.outbox.notify_session(input),
         }
     }
 
@@ -142,30 +147,30 @@ impl Transport {
     }
 
     pub(crate) fn poll_report(&mut self) -> Option<Report> {
-        self.shell.poll()
+        self.outbox.poll()
     }
 
     /// When the transport next wants an [`Input::Tick`].
     #[must_use]
     #[doc(alias = "poll_timeout")]
     pub fn next_wake(&self) -> Option<Instant> {
-        let links = self.links.values().filter_map(Carrier::next_wake);
+        let links = self.links.values().filter_map(LinkState::next_wake);
         let socket = self.socket.as_ref().and_then(Socket::next_wake);
         self.clock.next_wake(links.chain(socket).min())
     }
 
-    /// Whether a link has had time for a direct path, and leads through the server's relay.
+    /// Whether a link depends on the server's relay although it is old enough to have opened a direct path.
     #[must_use]
     pub fn is_relayed(&self, now: Instant, link: LinkId) -> bool {
         let now = self.clock.read(now);
-        matches!(self.links.get(&link), Some(Carrier::Open(link)) if link.is_relayed(now))
+        matches!(self.links.get(&link), Some(LinkState::Open(link)) if link.is_relayed(now))
     }
 
-    /// The session's links, each with its peer's id once both ends have introduced themselves.
+    /// The session's links, each with its peer's id. The id is `None` while a link opens, or if it can't use the relay.
     pub fn links(&self) -> impl Iterator<Item = (LinkId, Option<PlayerId>)> {
-        self.links.iter().map(|(&id, carrier)| match carrier {
-            Carrier::Open(link) => (id, Some(link.peer())),
-            Carrier::Plain { .. } | Carrier::Opening(_) => (id, None),
+        self.links.iter().map(|(&id, state)| match state {
+            LinkState::Open(link) => (id, Some(link.peer())),
+            LinkState::WebRtcOnly { .. } | LinkState::Opening(_) => (id, None),
         })
     }
 
@@ -184,7 +189,7 @@ impl Transport {
     /// What is known of the shell's WebRTC.
     #[must_use]
     pub const fn webrtc(&self) -> WebRtc {
-        self.shell.webrtc
+        self.outbox.webrtc
     }
 
     /// Whether the server does not answer, although the session's socket counts as open.
@@ -196,98 +201,104 @@ impl Transport {
 
 /// Links.
 impl Transport {
-    /// Begins a link for the session's `MakeOffer` or `MakeAnswer`. Without the relay, the link is plain WebRTC, or
-    /// fails at once if the shell has no WebRTC either.
-    fn begin(&mut self, now: Instant, id: LinkId, command: Command) {
+    /// Begins a link for the session's `MakeOffer` or `MakeAnswer`. If the server or the offering peer does not support
+    /// the relay, the link uses only WebRTC, or fails at once if the shell has no WebRTC.
+    fn begin_link(&mut self, now: Instant, id: LinkId, command: Command) {
         let has_relay = self.has_relay == Some(true);
         let keys = || KeyPair::new(&self.secret, id);
-        let shell = &mut self.shell;
+        let outbox = &mut self.outbox;
         let opening = match &command {
             _ if !has_relay => None,
             Command::MakeAnswer { offer, .. } => match Introduction::split_from(&offer.sdp) {
                 Some((peer, sdp)) => {
-                    Some(Opening::answer(now, id, self.me, keys(), peer, sdp, shell))
+                    Some(OpeningLink::answer(now, id, self.me, keys(), peer, sdp, outbox))
                 }
-                // The peer does not support the relay.
+                // The offer lacks the id and public key that a peer with relay support would have appended.
                 None => None,
             },
-            _ => Some(Opening::offer(now, id, self.me, keys(), shell)),
+            _ => Some(OpeningLink::offer(now, id, self.me, keys(), outbox)),
         };
 
         if let Some(opening) = opening {
-            self.links.insert(id, Carrier::Opening(Box::new(opening)));
+            self.links.insert(id, LinkState::Opening(Box::new(opening)));
             self.advance_link(now, id);
-        } else if shell.webrtc == WebRtc::Missing {
-            shell.report(Input::LinkDown { link: id });
+        } else if outbox.webrtc == WebRtc::Missing {
+            outbox.notify_session(Input::LinkDown { link: id });
         } else {
-            let awaited_until = Some(now + limits::PLAIN_PATIENCE);
-            self.links.insert(id, Carrier::Plain { awaited_until });
-            shell.command(command);
+            let description_deadline = Some(now + limits::PLAIN_PATIENCE);
+            self.links.insert(id, LinkState::WebRtcOnly { description_deadline });
+            outbox.command(command);
         }
     }
 
     /// Carries out a command of the session for an existing link.
-    fn command_link(&mut self, now: Instant, id: LinkId, command: Command) {
-        let relay = self.socket.as_ref().and_then(Socket::relay);
-        let Some(carrier) = self.links.get_mut(&id) else { return };
-        let shell = &mut self.shell;
-        match (carrier, command) {
-            (Carrier::Plain { .. }, command) => return shell.command(command),
-            (Carrier::Opening(_), Command::TakeAnswer { answer, .. }) => {
-                self.take_answer(now, id, answer);
+    fn carry_out_for_link(&mut self, now: Instant, id: LinkId, command: Command) {
+        let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
+        let Some(state) = self.links.get_mut(&id) else { return };
+        let outbox = &mut self.outbox;
+        match (state, command) {
+            (LinkState::WebRtcOnly { .. }, command) => return outbox.command(command),
+            (LinkState::Opening(_), Command::TakeAnswer { answer, .. }) => {
+                self.receive_answer(now, id, answer);
                 return;
             }
-            (Carrier::Opening(opening), Command::TakeCandidate { candidate, .. }) => {
-                opening.take_candidate(candidate, shell);
+            (LinkState::Opening(opening), Command::TakeCandidate { candidate, .. }) => {
+                opening.receive_candidate(candidate, outbox);
             }
-            (Carrier::Open(link), Command::TakeCandidate { candidate, .. }) => {
-                link.take_candidate(candidate, shell);
+            (LinkState::Open(link), Command::TakeCandidate { candidate, .. }) => {
+                link.receive_candidate(candidate, outbox);
             }
-            (Carrier::Open(link), Command::Send { channel, bytes, .. }) => {
-                link.send(channel, bytes, &mut Context { now, relay, shell });
+            (LinkState::Open(link), Command::Send { channel, bytes, .. }) => {
+                link.send(channel, bytes, &mut Context { now, relay_socket, outbox });
             }
-            // Ignore the session's ICE restarts on a silent link: a link with the relay finds new paths by itself.
+            // When a peer falls silent, the session sends a new offer to restart ICE. Ignore those commands, because a
+            // link that can use the relay retries its direct path by itself.
             _ => {}
         }
         self.advance_link(now, id);
     }
 
-    /// Handles the peer's answer to this end's offer. An introduction in it shows that the peer supports the relay.
-    fn take_answer(&mut self, now: Instant, id: LinkId, answer: Description) {
-        let Some(Carrier::Opening(opening)) = self.links.get_mut(&id) else { return };
+    /// Handles the peer's answer to this end's offer. A peer that supports the relay appends an [`Introduction`], its
+    /// id and public key, to the answer. With any other peer, the link falls back to WebRTC alone, or fails.
+    fn receive_answer(&mut self, now: Instant, id: LinkId, answer: Description) {
+        let Some(LinkState::Opening(opening)) = self.links.get_mut(&id) else { return };
         if let Some((peer, sdp)) = Introduction::split_from(&answer.sdp) {
-            opening.take_introduction(now, peer, sdp, &mut self.shell);
+            opening.receive_introduction(now, peer, sdp, &mut self.outbox);
             self.advance_link(now, id);
-        } else if opening.can_be_plain() {
-            self.links.insert(id, Carrier::Plain { awaited_until: None });
-            self.shell.command(Command::TakeAnswer { link: id, answer });
+        } else if opening.can_fall_back_to_webrtc() {
+            self.links.insert(id, LinkState::WebRtcOnly { description_deadline: None });
+            self.outbox.command(Command::TakeAnswer { link: id, answer });
         } else {
-            // The peer needs plain WebRTC, but this end has no connection that its offer described.
-            self.lose(now, id);
+            // The peer can only use WebRTC. But this end sent its offer without a WebRTC description, or the peer
+            // connection has failed since, so no path to the peer is possible.
+            self.fail_link(now, id);
         }
     }
 
     /// Routes an input about a peer connection to its link. Inputs about abandoned connections are ignored.
-    fn handle_connection(&mut self, now: Instant, connection: LinkId, input: Input) {
+    fn handle_connection_input(&mut self, now: Instant, connection: LinkId, input: Input) {
         if matches!(input, Input::Described { .. }) {
-            self.shell.webrtc = WebRtc::Available;
+            // Even a description for an abandoned connection shows that WebRTC works.
+            self.outbox.webrtc = WebRtc::Available;
         }
-        let Some(id) = self.link_of(connection) else { return };
+        let Some(id) = self.link_using_connection(connection) else { return };
 
-        let relay = self.socket.as_ref().and_then(Socket::relay);
-        let shell = &mut self.shell;
+        let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
+        let outbox = &mut self.outbox;
         match self.links.get_mut(&id) {
-            Some(Carrier::Opening(opening)) => opening.handle_connection(now, input, shell),
-            Some(Carrier::Open(link)) => {
-                link.handle_connection(input, &mut Context { now, relay, shell });
+            Some(LinkState::Opening(opening)) => {
+                opening.handle_connection_input(now, input, outbox);
             }
-            Some(Carrier::Plain { awaited_until }) => {
+            Some(LinkState::Open(link)) => {
+                link.handle_connection_input(input, &mut Context { now, relay_socket, outbox });
+            }
+            Some(LinkState::WebRtcOnly { description_deadline }) => {
                 match input {
-                    Input::Described { .. } => *awaited_until = None,
+                    Input::Described { .. } => *description_deadline = None,
                     Input::LinkDown { .. } => drop(self.links.remove(&id)),
                     _ => {}
                 }
-                shell.report(input);
+                outbox.notify_session(input);
             }
             None => {}
         }
@@ -295,7 +306,7 @@ impl Transport {
     }
 
     /// The link that currently uses a peer connection.
-    fn link_of(&self, connection: LinkId) -> Option<LinkId> {
+    fn link_using_connection(&self, connection: LinkId) -> Option<LinkId> {
         let uses_connection = |link: &LinkId| self.connection(*link) == Some(connection);
         // A link's first connection has the link's own id, which usually saves the search.
         if uses_connection(&connection) {
@@ -304,107 +315,112 @@ impl Transport {
         self.links.keys().copied().find(uses_connection)
     }
 
-    /// Routes a record from the relay to its link. A record that belongs to no link is ignored.
+    /// Routes an encrypted packet from the relay to its link, and ignores it if there is none. Two players may have
+    /// several links, which the record's `route` tells apart.
     fn handle_record(&mut self, now: Instant, sender: PlayerId, bytes: &[u8]) {
         let Some(record) = Record::decode(bytes) else { return };
-        let relay = self.socket.as_ref().and_then(Socket::relay);
-        let shell = &mut self.shell;
+        let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
+        let outbox = &mut self.outbox;
 
-        let mut receiver = None;
-        for (&id, carrier) in self.links.iter_mut() {
-            let is_taken = match carrier {
-                Carrier::Open(link) if link.peer() == sender && link.route() == record.route => {
-                    link.handle_record(&record, &mut Context { now, relay, shell });
+        let mut receiving_link = None;
+        for (&id, state) in self.links.iter_mut() {
+            let is_for_this_link = match state {
+                LinkState::Open(link) if link.peer() == sender && link.route() == record.route => {
+                    link.handle_record(&record, &mut Context { now, relay_socket, outbox });
                     true
                 }
-                Carrier::Opening(opening) => opening.buffer_early(record.route, bytes),
-                Carrier::Open(_) | Carrier::Plain { .. } => false,
+                LinkState::Opening(opening) => opening.buffer_early_record(record.route, bytes),
+                LinkState::Open(_) | LinkState::WebRtcOnly { .. } => false,
             };
-            if is_taken {
-                receiver = Some(id);
+            if is_for_this_link {
+                receiving_link = Some(id);
                 break;
             }
         }
-        if let Some(id) = receiver {
+        if let Some(id) = receiving_link {
             self.advance_link(now, id);
         }
     }
 
-    /// Lets a link do what is due after something happened to it.
+    /// Runs a link's timeouts and pending work, which may open or close the link. Called after its commands and inputs,
+    /// and at its deadlines.
     fn advance_link(&mut self, now: Instant, id: LinkId) {
-        let relay = self.socket.as_ref().and_then(Socket::relay);
+        let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
         match self.links.get_mut(&id) {
-            Some(Carrier::Opening(opening)) => {
-                opening.advance(now, &mut self.shell);
+            Some(LinkState::Opening(opening)) => {
+                opening.advance(now, &mut self.outbox);
                 if opening.is_complete() {
-                    self.open(now, id);
+                    self.finish_opening(now, id);
                 }
             }
-            Some(Carrier::Open(link)) => {
-                link.advance(&mut Context { now, relay, shell: &mut self.shell });
+            Some(LinkState::Open(link)) => {
+                link.advance(&mut Context { now, relay_socket, outbox: &mut self.outbox });
                 if link.is_over() {
-                    self.lose(now, id);
-                } else if link.take_silence(now) {
+                    self.fail_link(now, id);
+                } else if link.poll_ping_timeout(now) {
                     // The peer is silent on every path, so this page's own network may be the cause.
-                    self.doubt_socket(now);
+                    self.probe_socket_if_quiet(now);
                 }
             }
-            Some(Carrier::Plain { awaited_until }) => {
-                let is_overdue = awaited_until.is_some_and(|at| at <= now);
+            Some(LinkState::WebRtcOnly { description_deadline }) => {
+                let is_overdue = description_deadline.is_some_and(|at| at <= now);
                 if is_overdue {
-                    *awaited_until = None;
-                    self.shell.webrtc = WebRtc::Silent;
+                    *description_deadline = None;
+                    self.outbox.webrtc = WebRtc::Silent;
                 }
             }
             None => {}
         }
     }
 
-    /// Turns an opening into an open link, once both ends have introduced themselves.
-    fn open(&mut self, now: Instant, id: LinkId) {
-        let Some(Carrier::Opening(opening)) = self.links.remove(&id) else { return };
-        let Some((link, early)) = opening.finish(now, &mut self.shell) else {
-            self.shell.report(Input::LinkDown { link: id });
+    /// Opens a link whose ends have exchanged their public keys, and tells the session. Reports the link as down if the
+    /// peer's key is invalid.
+    fn finish_opening(&mut self, now: Instant, id: LinkId) {
+        let Some(LinkState::Opening(opening)) = self.links.remove(&id) else { return };
+        let Some((link, early_records)) = opening.finish(now, &mut self.outbox) else {
+            self.outbox.notify_session(Input::LinkDown { link: id });
             return;
         };
         let peer = link.peer();
-        self.links.insert(id, Carrier::Open(Box::new(link)));
-        self.shell.report(Input::LinkUp { link: id });
+        self.links.insert(id, LinkState::Open(Box::new(link)));
+        self.outbox.notify_session(Input::LinkUp { link: id });
         // The session must learn of the link before it gets the messages that arrived early.
-        for record in &early {
+        for record in &early_records {
             self.handle_record(now, peer, record);
         }
         self.advance_link(now, id);
     }
 
     /// Closes a link that the session has not asked to close, and tells the session.
-    fn lose(&mut self, now: Instant, id: LinkId) {
-        self.close(now, id);
-        self.shell.report(Input::LinkDown { link: id });
+    fn fail_link(&mut self, now: Instant, id: LinkId) {
+        self.close_link(now, id);
+        self.outbox.notify_session(Input::LinkDown { link: id });
     }
 
-    fn close(&mut self, now: Instant, id: LinkId) {
-        let relay = self.socket.as_ref().and_then(Socket::relay);
-        let shell = &mut self.shell;
+    fn close_link(&mut self, now: Instant, id: LinkId) {
+        let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
+        let outbox = &mut self.outbox;
         match self.links.remove(&id) {
-            Some(Carrier::Plain { .. }) => shell.command(Command::Close { link: id }),
-            Some(Carrier::Opening(mut opening)) => opening.close(shell),
-            Some(Carrier::Open(mut link)) => link.close(&mut Context { now, relay, shell }),
+            Some(LinkState::WebRtcOnly { .. }) => outbox.command(Command::Close { link: id }),
+            Some(LinkState::Opening(mut opening)) => opening.close(outbox),
+            Some(LinkState::Open(mut link)) => {
+                link.close(&mut Context { now, relay_socket, outbox });
+            }
             None => {}
         }
     }
 
     /// Does the work that is due on the links and on the socket.
     fn advance(&mut self, now: Instant) {
-        let is_due = |carrier: &Carrier| carrier.next_wake().is_some_and(|at| at <= now);
-        let due = self.links.iter().filter(|(_, carrier)| is_due(carrier));
+        let is_due = |state: &LinkState| state.next_wake().is_some_and(|at| at <= now);
+        let due = self.links.iter().filter(|(_, state)| is_due(state));
         let due_ids: Vec<_> = due.map(|(&id, _)| id).collect();
         for id in due_ids {
             self.advance_link(now, id);
         }
 
         if let Some(socket) = &mut self.socket {
-            let change = socket.advance(now, &mut self.shell);
+            let change = socket.advance(now, &mut self.outbox);
             self.handle_socket_change(now, change);
         }
     }
@@ -413,82 +429,86 @@ impl Transport {
 /// Sockets.
 impl Transport {
     /// Handles a signalling message from any socket. The server's `OPEN` says whether it has a relay.
-    fn handle_message(&mut self, now: Instant, socket: SocketId, envelope: Envelope<Payload>) {
+    fn handle_signalling(&mut self, now: Instant, socket: SocketId, envelope: Envelope<Payload>) {
         let has_relay = envelope == relay::announcement();
         if envelope.kind == Kind::Open {
             self.has_relay = Some(has_relay);
         }
-        if !self.is_own(socket) {
-            self.shell.report(Input::Signalled { socket, envelope });
+        if !self.is_own_socket(socket) {
+            self.outbox.notify_session(Input::Signalled { socket, envelope });
             return;
         }
-        let Some(own) = &mut self.socket else { return };
-        let change = own.handle_message(now, socket, envelope, has_relay, &mut self.shell);
+        let Some(own_socket) = &mut self.socket else { return };
+        let change =
+            own_socket.handle_signalling(now, socket, envelope, has_relay, &mut self.outbox);
         self.handle_socket_change(now, change);
     }
 
     fn handle_closed(&mut self, now: Instant, socket: SocketId) {
-        if !self.is_own(socket) {
-            self.shell.report(Input::SocketClosed { socket });
+        if !self.is_own_socket(socket) {
+            self.outbox.notify_session(Input::SocketClosed { socket });
             return;
         }
-        let Some(own) = &mut self.socket else { return };
-        let change = own.handle_closed(socket, &mut self.shell);
+        let Some(own_socket) = &mut self.socket else { return };
+        let change = own_socket.handle_closed(socket, &mut self.outbox);
         self.handle_socket_change(now, change);
     }
 
     /// Handles a binary message from the relay. Malformed frames, and those of a replaced socket, are ignored.
     fn handle_frame(&mut self, now: Instant, socket: SocketId, bytes: &[u8]) {
-        let Some(own) = &mut self.socket else { return };
+        let Some(own_socket) = &mut self.socket else { return };
         let Some(frame) = Frame::decode(bytes) else { return };
-        let is_current_socket = own.handle_frame(now, socket, &frame);
+        let is_current_socket = own_socket.handle_frame(now, socket, &frame);
         if is_current_socket && let Frame::Record { peer, record, .. } = frame {
             self.handle_record(now, peer, record);
         }
     }
 
-    /// Whether a socket is or was registered under the player's own address, rather than under a host's.
-    fn is_own(&self, socket: SocketId) -> bool {
-        Shell::is_own_id(socket.0) || self.socket.as_ref().is_some_and(|own| own.name() == socket)
+    /// Whether a socket is for the player's own address, rather than a host's. That includes all spare sockets that the
+    /// transport has opened, even closed ones.
+    fn is_own_socket(&self, socket: SocketId) -> bool {
+        Outbox::is_transport_id(socket.0)
+            || self.socket.as_ref().is_some_and(|own_socket| own_socket.id_in_session() == socket)
     }
 
-    fn doubt_socket(&mut self, now: Instant) {
+    fn probe_socket_if_quiet(&mut self, now: Instant) {
         if let Some(socket) = &mut self.socket {
-            socket.doubt(now, &mut self.shell);
+            socket.probe_if_quiet(now, &mut self.outbox);
         }
     }
 
     /// Acts on a change of the player's own socket: drops a closed socket, or lets the links recover on a new one.
-    fn handle_socket_change(&mut self, now: Instant, change: Change) {
+    fn handle_socket_change(&mut self, now: Instant, change: SocketChange) {
         match change {
-            Change::Closed => self.socket = None,
-            Change::Opened => {
-                let relay = self.socket.as_ref().and_then(Socket::relay);
-                let mut cx = Context { now, relay, shell: &mut self.shell };
-                for (_, carrier) in self.links.iter_mut() {
-                    if let Carrier::Open(link) = carrier {
+            SocketChange::Closed => self.socket = None,
+            SocketChange::Opened => {
+                let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
+                let mut cx = Context { now, relay_socket, outbox: &mut self.outbox };
+                for (_, state) in self.links.iter_mut() {
+                    if let LinkState::Open(link) = state {
                         link.handle_new_socket(&mut cx);
                         link.advance(&mut cx);
                     }
                 }
             }
-            Change::Nothing => {}
+            SocketChange::Nothing => {}
         }
     }
 }
 
-impl Carrier {
+impl LinkState {
     fn next_wake(&self) -> Option<Instant> {
         match self {
-            Self::Plain { awaited_until } => *awaited_until,
+            Self::WebRtcOnly { description_deadline } => *description_deadline,
             Self::Opening(opening) => opening.next_wake(),
             Self::Open(link) => link.next_wake(),
         }
     }
 
+    /// The id of the peer connection in use, if any. `link` is this link's own id.
     fn connection(&self, link: LinkId) -> Option<LinkId> {
         match self {
-            Self::Plain { .. } => Some(link),
+            Self::WebRtcOnly { .. } => Some(link),
             Self::Opening(opening) => opening.connection(),
             Self::Open(link) => link.connection(),
         }

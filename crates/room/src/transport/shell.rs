@@ -10,41 +10,43 @@ use protocol::peer::Channel;
 use super::io::{Output, Report, WebRtc};
 
 /// Ids from here on name sockets and peer connections that the transport opens itself. A session counts from 1.
-const FIRST_OWN_ID: u32 = 1 << 31;
+const FIRST_TRANSPORT_ID: u32 = 1 << 31;
 
-/// The shell, as a transport sees it.
+/// Queues a transport's commands for the shell and its inputs for the session. It does no I/O itself. It also allocates
+/// ids for the transport's own sockets and peer connections, and records whether WebRTC works.
 #[derive(Debug)]
-pub(super) struct Shell {
-    /// The outputs of one call: the shell drains the queue after each call.
+pub(super) struct Outbox {
+    /// The outputs of one call to the transport. The engine drains the queue after each call.
     outputs: VecDeque<Report>,
     next_id: u32,
     pub(super) webrtc: WebRtc,
 }
 
-impl Shell {
+impl Outbox {
     pub(super) const fn new(webrtc: WebRtc) -> Self {
-        Self { outputs: VecDeque::new(), next_id: FIRST_OWN_ID, webrtc }
+        Self { outputs: VecDeque::new(), next_id: FIRST_TRANSPORT_ID, webrtc }
     }
 
     /// Whether the transport, rather than the session, chose this id of a socket or peer connection.
-    pub(super) const fn is_own_id(id: u32) -> bool {
-        id >= FIRST_OWN_ID
+    pub(super) const fn is_transport_id(id: u32) -> bool {
+        id >= FIRST_TRANSPORT_ID
     }
 
-    pub(super) fn new_socket(&mut self) -> SocketId {
+    pub(super) fn new_socket_id(&mut self) -> SocketId {
         SocketId(self.new_id())
     }
 
-    pub(super) fn new_connection(&mut self) -> LinkId {
+    pub(super) fn new_connection_id(&mut self) -> LinkId {
         LinkId(self.new_id())
     }
 
+    /// Queues a command for the shell.
     pub(super) fn command(&mut self, command: Command) {
         self.outputs.push_back(Report::Output(Output::Command(command)));
     }
 
-    /// Gives the session an input.
-    pub(super) fn report(&mut self, input: Input) {
+    /// Queues an input for the session.
+    pub(super) fn notify_session(&mut self, input: Input) {
         self.outputs.push_back(Report::Output(Output::Input(input)));
     }
 
@@ -52,7 +54,8 @@ impl Shell {
         self.outputs.push_back(Report::PathChanged { link, is_relayed });
     }
 
-    pub(super) fn frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
+    /// Queues a binary message for the shell to send on `socket`.
+    pub(super) fn send_frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
         self.outputs.push_back(Report::Output(Output::Frame { socket, channel, bytes }));
     }
 

@@ -16,7 +16,7 @@ use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::limits;
-use super::shell::Shell;
+use super::shell::Outbox;
 
 /// A socket that is being opened to take over from the current one.
 #[derive(Clone, Copy, Debug)]
@@ -29,7 +29,7 @@ struct Spare {
 #[derive(Debug)]
 pub(super) struct Socket {
     /// The id by which the session knows the socket.
-    name: SocketId,
+    id_in_session: SocketId,
     /// The id by which the shell knows the socket; `None` if it closed while a spare is still opening.
     current: Option<SocketId>,
     address: Address,
@@ -49,19 +49,24 @@ pub(super) struct Socket {
 
 /// What the transport has to do about an input of a socket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Change {
+pub(super) enum SocketChange {
     Nothing,
-    /// The relay has a new socket of this player.
+    /// The server has registered a new socket for this player. Frames in flight on an earlier socket may be lost.
     Opened,
     /// The socket is closed, and the session is told.
     Closed,
 }
 
 impl Socket {
-    pub(super) fn new(now: Instant, name: SocketId, address: Address, token: String) -> Self {
+    pub(super) fn new(
+        now: Instant,
+        id_in_session: SocketId,
+        address: Address,
+        token: String,
+    ) -> Self {
         Self {
-            name,
-            current: Some(name),
+            id_in_session,
+            current: Some(id_in_session),
             address,
             token,
             has_relay: false,
@@ -73,12 +78,12 @@ impl Socket {
         }
     }
 
-    pub(super) const fn name(&self) -> SocketId {
-        self.name
+    pub(super) const fn id_in_session(&self) -> SocketId {
+        self.id_in_session
     }
 
-    /// The socket for frames, if there is one.
-    pub(super) fn relay(&self) -> Option<SocketId> {
+    /// The socket on which to send relayed frames. `None` unless it is registered with a server that has a relay.
+    pub(super) fn relay_socket(&self) -> Option<SocketId> {
         if self.has_relay { self.current } else { None }
     }
 
@@ -87,82 +92,85 @@ impl Socket {
         self.spare.is_some_and(|spare| self.current.is_none() || self.heard_at < spare.requested_at)
     }
 
-    /// Sends a signalling message of the session. It takes the spare while the current socket is silent.
-    pub(super) fn signal(&self, envelope: Envelope<Payload>, shell: &mut Shell) {
+    /// Sends a signalling message of the session, on the spare socket if the current one seems dead.
+    pub(super) fn signal(&self, envelope: Envelope<Payload>, outbox: &mut Outbox) {
         let spare = if self.is_silent() { self.spare.map(|spare| spare.id) } else { None };
         if let Some(socket) = spare.or(self.current) {
-            shell.command(Command::Signal { socket, envelope });
+            outbox.command(Command::Signal { socket, envelope });
         }
     }
 
     /// Closes the current socket and the spare.
-    pub(super) fn close(&self, shell: &mut Shell) {
+    pub(super) fn close(&self, outbox: &mut Outbox) {
         let spare = self.spare.map(|spare| spare.id);
         for socket in self.current.into_iter().chain(spare) {
-            shell.command(Command::CloseSocket { socket });
+            outbox.command(Command::CloseSocket { socket });
         }
     }
 
-    /// Handles a signalling message from a current, spare or former socket. `has_relay` counts only for an `OPEN`.
-    pub(super) fn handle_message(
+    /// Passes a signalling message from the current or the spare socket on to the session. The spare's first message
+    /// makes it the current socket. `has_relay` is read only for `OPEN`, the server's confirmation of a new socket.
+    pub(super) fn handle_signalling(
         &mut self,
         now: Instant,
         socket: SocketId,
         envelope: Envelope<Payload>,
         has_relay: bool,
-        shell: &mut Shell,
-    ) -> Change {
+        outbox: &mut Outbox,
+    ) -> SocketChange {
         if self.is_spare(socket) {
-            // The spare has reached the server, and takes over. It is cleared first so that only the old socket closes.
+            // The spare has reached the server, and takes over. Clear `spare` first, or `close` would close it too.
             self.spare = None;
-            self.close(shell);
+            self.close(outbox);
             self.current = Some(socket);
             self.had_spare = false;
         } else if self.current != Some(socket) {
             // This is a late message from a former socket.
-            return Change::Nothing;
+            return SocketChange::Nothing;
         } else if self.had_spare && envelope.kind == Kind::IdTaken {
-            // This page's own spare has taken the id. The session must not conclude that another tab has.
-            return self.handle_closed(socket, shell);
+            // The server has given this socket's address to this page's own spare. Treat that as a closed socket,
+            // because `IdTaken` would make the session conclude that another tab has taken over.
+            return self.handle_closed(socket, outbox);
         }
 
         self.heard_at = now;
         let is_opened = envelope.kind == Kind::Open;
-        shell.report(Input::Signalled { socket: self.name, envelope });
+        outbox.notify_session(Input::Signalled { socket: self.id_in_session, envelope });
         if !is_opened {
-            return Change::Nothing;
+            return SocketChange::Nothing;
         }
 
         // The socket is newly registered, so measure its round trip from scratch.
         self.has_relay = has_relay;
         self.probed_at = None;
         self.round_trip = None;
-        self.send_probe(now, shell);
-        Change::Opened
+        self.send_probe(now, outbox);
+        SocketChange::Opened
     }
 
     /// Handles the closing of a current, spare or former socket.
-    pub(super) fn handle_closed(&mut self, socket: SocketId, shell: &mut Shell) -> Change {
+    pub(super) fn handle_closed(&mut self, socket: SocketId, outbox: &mut Outbox) -> SocketChange {
         let was_silent = self.is_silent();
         let was_spare = self.is_spare(socket);
         if was_spare {
             self.spare = None;
-            shell.command(Command::CloseSocket { socket });
+            outbox.command(Command::CloseSocket { socket });
         } else if self.current == Some(socket) {
             self.current = None;
-            shell.command(Command::CloseSocket { socket });
+            outbox.command(Command::CloseSocket { socket });
         }
 
         // The session learns of the loss only when no socket is left that may still work.
         let have_both_failed = was_spare && was_silent;
         let is_none_left = self.current.is_none() && self.spare.is_none();
         if have_both_failed || is_none_left {
-            return self.fail(shell);
+            return self.close_and_report(outbox);
         }
-        Change::Nothing
+        SocketChange::Nothing
     }
 
-    /// Records a frame as a sign of life, and times a returning probe. Returns whether `socket` is the current one.
+    /// Records a frame as a sign of life, and measures the round trip if it is the server's echo of a probe. Returns
+    /// `false` if `socket` is not the current one, in which case the caller must ignore the frame.
     pub(super) fn handle_frame(
         &mut self,
         now: Instant,
@@ -177,42 +185,44 @@ impl Socket {
             && let Some(sent_at) = self.probed_at
         {
             self.probed_at = None;
-            // With this cap, one slow probe can't delay the detection of a dead socket for long.
+            // The next probe's timeout grows with the round trip. The cap keeps one slow probe from delaying the
+            // detection of a dead socket for long.
             let max_round_trip = limits::SPARE_TIMEOUT / 4;
             self.round_trip = Some(now.saturating_since(sent_at).min(max_round_trip));
         }
         true
     }
 
-    /// Probes the socket because it may be dead, unless something arrived on it a moment ago.
-    pub(super) fn doubt(&mut self, now: Instant, shell: &mut Shell) {
+    /// Checks a socket that may be dead by sending a probe, which the server echoes. Does nothing if a message arrived
+    /// a moment ago, or if a check is under way.
+    pub(super) fn probe_if_quiet(&mut self, now: Instant, outbox: &mut Outbox) {
         let is_quiet = self.heard_at + limits::PROBE_AFTER <= now;
         let is_being_checked = self.spare.is_some() || self.awaits_probe();
-        // Until one probe has come back, a lost probe proves nothing.
+        // A proxy may drop all binary messages, so a lost probe proves nothing until one probe has come back.
         let do_probes_work = self.round_trip.is_some();
         if is_quiet && do_probes_work && !is_being_checked {
-            self.send_probe(now, shell);
+            self.send_probe(now, outbox);
         }
     }
 
-    /// Opens a spare if a probe is overdue, or gives up a spare that has timed out.
-    pub(super) fn advance(&mut self, now: Instant, shell: &mut Shell) -> Change {
+    /// Opens a spare socket to replace the current one if a probe is overdue, or closes a spare that has timed out.
+    pub(super) fn advance(&mut self, now: Instant, outbox: &mut Outbox) -> SocketChange {
         if self.next_wake().is_none_or(|at| now < at) {
-            return Change::Nothing;
+            return SocketChange::Nothing;
         }
         if let Some(spare) = self.spare {
-            return self.handle_closed(spare.id, shell);
+            return self.handle_closed(spare.id, outbox);
         }
 
-        let socket = shell.new_socket();
+        let socket = outbox.new_socket_id();
         self.spare = Some(Spare { id: socket, requested_at: now });
         self.had_spare = true;
-        shell.command(Command::OpenSocket {
+        outbox.command(Command::OpenSocket {
             socket,
             address: self.address,
             token: self.token.clone(),
         });
-        Change::Nothing
+        SocketChange::Nothing
     }
 
     /// When the spare times out, or else when the pending probe is overdue.
@@ -238,17 +248,17 @@ impl Socket {
         self.probed_at.is_some_and(|at| self.heard_at <= at)
     }
 
-    fn send_probe(&mut self, now: Instant, shell: &mut Shell) {
-        if let Some(socket) = self.relay() {
+    fn send_probe(&mut self, now: Instant, outbox: &mut Outbox) {
+        if let Some(socket) = self.relay_socket() {
             self.probed_at = Some(now);
-            shell.frame(socket, Channel::Control, Frame::Probe.encode());
+            outbox.send_frame(socket, Channel::Control, Frame::Probe.encode());
         }
     }
 
     /// Closes the remaining sockets, and tells the session that its socket is closed.
-    fn fail(&self, shell: &mut Shell) -> Change {
-        self.close(shell);
-        shell.report(Input::SocketClosed { socket: self.name });
-        Change::Closed
+    fn close_and_report(&self, outbox: &mut Outbox) -> SocketChange {
+        self.close(outbox);
+        outbox.notify_session(Input::SocketClosed { socket: self.id_in_session });
+        SocketChange::Closed
     }
 }

@@ -27,21 +27,21 @@ pub(super) struct Stream {
     sent: u64,
     received: u64,
     /// The bytes received since the last acknowledgement was sent.
-    unreported_bytes: usize,
+    bytes_to_acknowledge: usize,
 }
 
 impl Stream {
-    /// Numbers an item, and keeps it.
+    /// Gives an outgoing item the next sequence number, and buffers it until the peer acknowledges it.
     pub(super) fn push(&mut self, content: Content, body: &[u8]) {
         self.sent += 1;
-        self.unacknowledged_bytes += charge(body);
+        self.unacknowledged_bytes += accounted_bytes(body);
         self.unacknowledged.push_back(Item { number: self.sent, content, body: body.to_vec() });
     }
 
     /// Drops the first `count` items of the stream, which the peer has acknowledged.
     pub(super) fn acknowledge(&mut self, count: u64) {
         while let Some(item) = self.unacknowledged.pop_front_if(|item| item.number <= count) {
-            self.unacknowledged_bytes -= charge(&item.body);
+            self.unacknowledged_bytes -= accounted_bytes(&item.body);
         }
     }
 
@@ -50,19 +50,19 @@ impl Stream {
         let is_next = number == self.received + 1;
         if is_next {
             self.received = number;
-            self.unreported_bytes += charge(body);
+            self.bytes_to_acknowledge += accounted_bytes(body);
         }
         is_next
     }
 
     /// Records that an acknowledgement was sent.
     pub(super) const fn record_acknowledgement(&mut self) {
-        self.unreported_bytes = 0;
+        self.bytes_to_acknowledge = 0;
     }
 
     /// Whether an acknowledgement must be sent now.
     pub(super) const fn owes_acknowledgement(&self) -> bool {
-        self.unreported_bytes >= limits::ACKNOWLEDGE_BYTES
+        self.bytes_to_acknowledge >= limits::ACKNOWLEDGE_BYTES
     }
 
     pub(super) fn unacknowledged(&self) -> impl Iterator<Item = &Item> {
@@ -82,7 +82,7 @@ impl Stream {
     }
 }
 
-/// The bytes that an item counts for in the limits.
-const fn charge(body: &[u8]) -> usize {
+/// The size of an item for the purpose of the byte limits: its length plus a fixed overhead.
+const fn accounted_bytes(body: &[u8]) -> usize {
     body.len() + limits::ITEM_OVERHEAD_BYTES
 }

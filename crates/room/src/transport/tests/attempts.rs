@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::transport::direct::Direct;
-use crate::transport::shell::Shell;
+use crate::transport::shell::Outbox;
 
 /// The present attempt fails. Returns whether the next attempt begins within seconds.
 fn fails_and_tries_soon(page: &mut Page) -> bool {
@@ -55,11 +55,11 @@ fn a_late_answer_does_not_shorten_the_first_attempt() {
 #[test]
 fn a_new_offer_of_the_peer_closes_the_connection_of_its_former_offer() {
     let now = Instant::default();
-    let shell = &mut Shell::new(WebRtc::Available);
+    let outbox = &mut Outbox::new(WebRtc::Available);
     let mut direct = Direct::new(LINK, Side::Answerer, now);
-    direct.take_description(now, 1, "first".into(), shell);
-    direct.take_description(now + limits::ATTEMPT_INTERVAL, 2, "second".into(), shell);
-    let reports = Vec::from_iter(core::iter::from_fn(|| shell.poll()));
+    direct.receive_description(now, 1, "first".into(), outbox);
+    direct.receive_description(now + limits::ATTEMPT_INTERVAL, 2, "second".into(), outbox);
+    let reports = Vec::from_iter(core::iter::from_fn(|| outbox.poll()));
     assert_eq!(count!(reports, Report::Output(Output::Command(Command::Close { link: LINK }))), 1);
 }
 
