@@ -26,7 +26,7 @@ pub(crate) struct SaveTimer {
 }
 
 impl SaveTimer {
-    /// Something changed that a reload must bring back.
+    /// Records a change that must be saved in order to survive a reload.
     pub(crate) fn mark_unsaved(&mut self) {
         self.is_unsaved = true;
     }
@@ -50,7 +50,7 @@ impl SaveTimer {
     }
 }
 
-/// What a new session takes over from an earlier page of its player.
+/// What a new session restores from an earlier page load of its player.
 pub(crate) struct Start {
     pub(crate) saved: Option<Saved>,
     /// The room's time, as far as this page can tell before it has met a host.
@@ -60,6 +60,8 @@ pub(crate) struct Start {
 }
 
 impl Start {
+    /// Decodes the saved session in `config`, if it belongs to this player and room. The room's clock resumes from the
+    /// time of the save, plus the time that has passed since.
     pub(crate) fn new(config: &Config) -> Self {
         let room = config.invitation.game;
         let player = config.player();
@@ -104,7 +106,7 @@ impl Saved {
     /// or room or can't be read.
     #[must_use]
     pub fn decode(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<Self> {
-        match Self::format(bytes, room, player)? {
+        match Self::format_version(bytes, room, player)? {
             FORMAT => {
                 let (saved, data) = postcard::take_from_bytes(bytes).ok()?;
                 Some(Self { data: data.to_vec(), ..saved })
@@ -116,20 +118,20 @@ impl Saved {
     }
 
     /// The room and the player of a saved session in any format.
-    pub(crate) fn owner(bytes: &[u8]) -> Option<(RoomId, PlayerId)> {
+    pub(crate) fn room_and_player(bytes: &[u8]) -> Option<(RoomId, PlayerId)> {
         let (_, room, player) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).ok()?;
         Some((room, player))
     }
 
     /// Whether these bytes were saved for this player of this room by a page whose format this one can't read.
     fn is_of_unknown_format(bytes: &[u8], room: RoomId, player: PlayerId) -> bool {
-        Self::format(bytes, room, player)
+        Self::format_version(bytes, room, player)
             .is_some_and(|format| !(FIRST_FORMAT..=FORMAT).contains(&format))
     }
 
     /// The format of bytes that were saved for this player of this room. All formats begin with the same three
     /// fields.
-    fn format(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<u32> {
+    fn format_version(bytes: &[u8], room: RoomId, player: PlayerId) -> Option<u32> {
         let (format, saved_room, saved_player) =
             postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).ok()?;
         if saved_room != room || saved_player != player {

@@ -61,14 +61,14 @@ pub use compat::PassingMessage;
 use directory::Directory;
 use ephemeral::Queue;
 pub use error::Error;
-use error::Reports;
+use error::ErrorQueue;
 use frame::{Ephemeral, Frame};
 use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, StoreRequest as Errand};
 use people::People;
-use readings::Readings;
+use readings::LogicalClock;
 use roster::Roster;
 #[doc(hidden)]
 pub use session::Draft;
@@ -105,21 +105,21 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     people: People,
     /// Never `Missing`: `Session::origin` derives that from the page's role and the stores' responses.
     origin: Origin,
-    readings: Readings,
+    logical_clock: LogicalClock,
     keeping: Keeping<T>,
-    reports: Reports,
-    links: LiteMap<LinkId, Link<T>>,
+    errors: ErrorQueue,
+    links: LiteMap<LinkId, LinkReplication<T>>,
     /// The messages that have arrived, with their senders: at most [`limits::INBOX`].
     inbox: VecDeque<(PlayerId, M)>,
 }
 
 /// The replication state of one link: what waits to be sent, and what has arrived in part.
 #[derive(Debug)]
-struct Link<T> {
+struct LinkReplication<T> {
     roster: Roster,
     stream: Stream<T>,
     ephemeral: Queue,
-    /// The last report that the peer was sent.
+    /// The mapping from members to persons that the peer was last sent.
     sent_people: People,
 }
 
@@ -134,7 +134,7 @@ enum Source {
 
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     /// Records that `delta` has changed the state, and queues it for every link and store except its source.
-    fn spread(&mut self, now: Instant, delta: &T, from: Source) {
+    fn propagate(&mut self, now: Instant, delta: &T, from: Source) {
         self.version += 1;
         self.is_unsaved = true;
         self.queue_for_links(delta, from);
@@ -151,8 +151,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Merges a delta from a peer, a store or a saved session, and spreads the part that is new. `bytes` is the length
-    /// of the encoded delta. Fails, and changes nothing, if the state would become too large.
+    /// Merges a delta from a peer, a store or a saved session, and propagates the part that is new. `bytes` is the
+    /// length of the encoded delta. Fails, and changes nothing, if the state would become too large.
     fn merge_incoming(
         &mut self,
         now: Instant,
@@ -163,33 +163,36 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         // A store has a higher limit: an oversized room must still load, so that a user can remove data from it.
         let is_stored = matches!(from, Source::Store(_));
         let limit = if is_stored { protocol::kept::ROOM_BYTES } else { limits::MERGED_BYTES };
-        let news = self.value.merge(delta, bytes, limit)?;
+        let new_part = self.value.merge(delta, bytes, limit)?;
 
         // Even an empty delta from a peer or a store shows that the room exists. An empty saved session does not.
-        let proves_room = news.is_some() || from != Source::Tab;
-        if self.origin == Origin::Searching && proves_room {
+        let proves_room_exists = new_part.is_some() || from != Source::Tab;
+        if self.origin == Origin::Searching && proves_room_exists {
             self.origin = Origin::Found;
         }
 
-        let Some(news) = news else { return Ok(()) };
-        self.spread(now, &news, from);
+        let Some(new_part) = new_part else { return Ok(()) };
+        self.propagate(now, &new_part, from);
 
-        // The delta may come from another version of the application.
+        // The delta may come from another version of the application. `review` reports an error if this page is the
+        // outdated one. If this page is newer, it records that in the state, and the other pages need that change too.
         let (measured_at, measured_ms) = self.wall_clock;
         let now_ms = measured_ms + now.saturating_since(measured_at).as_secs() * 1_000;
-        let note = self.value.review(self.author, now_ms, &mut |error| self.reports.report(error));
-        if let Some(note) = note {
-            self.spread(now, &note, Source::Tab);
+        let version_delta =
+            self.value.review(self.author, now_ms, &mut |error| self.errors.report(error));
+        if let Some(version_delta) = version_delta {
+            self.propagate(now, &version_delta, Source::Tab);
         }
         Ok(())
     }
 
-    /// Advances the application's clock to the `reading` that came with a delta, if that is ahead.
-    fn observe(&mut self, now: Instant, reading: RoomTime, from: Source) {
-        let jump = self.readings.observe(now, reading);
-        if jump > limits::CLOCK_LEAD {
+    /// Advances the application's logical clock to the `timestamp` that came with a delta, if that is ahead. A large
+    /// jump is also saved, and announced to the other peers.
+    fn advance_clock(&mut self, now: Instant, timestamp: RoomTime, from: Source) {
+        let jump = self.logical_clock.observe(now, timestamp);
+        if jump > limits::MAX_UNANNOUNCED_CLOCK_JUMP {
             self.is_unsaved = true;
-            // Readings travel only with deltas, so an empty delta tells the other peers of the jump.
+            // Timestamps travel only with deltas, so an empty delta tells the other peers of the jump.
             self.queue_for_links(&T::default(), from);
         }
     }
@@ -203,7 +206,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
     }
 
-    /// Handles a frame from the peer of link `id`. An error is the reason to refuse the frame.
+    /// Handles a frame from the peer of link `id`. On an error the room refuses the frame, and may close the link.
     fn receive_frame(
         &mut self,
         room: &mut Room,
@@ -219,11 +222,13 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
             Frame::Part { bytes, is_last } => self.receive_part(room, id, bytes, is_last),
-            Frame::TimedPart { reading, bytes } => {
-                self.observe(room.view().now, reading, Source::Link(id));
+            Frame::TimedPart { reading: timestamp, bytes } => {
+                self.advance_clock(room.view().now, timestamp, Source::Link(id));
                 self.receive_part(room, id, bytes, true)
             }
-            Frame::People(_) if !link.stream.has_subscribed() => Err(RefusalReason::OutOfPlace),
+            Frame::People(_) if !link.stream.is_subscribed_to_peer() => {
+                Err(RefusalReason::OutOfPlace)
+            }
             Frame::People(pairs) => self.people.receive(pairs, &room.view()),
             Frame::Ephemeral(messages) => self.receive_ephemeral(room, id, messages),
         }
@@ -238,20 +243,23 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         is_last: bool,
     ) -> Result<(), RefusalReason> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
-        let complete = link.stream.receive_part(id, part, is_last, &self.value, room.outbox())?;
-        let Some(bytes) = complete else { return Ok(()) };
+        let complete_delta =
+            link.stream.receive_part(id, part, is_last, &self.value, room.outbox())?;
+        let Some(bytes) = complete_delta else { return Ok(()) };
 
         let delta = frame::decode(&bytes)?;
         match self.merge_incoming(room.view().now, &delta, bytes.len(), Source::Link(id)) {
             Ok(()) => {}
-            // The two states are too large together, so the guest has to go: either this page or the peer.
+            // The merged state would exceed the size limit, so the guest must leave. If the delta came from this page's
+            // host, this page ends its own session. Otherwise it turns the peer away.
             Err(_) if room.role().host_link() == Some(id) => room.end(self, Ending::Full),
             Err(_) => return Err(RefusalReason::Full),
         }
         Ok(())
     }
 
-    /// Puts a peer's ephemeral messages into the inbox. A host also forwards them to its other guests.
+    /// Puts a peer's ephemeral messages into the inbox. A host also forwards them to its other guests. Fails at the
+    /// first message that is malformed or too large, or that exceeds a guest's limit for one frame.
     fn receive_ephemeral(
         &mut self,
         room: &Room,
@@ -260,8 +268,9 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     ) -> Result<(), RefusalReason> {
         let Some(peer) = room.view().peers.get(link) else { return Ok(()) };
         let relation = room.role().relation_to(link);
-        // A message with an unexpected sender is dropped, not refused: the peer may have been the host a moment ago.
-        let is_believed = |message: &Ephemeral<'_>| match relation {
+        // A peer that was the host a moment ago may still be forwarding the messages of others. So a message with an
+        // unexpected sender is dropped silently, and does not count against the peer.
+        let has_valid_sender = |message: &Ephemeral<'_>| match relation {
             // A host that briefly has two links to this page echoes this page's own messages.
             Relation::Host => message.sender != room.view().identity.me.player,
             // Only a host may forward the messages of others.
@@ -269,7 +278,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Relation::Other => false,
         };
 
-        for (index, message) in messages.into_iter().filter(is_believed).enumerate() {
+        for (index, message) in messages.into_iter().filter(has_valid_sender).enumerate() {
             let is_too_many = relation == Relation::Guest && index >= limits::WAITING_MESSAGES;
             if is_too_many || message.bytes.len() > limits::MESSAGE_BYTES {
                 return Err(RefusalReason::Flood);
@@ -284,7 +293,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         Ok(())
     }
 
-    /// Merges the credible part of a peer's delta of the [`RoomState`].
+    /// Merges a peer's delta of the [`RoomState`], without the entries that the peer can't be trusted with.
     fn receive_roster(
         &mut self,
         room: &mut Room,
@@ -315,19 +324,19 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
 
         // The application's clock must never be behind the room's clock.
-        self.readings.observe(view.now, view.clock.shared(view.now));
-        let reading = self.readings.bound(view.now);
+        self.logical_clock.observe(view.now, view.clock.shared(view.now));
+        let timestamp = self.logical_clock.upper_bound(view.now);
 
-        let people = self.people.report(&view);
+        let people = self.people.to_announce(&view);
         for (&id, link) in self.links.iter_mut() {
-            link.stream.flush(id, &mut self.value, reading, &view, out);
+            link.stream.flush(id, &mut self.value, timestamp, &view, out);
             link.ephemeral.flush(id, &view, out);
-            if link.stream.has_subscribed() {
-                people.tell(&mut link.sent_people, id, &view, out);
+            if link.stream.is_subscribed_to_peer() {
+                people.send_if_changed(&mut link.sent_people, id, &view, out);
             }
         }
 
-        self.keeping.advance(view.now, reading, self.value.size(), out);
+        self.keeping.advance(view.now, timestamp, self.value.size(), out);
     }
 }
 
@@ -340,6 +349,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         Conditions { newcomer_may_host: true, ..Conditions::default() }
     }
 
+    /// Merges a delta of the [`RoomState`], and queues the changed entries for every link except `from`.
     fn merge(
         &mut self,
         room: &mut Room,
@@ -370,7 +380,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             Received::Message(Message::Pull { .. }) => {
                 roster::answer_pull(&self.directory, room, link)
             }
-            // The guest may have followed another host for a while, and ignored this host's reports.
+            // Each guest sends a digest periodically. Reply with the list of connected players, because the guest has
+            // ignored this host's earlier lists if it followed another host for a while.
             Received::Message(Message::Digest(_)) if room.role().is_host() => {
                 room.send_presence(self, link);
                 Ok(())
@@ -382,7 +393,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
         match change {
             Change::Linked(id) => {
-                let link = Link {
+                let link = LinkReplication {
                     roster: Roster::new(&self.directory),
                     stream: Stream::default(),
                     ephemeral: Queue::default(),
@@ -400,29 +411,37 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                 roster::send_term(&self.directory, room, link);
             }
             Change::BecameHost(_) | Change::Enrolled(_) => {
-                if let Some(delta) = self.directory.renumbering() {
+                if let Some(delta) = self.directory.seat_renumbering() {
                     room.merge(self, &delta);
                 }
             }
             Change::Presence { came, left } => {
                 let view = room.view();
                 let seen = left.iter().chain(view.presence().players()).copied();
-                self.directory.meet(seen, view.identity.me.player);
+                self.directory.record_seen(seen, view.identity.me.player);
                 for (&id, link) in self.links.iter_mut() {
                     if Some(id) != view.role.host_link() {
                         link.roster.queue_players(came);
                     }
                 }
-                // The names of those who came must arrive before the report that lists them.
+                // A host is about to tell its guests who is connected. Send the new players' member entries and
+                // profiles first, so that the guests know everyone on that list.
                 self.flush_rosters(room);
             }
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     let (view, out) = room.split();
-                    link.stream.flush_at_once(id, self.readings.bound(view.now), &view, out);
+                    link.stream.flush_at_once(
+                        id,
+                        self.logical_clock.upper_bound(view.now),
+                        &view,
+                        out,
+                    );
                 }
             }
-            Change::Stopping => self.keeping.stop(self.readings.bound(room.view().now)),
+            Change::Stopping => {
+                self.keeping.flush_unconfirmed(self.logical_clock.upper_bound(room.view().now));
+            }
             _ => {}
         }
     }
@@ -431,7 +450,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         match step {
             Step::Link(id) if room.role().host_link() == Some(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
-                    link.roster.remind_host(&self.directory, room, id);
+                    link.roster.send_term_if_due(&self.directory, room, id);
                 }
             }
             Step::Flush => self.flush(room),
@@ -441,20 +460,21 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
 
     fn save(&mut self) -> (Delta, Vec<u8>) {
         // A state that the device's store holds need not be in the saved session too.
-        let is_kept = self.keeping.is_on_device();
-        let state = if is_kept { Vec::new() } else { self.value.encoded().to_vec() };
+        let is_on_device = self.keeping.is_on_device();
+        let state = if is_on_device { Vec::new() } else { self.value.encoded().to_vec() };
         (self.directory.delta(&self.directory.keys()), state)
     }
 
     fn latest_time(&self, now: Instant) -> RoomTime {
-        self.readings.bound(now)
+        self.logical_clock.upper_bound(now)
     }
 
     fn has_state_of(&self, host: LinkId) -> bool {
         self.links.get(&host).is_some_and(|link| link.stream.has_peers_state())
     }
 
-    /// The room can't find the incarnations in a state of an arbitrary type, so it must allow every incarnation.
+    /// The room refuses a peer whose incarnation is far above the last one in the state. An arbitrary state type does
+    /// not reveal its incarnations, so the maximum is returned to disable that check.
     fn last_incarnation(&self, _: PlayerId) -> u16 {
         u16::MAX
     }

@@ -19,19 +19,20 @@ use crate::state::{RoomKeys, RoomState};
 #[derive(Debug, Default)]
 pub(super) struct Directory {
     state: RoomState,
-    /// The players of whom this page has only heard, or whom it met long ago. The first is forgotten first.
-    heard: Vec<PlayerId>,
+    /// The players whom this page knows only from its peers' entries, or saw long ago. The first is forgotten first.
+    forgettable: Vec<PlayerId>,
     /// The last [`MET`] players whom this page has seen connected, the latest last. No peer's entries displace them.
-    met: Vec<PlayerId>,
+    recently_seen: Vec<PlayerId>,
 }
 
 impl Directory {
-    /// The directory of an earlier page, or an empty one.
+    /// Restores the directory from a saved session, if any. The saved members count as recently seen.
     pub(super) fn new(saved: Option<&Saved>) -> Self {
         let mut directory = Self::default();
         if let Some(Saved { state, presence, player, .. }) = saved {
             let members = state.members.iter().map(|member| member.player);
-            directory.meet(members.chain(presence.iter().copied()).chain([*player]), *player);
+            directory
+                .record_seen(members.chain(presence.iter().copied()).chain([*player]), *player);
             directory.merge(state, *player);
         }
         directory
@@ -39,59 +40,67 @@ impl Directory {
 
     /// As [`RoomState::merge`], but forgets other players to make space for those of the delta.
     pub(super) fn merge(&mut self, delta: &Delta, me: PlayerId) -> RoomKeys {
-        // Moving each member to the end adopts the sender's order of forgetting. See `Self::delta`.
+        // The sender lists the members in the order in which it would forget them. Moving each one to the end of the
+        // list adopts that order, except for the members whom this page has recently seen itself.
         for member in &delta.members {
-            self.heard.retain(|&other| other != member.player);
-            self.hear(member.player);
+            self.forgettable.retain(|&other| other != member.player);
+            self.remember(member.player);
         }
         for removal in &delta.removals {
-            self.hear(removal.player);
+            self.remember(removal.player);
         }
         for &(player, _) in &delta.profiles {
-            self.hear(player);
+            self.remember(player);
         }
         // This forgets the players beyond the limit, but never this page's own player.
-        self.meet([me], me);
+        self.record_seen([me], me);
 
         // The merge must not bring back a player who was just forgotten.
         let mut delta = delta.clone();
-        delta.members.retain(|member| self.has(member.player));
-        delta.removals.retain(|removal| self.has(removal.player));
-        delta.profiles.retain(|&(player, _)| self.has(player));
+        delta.members.retain(|member| self.is_listed(member.player));
+        delta.removals.retain(|removal| self.is_listed(removal.player));
+        delta.profiles.retain(|&(player, _)| self.is_listed(player));
         let changes = self.state.merge(&delta);
 
-        // Removed players, and the hosts who removed them, count as met so that they are remembered for longer.
+        // Removed players, and the hosts who removed them, count as recently seen. A removed player could rejoin once
+        // it is forgotten, so these are remembered for longer.
         let parties =
             delta.removals.iter().flat_map(|removal| [removal.term.host.player, removal.player]);
-        self.meet(parties, me);
+        self.record_seen(parties, me);
         changes
     }
 
     /// Records that these players are connected, or were until now. Then forgets the players beyond [`REMEMBERED`].
-    pub(super) fn meet(&mut self, players: impl IntoIterator<Item = PlayerId>, me: PlayerId) {
+    pub(super) fn record_seen(
+        &mut self,
+        players: impl IntoIterator<Item = PlayerId>,
+        me: PlayerId,
+    ) {
         for player in players {
-            self.heard.retain(|&other| other != player);
-            self.met.retain(|&other| other != player);
-            self.met.push(player);
+            self.forgettable.retain(|&other| other != player);
+            self.recently_seen.retain(|&other| other != player);
+            self.recently_seen.push(player);
         }
 
-        // Demote the players who were met longest ago to `heard`.
-        if self.met.len() > MET {
-            // A removed member could return if it were forgotten, and a removal is believed only with its signer.
+        // Move the players who were seen longest ago to the list from which players are forgotten.
+        if self.recently_seen.len() > MET {
+            // Exempt both parties of the latest removals. A removed member could rejoin if it were forgotten, and pages
+            // accept a removal only if they know the host who signed it.
             let latest_removals =
-                self.met.iter().rev().filter_map(|&player| self.state.removal(player));
+                self.recently_seen.iter().rev().filter_map(|&player| self.state.removal(player));
             let spared: Vec<_> = latest_removals
                 .take(SPARED_REMOVALS)
                 .flat_map(|removal| [removal.player, removal.term.host.player])
                 .collect();
-            let excess = self.met.len() - MET;
-            let oldest =
-                self.met.extract_if(.., |player| *player != me && !spared.contains(player));
-            self.heard.extend(oldest.take(excess));
+            let excess = self.recently_seen.len() - MET;
+            let oldest = self
+                .recently_seen
+                .extract_if(.., |player| *player != me && !spared.contains(player));
+            self.forgettable.extend(oldest.take(excess));
         }
 
-        let excess = (self.heard.len() + self.met.len()).saturating_sub(REMEMBERED);
-        for player in self.heard.drain(..excess) {
+        let excess = (self.forgettable.len() + self.recently_seen.len()).saturating_sub(REMEMBERED);
+        for player in self.forgettable.drain(..excess) {
             self.state.forget(player);
         }
     }
@@ -106,37 +115,38 @@ impl Directory {
         delta
     }
 
-    /// For the host: once the seat numbers are used up, the delta that closes the gaps of forgotten members. It keeps
-    /// the order of arrival, and only lowers seats, so a merge accepts it.
-    pub(super) fn renumbering(&self) -> Option<Delta> {
+    /// For the host: a delta that renumbers the members' seats without the gaps that forgotten members have left.
+    /// Returns `None` while unused seat numbers remain. The members keep their order of arrival. No number rises,
+    /// because a merge keeps the lower of a member's two seats.
+    pub(super) fn seat_renumbering(&self) -> Option<Delta> {
         if self.next_seat() < SEATS {
             return None;
         }
         let mut members: Vec<_> = self.players().filter_map(|player| self.member(player)).collect();
-        let place = |member: &Member| (member.seat, member.player);
-        let places: Vec<_> = members.iter().map(place).collect();
+        let sort_key = |member: &Member| (member.seat, member.player);
+        let sort_keys: Vec<_> = members.iter().map(sort_key).collect();
         for member in &mut members {
-            let rank = places.iter().filter(|&&other| other < place(member)).count();
+            let rank = sort_keys.iter().filter(|&&other| other < sort_key(member)).count();
             member.seat = member.seat.min(rank.try_into().unwrap_or(SEATS));
         }
         Some(Delta { members, ..Delta::default() })
     }
 
     /// Whether the directory remembers a player.
-    pub(super) fn has(&self, player: PlayerId) -> bool {
+    pub(super) fn is_listed(&self, player: PlayerId) -> bool {
         self.players().any(|other| other == player)
     }
 
-    /// Adds a player to `heard`, unless the directory remembers that player already.
-    fn hear(&mut self, player: PlayerId) {
-        if !self.has(player) {
-            self.heard.push(player);
+    /// Starts to remember a player whom a delta mentions, unless the directory remembers that player already.
+    fn remember(&mut self, player: PlayerId) {
+        if !self.is_listed(player) {
+            self.forgettable.push(player);
         }
     }
 
     /// All remembered players, in the order in which they would be forgotten.
     fn players(&self) -> impl Iterator<Item = PlayerId> {
-        self.heard.iter().chain(&self.met).copied()
+        self.forgettable.iter().chain(&self.recently_seen).copied()
     }
 }
 

@@ -67,37 +67,37 @@ impl From<crdt::Error> for Error {
 
 /// The errors that arise outside of any call by the application. Each is reported only once while its cause lasts.
 #[derive(Debug, Default)]
-pub(super) struct Reports {
+pub(super) struct ErrorQueue {
     /// The errors that the shell has not taken yet.
-    waiting: VecDeque<Error>,
+    undelivered: VecDeque<Error>,
     /// The errors whose cause still exists.
     active: Vec<Error>,
     /// The errors whose cause has gone, until the shell takes them.
-    withdrawn: Vec<Error>,
+    resolved: Vec<Error>,
 }
 
-impl Reports {
+impl ErrorQueue {
     /// Queues an error for the shell, unless the error is active already.
     pub(super) fn report(&mut self, error: Error) {
         if !self.active.contains(&error) {
             self.active.push(error);
-            self.withdrawn.retain(|other| *other != error);
-            self.waiting.retain(|other| *other != error);
-            self.waiting.push_back(error);
+            self.resolved.retain(|other| *other != error);
+            self.undelivered.retain(|other| *other != error);
+            self.undelivered.push_back(error);
         }
     }
 
-    /// Marks the errors that match `is_over` as resolved, so that they are reported again if they recur.
-    pub(super) fn withdraw(&mut self, is_over: impl Fn(&Error) -> bool) {
-        self.withdrawn.extend(self.active.extract_if(.., |error| is_over(error)));
+    /// Marks the errors that match `is_resolved` as resolved, so that they are reported again if they recur.
+    pub(super) fn resolve(&mut self, is_resolved: impl Fn(&Error) -> bool) {
+        self.resolved.extend(self.active.extract_if(.., |error| is_resolved(error)));
     }
 
-    pub(super) fn poll_withdrawn(&mut self) -> Option<Error> {
-        self.withdrawn.pop()
+    pub(super) fn poll_resolved(&mut self) -> Option<Error> {
+        self.resolved.pop()
     }
 
     pub(super) fn poll(&mut self) -> Option<Error> {
-        self.waiting.pop_front()
+        self.undelivered.pop_front()
     }
 }
 
@@ -107,11 +107,11 @@ mod tests {
 
     #[test]
     fn an_error_that_comes_back_before_the_page_has_looked_is_shown_once_and_stays() {
-        let mut reports = Reports::default();
-        reports.report(Error::Storage);
-        reports.withdraw(|_| true);
-        reports.report(Error::Storage);
-        assert_eq!([reports.poll(), reports.poll()], [Some(Error::Storage), None]);
-        assert_eq!(reports.poll_withdrawn(), None);
+        let mut errors = ErrorQueue::default();
+        errors.report(Error::Storage);
+        errors.resolve(|_| true);
+        errors.report(Error::Storage);
+        assert_eq!([errors.poll(), errors.poll()], [Some(Error::Storage), None]);
+        assert_eq!(errors.poll_resolved(), None);
     }
 }

@@ -17,7 +17,8 @@ use crate::outbox::Outbox;
 /// One message. The order of the variants and of their fields is the wire format.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Frame<'a> {
-    /// The sender asks for the receiver's state, unless that has this hash, and for all later changes.
+    /// Asks for the receiver's state and all later changes. `hash` is that of the sender's state, so that an equal
+    /// state need not be sent.
     Subscribe {
         hash: u64,
     },
@@ -69,7 +70,7 @@ pub(super) fn decode<'a, V: Deserialize<'a>>(bytes: &'a [u8]) -> Result<V, Decod
     }
 }
 
-/// Encodes a value of the application. If its `Serialize` fails, there are no bytes.
+/// Encodes a value of the application. Returns an empty vector if its `Serialize` fails.
 pub(super) fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_allocvec(value).unwrap_or_default()
 }

@@ -15,13 +15,13 @@ use proof::key::Secret;
 use protocol::kept::{Request, Response};
 use protocol::time::{Instant, RoomTime};
 
-use super::error::{Error, Reports};
+use super::error::{Error, ErrorQueue};
 use super::limits::{DEVICE_PACING, SERVER_PACING};
 use super::value::{State, Value};
 use crate::outbox::Outbox;
-pub(super) use client::Arrival;
-use client::{Contact, StoreClient};
-use piece::Sealer;
+pub(super) use client::StoreUpdate;
+use client::{Outcome, StoreClient};
+use piece::PieceCipher;
 
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +91,8 @@ pub(super) struct Keeping<D> {
 
 impl<D: State> Keeping<D> {
     pub(super) fn new(keep: Keep, seed: &Secret, now: Instant) -> Self {
-        let client = |key, pacing| StoreClient::new(Sealer::new(key, seed.clone()), pacing, now);
+        let client =
+            |key, pacing| StoreClient::new(PieceCipher::new(key, seed.clone()), pacing, now);
         let device = (Store::Device, client(None, DEVICE_PACING));
         let clients = match keep {
             Keep::No => Vec::new(),
@@ -103,33 +104,36 @@ impl<D: State> Keeping<D> {
         Self { clients, requests: VecDeque::new(), is_device_behind: false }
     }
 
-    /// Which store has confirmed the whole state. The server takes precedence.
+    /// Which store has confirmed the whole state. The server takes precedence, because it is last in `clients`.
     pub(super) fn kept(&self) -> Kept {
-        match self.clients.iter().rev().find(|(_, client)| client.has_all()) {
+        match self.clients.iter().rev().find(|(_, client)| client.has_confirmed_all()) {
             Some((Store::Server, _)) => Kept::OnServer,
             Some((Store::Device, _)) => Kept::OnDevice,
             None => Kept::Nowhere,
         }
     }
 
-    /// Whether the first response of a store is still to come.
-    pub(super) fn awaits(&self, store: Store) -> bool {
+    /// Whether the first request to `store` has yet to succeed or fail. `false` if the room does not use that store.
+    pub(super) fn awaits_first_response(&self, store: Store) -> bool {
         self.clients
             .iter()
-            .any(|(other, client)| *other == store && client.contact == Contact::Awaited)
+            .any(|(other, client)| *other == store && client.best_outcome == Outcome::Pending)
     }
 
+    /// Whether every store has responded at least once, with its pieces or with a lasting refusal.
     pub(super) fn have_all_answered(&self) -> bool {
-        self.clients.iter().all(|(_, client)| client.contact >= Contact::Answered)
+        self.clients.iter().all(|(_, client)| client.best_outcome >= Outcome::Answered)
     }
 
-    /// Whether the device keeps the state, so that the saved session need not.
+    /// Whether the device's store can be relied on to hold the state, so that the saved session can omit the state.
     pub(super) fn is_on_device(&self) -> bool {
-        !self.clients.is_empty() && !self.awaits(Store::Device) && !self.is_device_behind
+        !self.clients.is_empty()
+            && !self.awaits_first_response(Store::Device)
+            && !self.is_device_behind
     }
 
-    /// Queues a delta for every store but the one that it came from. It `is_own` if no other page can be expected
-    /// to store it.
+    /// Queues a delta for every store but the one that it came from. `is_own` says that no other page can be expected
+    /// to store the delta, so this page must not wait for one to do so.
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool, from: Option<Store>) {
         for (_, client) in self.clients.iter_mut().filter(|(store, _)| Some(*store) != from) {
             client.queue(now, delta, is_own);
@@ -147,25 +151,25 @@ impl<D: State> Keeping<D> {
     pub(super) fn advance(
         &mut self,
         now: Instant,
-        reading: RoomTime,
+        timestamp: RoomTime,
         state_bytes: usize,
         out: &mut Outbox,
     ) {
         for (store, client) in &mut self.clients {
-            let Some(due) = client.next_request() else { continue };
+            let Some(due) = client.next_request_at() else { continue };
             if due > now {
                 out.wake_at(due);
                 continue;
             }
-            let request = client.request(now, reading, state_bytes);
+            let request = client.start_request(now, timestamp, state_bytes);
             self.requests.push_back(StoreRequest { store: *store, request, is_awaited: true });
         }
     }
 
     /// Sends all unconfirmed changes at once, because the page stops or is hidden and may never see another response.
-    pub(super) fn stop(&mut self, reading: RoomTime) {
+    pub(super) fn flush_unconfirmed(&mut self, timestamp: RoomTime) {
         for (store, client) in &mut self.clients {
-            let Some(request) = client.last_request(reading) else { continue };
+            let Some(request) = client.flush_request(timestamp) else { continue };
             if *store == Store::Device {
                 // This write is never confirmed, so the saved session must hold the state too.
                 self.is_device_behind = true;
@@ -179,39 +183,39 @@ impl<D: State> Keeping<D> {
     }
 
     /// Handles a store's response, which is `None` if the request failed, and returns the data in it. Reports the
-    /// store's errors, and withdraws them once it works again. An unreachable server is not an error.
+    /// store's errors, and resolves them once it works again. An unreachable server is not an error.
     pub(super) fn receive<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
         store: Store,
         response: Option<Response>,
-        reports: &mut Reports,
-    ) -> Arrival<D> {
+        errors: &mut ErrorQueue,
+    ) -> StoreUpdate<D> {
         let has_failed = response.is_none();
         let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
-        let Some(client) = self.client(store) else { return Arrival::default() };
-        let arrival = client.receive::<V>(now, response);
-        for &error in &arrival.errors {
-            reports.report(error);
+        let Some(client) = self.client(store) else { return StoreUpdate::default() };
+        let update = client.receive::<V>(now, response);
+        for &error in &update.errors {
+            errors.report(error);
         }
 
-        // A successful read is not enough while changes wait, because the store may still refuse writes.
-        let has_recovered = arrival.has_written || (has_succeeded && client.has_all());
+        // While changes are unsent, a successful read does not prove recovery: the store may still refuse writes.
+        let has_recovered = update.has_written || (has_succeeded && client.has_confirmed_all());
         match store {
-            Store::Device if has_failed || arrival.has_lost => {
+            Store::Device if has_failed || update.has_lost_data => {
                 self.is_device_behind = true;
-                reports.report(Error::Storage);
+                errors.report(Error::Storage);
             }
             Store::Device if has_recovered => {
                 self.is_device_behind = false;
-                reports.withdraw(|error| *error == Error::Storage);
+                errors.resolve(|error| *error == Error::Storage);
             }
             Store::Server if has_recovered => {
-                reports.withdraw(|error| matches!(error, Error::NotKept(_)));
+                errors.resolve(|error| matches!(error, Error::NotKept(_)));
             }
             _ => {}
         }
-        arrival
+        update
     }
 
     /// Protects a store's pieces from compaction, after their content could not be merged into the state.

@@ -36,23 +36,23 @@ pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
 /// each kind a second.
 pub(super) const INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 
-/// How often a guest tells its host which term it follows. A guest that follows a former host finds out by that.
+/// How often a guest sends its term to its host. If that term is outdated, the reply tells the guest so.
 pub(super) const TERM_INTERVAL: Duration = Duration::from_secs(2);
 
 /// How far frames may run ahead of their intervals.
-pub(super) const BURST: Duration = Duration::from_millis(250);
+pub(super) const MAX_BURST: Duration = Duration::from_millis(250);
 
 /// A peer that has been silent for this long gets only one frame of each kind per such period, until it is heard again.
 /// Its page may be frozen, and a relayed link outlasts a freeze of ten seconds. At the full pace, thousands of frames
 /// would meanwhile pile up in its browser. A healthy peer is heard every second.
-pub(super) const QUIET: Duration = Duration::from_millis(1_500);
+pub(super) const QUIET_PERIOD: Duration = Duration::from_millis(1_500);
 
 /// A page tells its peers at once when the application's clock has jumped by more than this. Smaller steps travel with
 /// the next change.
-pub(super) const CLOCK_LEAD: Duration = Duration::from_millis(100);
+pub(super) const MAX_UNANNOUNCED_CLOCK_JUMP: Duration = Duration::from_millis(100);
 
 /// How far the wall clocks of two devices may differ, in milliseconds, before one of them counts as wrong.
-pub(super) const CLOCK_SKEW_MS: u64 = 60_000;
+pub(super) const MAX_CLOCK_SKEW_MS: u64 = 60_000;
 
 // Kept rooms.
 
@@ -60,21 +60,21 @@ pub(super) const CLOCK_SKEW_MS: u64 = 60_000;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pacing {
     /// The minimum time from one write to the next.
-    pub(super) gap: Duration,
+    pub(super) min_write_interval: Duration,
     /// How long the change of another page waits. That page usually stores it meanwhile, which a read then shows.
     pub(super) peer_timeout: Duration,
 }
 
-/// A crash may lose at most the last second. The gap joins the changes of a stroke of the pen into one piece.
+/// A crash may lose at most the last second. The interval joins a burst of changes, such as a pen stroke, in one piece.
 pub(super) const DEVICE_PACING: Pacing =
-    Pacing { gap: Duration::from_millis(100), peer_timeout: Duration::ZERO };
+    Pacing { min_write_interval: Duration::from_millis(100), peer_timeout: Duration::ZERO };
 
 /// A busy page sends two requests a second, and a page that only watches sends a few a minute.
 pub(super) const SERVER_PACING: Pacing =
-    Pacing { gap: Duration::from_millis(500), peer_timeout: Duration::from_secs(5) };
+    Pacing { min_write_interval: Duration::from_millis(500), peer_timeout: Duration::from_secs(5) };
 
 /// The wait after a failed request. It doubles with each further failure, up to [`IDLE_INTERVAL`].
-pub(super) const FIRST_RETRY: Duration = Duration::from_secs(1);
+pub(super) const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 
 /// How often an idle page reads a store. That finds a store that has lost its data, and keeps a room from expiring.
 pub(super) const IDLE_INTERVAL: Duration = Duration::from_secs(60);

@@ -10,16 +10,14 @@ use crate::outbox::Outbox;
 use crate::role::Relation;
 use crate::room::View;
 
-/// A frame leaves at once, unless many have just left (the generic cell rate algorithm). A peer that is
-/// [quiet](limits::QUIET) gets only few frames. So does a former host that is now a guest too, because it would
-/// otherwise get each change once from every guest.
+/// A rate limiter that allows short bursts (the generic cell rate algorithm).
 #[derive(Debug, Default)]
-pub(super) struct Pace {
-    /// When the next frame would leave if all so far had kept their intervals.
-    due: Instant,
+pub(super) struct Pacer {
+    /// When the next frame would be sent if all earlier frames had been spaced by their full intervals.
+    next_frame_at: Instant,
 }
 
-impl Pace {
+impl Pacer {
     /// Returns whether a frame may leave now, and counts it if so. Otherwise asks to be woken when it may.
     pub(super) fn try_acquire(
         &mut self,
@@ -28,22 +26,26 @@ impl Pace {
         view: &View<'_>,
         out: &mut Outbox,
     ) -> bool {
+        // Two kinds of peer get at most one frame per `QUIET_PERIOD`. A silent peer's page may be frozen, so frames
+        // would pile up in its browser. A peer that is neither this page's host nor its guest may be a former host,
+        // which would otherwise get each change once from every guest.
         let heard_at = view.peers.get(link).map_or(view.now, |peer| peer.liveness().heard_at());
         let is_standby = view.role.relation_to(link) == Relation::Other;
-        let is_quiet = is_standby || heard_at + limits::QUIET <= view.now;
-        if is_quiet && self.due + limits::QUIET > view.now {
-            out.wake_at(self.due + limits::QUIET);
+        let is_throttled = is_standby || heard_at + limits::QUIET_PERIOD <= view.now;
+        if is_throttled && self.next_frame_at + limits::QUIET_PERIOD > view.now {
+            out.wake_at(self.next_frame_at + limits::QUIET_PERIOD);
             return false;
         }
-        if self.due > view.now + limits::BURST {
-            // The burst is used up.
-            out.wake_at(self.due - limits::BURST);
+        if self.next_frame_at > view.now + limits::MAX_BURST {
+            // Sending is already as far ahead of the schedule as a burst may be.
+            out.wake_at(self.next_frame_at - limits::MAX_BURST);
             return false;
         }
 
         // The interval grows in a crowded room, which bounds the host's total rate.
         let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
-        self.due = self.due.max(view.now) + interval.max(limits::INTERVAL_PER_PLAYER * players);
+        self.next_frame_at =
+            self.next_frame_at.max(view.now) + interval.max(limits::INTERVAL_PER_PLAYER * players);
         true
     }
 }

@@ -1,6 +1,7 @@
-//! Which members are tabs of one person. A guest tells its host, and the host tells all guests.
+//! Which members are tabs of one browser, and so of one *person*. A guest tells its host, and the host tells all
+//! guests.
 //!
-//! Nothing proves a person, just as nothing proves who has made a change.
+//! These claims are not authenticated, just as the authors of changes are not.
 
 use alloc::vec::Vec;
 
@@ -26,11 +27,13 @@ impl People {
         }
     }
 
+    /// The person (the user of a browser) who has `member` as a tab. An unlisted member counts as its own person.
     pub(super) fn person_of(&self, member: PlayerId) -> PlayerId {
         self.0.iter().find(|(other, _)| *other == member).map_or(member, |(_, person)| *person)
     }
 
-    /// Forgets the members who have left, and adds the new members in a peer's report.
+    /// Handles a peer's list of `(member, person)` pairs, which says which tabs belong to the same user. Forgets the
+    /// members who have left, and adds the new ones. Fails if the list is longer than the player limit.
     pub(super) fn receive(
         &mut self,
         pairs: Vec<(PlayerId, PlayerId)>,
@@ -46,7 +49,8 @@ impl People {
             member == me || view.presence().contains(member) || is_linked(member)
         });
 
-        // Only the first report about a member counts. Otherwise a peer could make a host send updates without end.
+        // A member's person never changes once it is known. A host forwards every change to all guests, so a peer that
+        // kept changing its person could otherwise make the host send updates without end.
         for (member, person) in pairs {
             if member != me && self.0.iter().all(|(other, _)| *other != member) {
                 self.0.push((member, person));
@@ -56,20 +60,20 @@ impl People {
     }
 
     /// The pairs that this page sends to its peers: all connected members as the host, and otherwise only its own.
-    pub(super) fn report(&self, view: &View<'_>) -> Self {
-        let is_reported = |member| {
+    pub(super) fn to_announce(&self, view: &View<'_>) -> Self {
+        let is_announced = |member| {
             if view.role.is_host() {
                 view.presence().contains(member)
             } else {
                 member == view.identity.me.player
             }
         };
-        let pairs = self.0.iter().copied().filter(|&(member, _)| is_reported(member));
+        let pairs = self.0.iter().copied().filter(|&(member, _)| is_announced(member));
         Self(pairs.take(PLAYERS).collect())
     }
 
-    /// Sends this report if the peer can decode it, and if it differs from the one that was `last_sent` on the link.
-    pub(super) fn tell(
+    /// Sends this list if the peer can decode it, and if it differs from the one that was `last_sent` on the link.
+    pub(super) fn send_if_changed(
         &self,
         last_sent: &mut Self,
         link: LinkId,

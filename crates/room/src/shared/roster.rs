@@ -17,27 +17,26 @@ use crate::role::Relation;
 use crate::room::Room;
 use crate::state::{RoomKeys, RoomState};
 
-/// What the two ends of a link may lack of each other's room state.
+/// Tracks which entries of the room state, such as members and profiles, must be sent or requested on one link.
 #[derive(Debug)]
 pub(super) struct Roster {
     /// The entries that were not sent yet.
     unsent: RoomKeys,
-    /// Whether entries of the peer were ignored, because it was neither this player's host nor its guest at the time.
-    has_missed: bool,
-    /// Whether the peer has sent entries while this player took it for a guest. If the peer was a host too, its reports
-    /// of who is connected were ignored, so the directory may have forgotten those members again.
-    was_guest: bool,
-    /// When this player next tells its term, if the peer is its host then.
-    term_due: Instant,
+    /// Whether to ask the peer for all its entries, because some that it sent earlier were ignored or forgotten.
+    needs_pull: bool,
+    /// Whether the peer has sent entries while this player treated it as a guest.
+    was_peer_guest: bool,
+    /// When this player next sends its term, if the peer is its host then.
+    send_term_at: Instant,
 }
 
 impl Roster {
     pub(super) fn new(state: &RoomState) -> Self {
         Self {
             unsent: state.keys(),
-            has_missed: false,
-            was_guest: false,
-            term_due: Instant::default(),
+            needs_pull: false,
+            was_peer_guest: false,
+            send_term_at: Instant::default(),
         }
     }
 
@@ -53,13 +52,15 @@ impl Roster {
         }
     }
 
-    /// If the peer is this player's host or guest: sends it the unsent entries, and asks for those that were missed.
+    /// Sends the unsent entries to this player's host or guest, and asks again for any that this page has dropped. For
+    /// any other peer, only prunes the queue.
     pub(super) fn flush(&mut self, state: &Directory, room: &mut Room, link: LinkId) {
         if room.role().relation_to(link) == Relation::Other {
-            // No entries are sent on a standby link, so drop the forgotten members to keep its queue bounded.
+            // This queue is not drained while the peer is neither host nor guest. Drop the members that the directory
+            // has forgotten, or the queue would grow for as long as the link lasts.
             for keys in [&mut self.unsent.members, &mut self.unsent.profiles] {
                 if keys.len() > 2 * MEMBERS {
-                    keys.retain(&mut |&player| state.has(player));
+                    keys.retain(&mut |&player| state.is_listed(player));
                 }
             }
             return;
@@ -70,28 +71,30 @@ impl Roster {
             room.outbox().send_delta(link, state.delta(&unsent));
         }
 
-        if self.was_guest && room.role().host_link() == Some(link) {
-            // The roles have reversed, and the members that the peer sent before may have been forgotten.
-            self.was_guest = false;
-            self.has_missed = true;
+        if self.was_peer_guest && room.role().host_link() == Some(link) {
+            // The former guest is now this player's host. If it was already hosting when it sent its members, this page
+            // ignored its lists of connected players, and may have forgotten those members as absent.
+            self.was_peer_guest = false;
+            self.needs_pull = true;
         }
-        if self.has_missed {
-            self.has_missed = false;
+        if self.needs_pull {
+            self.needs_pull = false;
             room.outbox().send(link, Message::Pull { sections: Vec::new(), everything: true });
         }
     }
 
     /// As a guest: sends its term to the host every [`TERM_INTERVAL`], in order to find out if that term is outdated.
-    pub(super) fn remind_host(&mut self, state: &RoomState, room: &mut Room, link: LinkId) {
+    pub(super) fn send_term_if_due(&mut self, state: &RoomState, room: &mut Room, link: LinkId) {
         let now = room.view().now;
-        if self.term_due <= now {
-            self.term_due = now + TERM_INTERVAL;
+        if self.send_term_at <= now {
+            self.send_term_at = now + TERM_INTERVAL;
             send_term(state, room, link);
         }
-        room.outbox().wake_at(self.term_due);
+        room.outbox().wake_at(self.send_term_at);
     }
 
-    /// Removes the entries that can't be believed from the peer's delta. Returns whether to merge the rest.
+    /// Removes the entries that can't be trusted from the peer's delta. Returns whether to merge the rest, which is the
+    /// case only if the peer is this player's host or guest.
     pub(super) fn screen(
         &mut self,
         state: &RoomState,
@@ -103,17 +106,18 @@ impl Roster {
         match (view.role.relation_to(link), state.host_term(), view.peers.get(link)) {
             (Relation::Host, ..) => _ = room.screen_from_host(state, delta),
             (Relation::Guest, Some(term), Some(guest)) => {
-                self.was_guest = true;
+                self.was_peer_guest = true;
                 // New members need no limit here, because the directory forgets others to make space.
                 state.screen_with_places(delta, term, guest.player(), usize::MAX);
-                // Any member can sign a removal in a term that it has made up, so only this page's hosts are believed.
+                // Any member could make up a term in which it is the host, and sign removals with it. So accept a
+                // removal only if its signer has really been this page's host.
                 delta
                     .removals
                     .retain(|removal| view.membership.has_followed(removal.term.host.player));
             }
             _ => {
                 // `flush` asks for the entries again once the peer is this player's host or guest.
-                self.has_missed = true;
+                self.needs_pull = true;
                 return false;
             }
         }
@@ -121,7 +125,8 @@ impl Roster {
     }
 }
 
-/// Answers a member's pull with all entries. A pull from any other peer is ignored.
+/// Answers a member's request for the room state with all entries, and ignores a request from any other peer. Fails if
+/// the answer would exceed the peer's rate limit.
 pub(super) fn answer_pull(
     state: &Directory,
     room: &mut Room,

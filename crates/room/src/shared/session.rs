@@ -9,7 +9,7 @@ use protocol::time::Instant;
 
 use super::error::Error;
 use super::frame::{self, Ephemeral};
-use super::keeping::{Arrival, Kept, Store, StoreRequest};
+use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{EphemeralMessage, Shared, Source, limits};
 use crate::session::Session;
@@ -106,7 +106,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// reading that went into a change which this page has merged. Only differences between readings have a meaning.
     #[must_use]
     pub fn now(&self, now: Instant) -> Duration {
-        Duration::from_micros(self.application().readings.read(now).as_micros())
+        Duration::from_micros(self.application().logical_clock.read(now).as_micros())
     }
 
     /// Sends a message to all other pages that are connected now. It may be lost, or overtake another.
@@ -131,7 +131,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Takes the oldest error that no call could return, such as [`Error::Unreadable`].
     pub fn poll_error(&mut self) -> Option<Error> {
-        self.shared_mut().reports.poll()
+        self.shared_mut().errors.poll()
     }
 
     const fn shared_mut(&mut self) -> &mut Shared<T, M, V> {
@@ -167,11 +167,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// The state would be too large, or the session is over.
     pub fn revert(&mut self, now: Instant, direction: Direction) -> Result<bool, Error> {
         let reverted = self.act(now, |shared, _| {
-            // The version rises even without a delta: edits that others have overwritten still leave the history.
+            // Raise the version even if no delta results. Edits that other pages have overwritten are dropped from the
+            // history without changing the state, and that may change the result of `can_revert`.
             shared.version += 1;
             let delta = shared.value.revert(shared.author, direction)?;
             let Some(delta) = delta else { return Ok(false) };
-            shared.spread(now, &delta, Source::Tab);
+            shared.propagate(now, &delta, Source::Tab);
             Ok(true)
         });
         reverted.unwrap_or(Err(Error::Ended))
@@ -183,12 +184,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.application().value.can_revert(direction)
     }
 
-    /// Makes the edits so far final.
+    /// Clears the history of edits to undo or redo.
     pub fn clear_history(&mut self) {
         self.shared_mut().value.clear_history();
     }
 
-    /// The person to whom a connected member belongs.
+    /// The person to whom a connected member belongs. All tabs of one browser have the same person.
     #[must_use]
     pub fn person_of(&self, member: PlayerId) -> PlayerId {
         self.application().people.person_of(member)
@@ -214,7 +215,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         Ok(Draft { value, author: shared.author })
     }
 
-    /// Ends an edit with the result of [`Draft::edit`].
+    /// Puts back the state that [`lend`](Self::lend) moved out. `delta` is the result of [`Draft::edit`], and is sent
+    /// to the other pages and the stores.
     ///
     /// # Errors
     ///
@@ -228,7 +230,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         // The state must come back even if the edit has failed.
         self.shared_mut().value = draft.value;
         if let Some(delta) = delta? {
-            self.act(now, |shared, _| shared.spread(now, &delta, Source::Tab));
+            self.act(now, |shared, _| shared.propagate(now, &delta, Source::Tab));
         }
         Ok(())
     }
@@ -243,10 +245,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.application().keeping.kept()
     }
 
-    /// Whether the state that the device keeps is still to come.
+    /// Whether the page is still waiting for its first read of the device's store.
     #[must_use]
     pub fn is_loading(&self) -> bool {
-        self.application().keeping.awaits(Store::Device) && self.room().ending().is_none()
+        self.application().keeping.awaits_first_response(Store::Device)
+            && self.room().ending().is_none()
     }
 
     /// The next request for a store. The shell calls this whenever it has polled the outputs.
@@ -263,31 +266,35 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     pub fn handle_response(&mut self, now: Instant, store: Store, response: Option<Response>) {
         self.act(now, |shared, _| {
             let was_on_device = shared.keeping.is_on_device();
-            let Arrival { delta, bytes, reading, .. } =
-                shared.keeping.receive::<V>(now, store, response, &mut shared.reports);
+            let StoreUpdate { delta, bytes, timestamp, .. } =
+                shared.keeping.receive::<V>(now, store, response, &mut shared.errors);
             if was_on_device && !shared.keeping.is_on_device() {
-                // The last saved session relied on the device, so it must be saved again with the state in it.
+                // The device's store has just failed or lost data. The last saved session omitted the state because
+                // that store had it, so save the session again with the state included.
                 shared.is_unsaved = true;
             }
 
             let from = Source::Store(store);
-            shared.observe(now, reading, from);
+            shared.advance_clock(now, timestamp, from);
             let Some(delta) = delta else { return };
             if let Err(error) = shared.merge_incoming(now, &delta, bytes, from) {
                 shared.keeping.mark_unreadable(store);
-                shared.reports.report(error);
+                shared.errors.report(error);
             }
         });
     }
 
     /// Takes an error of [`poll_error`](Self::poll_error) whose cause has gone.
     pub fn poll_recovery(&mut self) -> Option<Error> {
-        self.shared_mut().reports.poll_withdrawn()
+        self.shared_mut().errors.poll_resolved()
     }
 
-    /// The page is hidden, and may be ended without a warning. Hands the stores all that they have not confirmed.
+    /// Sends all unconfirmed changes to the stores at once. Call this when the page is hidden, because the browser may
+    /// then discard the page without warning.
     pub fn store_at_once(&mut self, now: Instant) {
-        self.act(now, |shared, _| shared.keeping.stop(shared.readings.bound(now)));
+        self.act(now, |shared, _| {
+            shared.keeping.flush_unconfirmed(shared.logical_clock.upper_bound(now));
+        });
     }
 
     /// Schedules a request to a store soon, because the store may have changed or become reachable again.

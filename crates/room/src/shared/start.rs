@@ -13,10 +13,10 @@ use protocol::id::{PlayerId, RoomId};
 use protocol::time::{Instant, RoomTime};
 
 use super::directory::Directory;
-use super::error::{Error, Reports};
+use super::error::{Error, ErrorQueue};
 use super::keeping::{Keep, Keeping};
 use super::people::People;
-use super::readings::Readings;
+use super::readings::LogicalClock;
 use super::value::{Author, State, Value};
 use super::{EphemeralMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
@@ -64,16 +64,16 @@ pub struct Extras {
     pub link_secret: Option<Secret>,
 }
 
-/// Whether a page of this room can take over all that is in a saved session. If not, a shell must not save over it.
+/// Whether a page of this room can decode all of a saved session. If not, the shell must not overwrite those bytes.
 #[must_use]
 pub fn is_readable<T: State>(saved: &[u8], room: RoomId) -> bool {
-    read::<T>(saved, room).is_some()
+    decode_saved::<T>(saved, room).is_some()
 }
 
 /// Decodes the time and the state of a saved session, whoever its player was. The state is absent if it was left to
 /// the device's store. Returns `None` if the bytes are unreadable or belong to another room.
-fn read<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
-    let (_, player) = Saved::owner(bytes)?;
+fn decode_saved<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
+    let (_, player) = Saved::room_and_player(bytes)?;
     let Saved { now, data, .. } = Saved::decode(bytes, room, player)?;
     if data.is_empty() {
         return Some((now, None));
@@ -111,9 +111,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         setup: (&Setup, &Extras),
         now: Instant,
     ) -> Self {
-        // The two kinds of state can't decode each other's frames, so they count as different applications.
-        let kind = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
-        Self::open_as(config, ApplicationId::named(&format!("{application}{kind}")), setup, now)
+        // A `#[derive(Shared)]` struct and a plain lattice can't decode each other's frames. The suffix gives them
+        // different application ids, so that such pages refuse each other.
+        let suffix = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
+        Self::open_as(config, ApplicationId::named(&format!("{application}{suffix}")), setup, now)
     }
 
     /// Starts a session of the application `id`, with the merged states of all saved sessions of the room.
@@ -126,20 +127,21 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         let room_id = config.invitation.game;
         let mut shared = Shared::new(&config, setup, extras, now);
 
-        let owner = config.saved.as_deref().and_then(Saved::owner);
-        let has_new_key = owner
+        let saved_for = config.saved.as_deref().and_then(Saved::room_and_player);
+        let has_new_key = saved_for
             .is_some_and(|(saved_room, player)| saved_room == room_id && player != config.player());
         if has_new_key {
-            // The tab was in this room under another key. So the room exists, and the new player must join it.
+            // The tab was in this room with another key pair, and so as another player. The room therefore exists, and
+            // the new player must join it instead of creating it.
             config.opening = Opening::Join;
         }
 
         // A session of another room is ignored, while an unreadable one is reported.
-        let is_other_room = owner.is_some_and(|(saved_room, _)| saved_room != room_id);
+        let is_other_room = saved_for.is_some_and(|(saved_room, _)| saved_room != room_id);
         let saved = if is_other_room { None } else { config.saved.as_ref() };
         for bytes in saved.into_iter().chain(&setup.also_saved).filter(|bytes| !bytes.is_empty()) {
             if let Err(error) = shared.restore(now, bytes, room_id, config.saved_age) {
-                shared.reports.report(error);
+                shared.errors.report(error);
             }
         }
 
@@ -174,7 +176,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             version: 0,
             is_unsaved: false,
             author: Author {
-                writer: writer(config),
+                writer: writer_id(config),
                 loaded_ms: setup.loaded_ms,
                 version: extras.version,
             },
@@ -187,9 +189,9 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 (Opening::Join, _) if setup.was_creator => Origin::Found,
                 (Opening::Join, _) => Origin::Searching,
             },
-            readings: Readings::default(),
+            logical_clock: LogicalClock::default(),
             keeping: Keeping::new(setup.keep.clone(), &config.secret, now),
-            reports: Reports::default(),
+            errors: ErrorQueue::default(),
             links: LiteMap::new(),
             inbox: VecDeque::new(),
         }
@@ -203,8 +205,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         room: RoomId,
         age: Duration,
     ) -> Result<(), Error> {
-        let (saved_at, state) = read(saved, room).ok_or(Error::Unreadable)?;
-        self.observe(now, saved_at + age, Source::Tab);
+        let (saved_at, state) = decode_saved(saved, room).ok_or(Error::Unreadable)?;
+        self.advance_clock(now, saved_at + age, Source::Tab);
         let Some(state) = state else { return Ok(()) };
         self.merge_incoming(now, &state, saved.len(), Source::Tab)
     }
@@ -212,9 +214,9 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
 
 /// The id under which this page writes: 32 bits of the player's id, the incarnation, and 16 random bits.
 ///
-/// The state lists every writer for ever, and ids that differ little take little space. The random bits keep the id
-/// unique when a browser restores a tab with an old incarnation.
-fn writer(config: &Config) -> u64 {
+/// The state lists every writer for ever, and encodes similar ids compactly, so all page loads of a player share a
+/// prefix. The random bits keep the id unique when a browser restores a tab with an old incarnation.
+fn writer_id(config: &Config) -> u64 {
     let random =
         u16::from_be_bytes(truncated(hash(Purpose::Nonce, &[b"writer", &config.secret.0])));
     config.player().to_bits() << 32 | u64::from(config.incarnation) << 16 | u64::from(random)

@@ -1,10 +1,11 @@
 //! Carries the shared state over one link, in both directions.
 //!
-//! Each side subscribes once it takes the other for its host or its guest. When both have, each sends its
-//! [opening](Value::opening). For a plain lattice, that is the whole state, or an empty one if the other has the same.
-//! For a state that is edited in place, it is a summary, which the other side answers with what is lacking.
+//! Each side subscribes once it regards the other as its host or its guest. When both have, each sends its [first
+//! payload](Value::opening). For a plain lattice, that is the whole state, or an empty one if the other has the same.
+//! For a state that is edited in place, it is a summary, which the other side answers with what the sender lacks. In
+//! both cases, the first delta is the *catch-up*: it has everything that its receiver was missing.
 //!
-//! From then on each side sends every delta that raises its state. That goes on for as long as the link lasts, whoever
+//! From then on each side sends every delta that changes its state. That goes on for as long as the link lasts, whoever
 //! hosts later. So the peer of such a link has all of this page's state, or is about to get it.
 
 use alloc::sync::Arc;
@@ -16,7 +17,7 @@ use protocol::time::RoomTime;
 
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
-use super::pace::Pace;
+use super::pace::Pacer;
 use super::value::{State, Value};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -28,134 +29,140 @@ use crate::room::View;
 #[derive(Debug, Default)]
 pub(super) struct Stream<T> {
     /// Whether this page has subscribed to the peer's state.
-    has_subscribed: bool,
-    peer: Subscriber,
-    /// Whether all that the peer lacked is sent or waits, so that it needs only the deltas from now on.
-    is_served: bool,
+    is_subscribed_to_peer: bool,
+    peer_subscription: Subscription,
+    /// Whether the delta with all that the peer lacked has been queued or sent, so that it needs only later changes.
+    has_queued_catch_up: bool,
     /// The encoded delta that is being sent, and how many of its bytes have left.
     sending: Option<(Arc<[u8]>, usize)>,
-    /// The join of the deltas that wait behind it. So a slow link costs no more memory than one state.
-    waiting: Option<T>,
+    /// The join of the deltas to send after `sending`. Joining them means that a slow link buffers at most one state.
+    unsent_delta: Option<T>,
     /// The bytes that were sent and are not acknowledged yet.
-    in_flight: usize,
-    pace: Pace,
+    bytes_in_flight: usize,
+    pacer: Pacer,
     /// The parts of the delta that is arriving.
-    arriving: Vec<u8>,
+    receive_buffer: Vec<u8>,
     /// The bytes that have arrived and are not acknowledged yet.
-    unacknowledged: usize,
+    bytes_to_acknowledge: usize,
     /// Whether the first delta has arrived, which has all that this page lacked.
     has_peers_state: bool,
 }
 
 /// How far the peer's subscription is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Subscriber {
+enum Subscription {
     #[default]
     Absent,
     /// The peer has subscribed, and its state had this hash.
-    Waiting(u64),
-    /// This page's opening is sent, or is being sent.
-    Opened,
+    Requested(u64),
+    /// This page's first payload is sent, or is being sent.
+    Active,
 }
 
 /// Sending.
 impl<T: State> Stream<T> {
     /// Joins a delta into the one that waits to be sent.
     pub(super) fn queue(&mut self, delta: &T) {
-        if !self.is_served {
-            // The peer's first delta is still to be computed, and will include this change.
+        if !self.has_queued_catch_up {
+            // The delta that brings the peer up to date will be computed later from the state, which has this change.
             return;
         }
-        match &mut self.waiting {
-            Some(waiting) => _ = waiting.merge(delta),
-            None => self.waiting = Some(delta.clone()),
+        match &mut self.unsent_delta {
+            Some(unsent_delta) => _ = unsent_delta.merge(delta),
+            None => self.unsent_delta = Some(delta.clone()),
         }
     }
 
-    /// Subscribes if it is time, and sends as much as the window and the pace allow.
+    /// Subscribes to the peer's state once the peer is this page's host or guest, and starts the initial exchange once
+    /// both have subscribed. Then sends as much as the flow-control window and the rate limit allow.
     pub(super) fn flush<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
         value: &mut V,
-        reading: RoomTime,
+        timestamp: RoomTime,
         view: &View<'_>,
         out: &mut Outbox,
     ) {
-        if !self.has_subscribed && view.role.relation_to(link) != Relation::Other {
-            self.has_subscribed = true;
+        if !self.is_subscribed_to_peer && view.role.relation_to(link) != Relation::Other {
+            self.is_subscribed_to_peer = true;
             // The features go first, so that the peer knows them before it sends its first part.
             view.peers.notify(link, &Notice::Understands(Feature::Readings), out);
             view.peers.notify(link, &Notice::Understands(Feature::People), out);
             Frame::Subscribe { hash: value.hash() }.send(link, out);
         }
 
-        if self.has_subscribed
-            && let Subscriber::Waiting(hash) = self.peer
+        if self.is_subscribed_to_peer
+            && let Subscription::Requested(hash) = self.peer_subscription
         {
-            self.peer = Subscriber::Opened;
+            self.peer_subscription = Subscription::Active;
             if !V::HAS_SUMMARIES {
-                // This opening holds all that the peer lacks. With summaries, `receive_part` serves the peer.
-                self.is_served = true;
+                // Without summaries, the first payload already has all that the peer lacks. With summaries,
+                // `receive_part` queues that delta when the peer's summary arrives.
+                self.has_queued_catch_up = true;
             }
-            self.sending = Some((value.opening(hash), 0));
+            let first_payload = value.opening(hash);
+            self.sending = Some((first_payload, 0));
         }
 
         while self.can_send() {
-            if !self.pace.try_acquire(link, STATE_INTERVAL, view, out) {
+            if !self.pacer.try_acquire(link, STATE_INTERVAL, view, out) {
                 break;
             }
-            self.send_part(link, reading, view, out);
+            self.send_part(link, timestamp, view, out);
         }
     }
 
-    /// Sends as much as the window allows, because the link is about to end.
+    /// Sends as much as the flow-control window allows. It ignores the rate limit, because the link is about to close.
     pub(super) fn flush_at_once(
         &mut self,
         link: LinkId,
-        reading: RoomTime,
+        timestamp: RoomTime,
         view: &View<'_>,
         out: &mut Outbox,
     ) {
         while self.can_send() {
-            self.send_part(link, reading, view, out);
+            self.send_part(link, timestamp, view, out);
         }
     }
 
     fn can_send(&self) -> bool {
-        let has_bytes = self.sending.is_some() || self.waiting.is_some();
-        has_bytes && self.peer == Subscriber::Opened && self.in_flight < WINDOW_BYTES
+        let has_bytes = self.sending.is_some() || self.unsent_delta.is_some();
+        has_bytes
+            && self.peer_subscription == Subscription::Active
+            && self.bytes_in_flight < WINDOW_BYTES
     }
 
-    /// Sends the next part of the delta in progress, or else the first part of the waiting delta.
-    fn send_part(&mut self, link: LinkId, reading: RoomTime, view: &View<'_>, out: &mut Outbox) {
-        let (whole, start) = match self.sending.take() {
+    /// Sends the next part of the delta in progress, or else the first part of the unsent delta. The last part carries
+    /// `timestamp`, the application's clock, if the peer's version supports that.
+    fn send_part(&mut self, link: LinkId, timestamp: RoomTime, view: &View<'_>, out: &mut Outbox) {
+        let (payload, start) = match self.sending.take() {
             Some(in_progress) => in_progress,
             None => {
-                let Some(delta) = self.waiting.take() else { return };
+                let Some(delta) = self.unsent_delta.take() else { return };
                 (frame::encode(&delta).into(), 0)
             }
         };
 
-        let end = whole.len().min(start + PART_BYTES);
-        let is_last = end == whole.len();
-        let bytes = &whole[start..end];
+        let end = payload.len().min(start + PART_BYTES);
+        let is_last = end == payload.len();
+        let bytes = &payload[start..end];
         if is_last && view.peers.get(link).is_some_and(|peer| peer.understands(Feature::Readings)) {
-            Frame::TimedPart { reading, bytes }.send(link, out);
+            Frame::TimedPart { reading: timestamp, bytes }.send(link, out);
         } else {
             Frame::Part { is_last, bytes }.send(link, out);
         }
 
-        self.in_flight += end - start;
+        self.bytes_in_flight += end - start;
         if !is_last {
-            self.sending = Some((whole, end));
+            self.sending = Some((payload, end));
         }
     }
 }
 
 /// Receiving.
 impl<T> Stream<T> {
-    pub(super) const fn has_subscribed(&self) -> bool {
-        self.has_subscribed
+    pub(super) const fn is_subscribed_to_peer(&self) -> bool {
+        self.is_subscribed_to_peer
     }
 
     pub(super) const fn has_peers_state(&self) -> bool {
@@ -164,20 +171,24 @@ impl<T> Stream<T> {
 
     /// Records the peer's subscription, which the next flush can answer. A peer may subscribe only once.
     pub(super) fn receive_subscription(&mut self, hash: u64) -> Result<(), RefusalReason> {
-        if self.peer != Subscriber::Absent {
+        if self.peer_subscription != Subscription::Absent {
             return Err(RefusalReason::OutOfPlace);
         }
-        self.peer = Subscriber::Waiting(hash);
+        self.peer_subscription = Subscription::Requested(hash);
         Ok(())
     }
 
     /// Frees [`PART_BYTES`] of the window. Fails if the peer acknowledges more than was sent.
     pub(super) fn receive_acknowledgement(&mut self) -> Result<(), RefusalReason> {
-        self.in_flight = self.in_flight.checked_sub(PART_BYTES).ok_or(RefusalReason::OutOfPlace)?;
+        self.bytes_in_flight =
+            self.bytes_in_flight.checked_sub(PART_BYTES).ok_or(RefusalReason::OutOfPlace)?;
         Ok(())
     }
 
-    /// Buffers and acknowledges a part. Returns the encoded delta if this part completes one.
+    /// Buffers and acknowledges a part of the peer's payload. Returns the encoded delta if this part completes one. If
+    /// the part completes a summary of the peer's state, queues the reply and returns `None`.
+    ///
+    /// Fails if this page has not subscribed, if the payload is too large, or if the summary is malformed.
     pub(super) fn receive_part<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
@@ -186,31 +197,32 @@ impl<T> Stream<T> {
         value: &V,
         out: &mut Outbox,
     ) -> Result<Option<Vec<u8>>, RefusalReason> {
-        if !self.has_subscribed {
+        if !self.is_subscribed_to_peer {
             return Err(RefusalReason::OutOfPlace);
         }
-        if self.arriving.len() + bytes.len() > MERGED_BYTES {
+        if self.receive_buffer.len() + bytes.len() > MERGED_BYTES {
             return Err(RefusalReason::Flood);
         }
 
-        self.arriving.extend_from_slice(bytes);
-        self.unacknowledged += bytes.len();
-        while self.unacknowledged >= PART_BYTES {
-            self.unacknowledged -= PART_BYTES;
+        self.receive_buffer.extend_from_slice(bytes);
+        self.bytes_to_acknowledge += bytes.len();
+        while self.bytes_to_acknowledge >= PART_BYTES {
+            self.bytes_to_acknowledge -= PART_BYTES;
             Frame::Acknowledge.send(link, out);
         }
         if !is_last {
             return Ok(None);
         }
 
-        let whole = take(&mut self.arriving);
-        if V::HAS_SUMMARIES && !self.is_served {
-            // The peer's opening is a summary, not a delta. Answer it with what the peer lacks.
-            self.waiting = Some(value.lacking(&whole)?);
-            self.is_served = true;
+        let payload = take(&mut self.receive_buffer);
+        if V::HAS_SUMMARIES && !self.has_queued_catch_up {
+            // The peer's first payload is a summary of its state, not a delta. Reply with what the peer lacks.
+            let missing_from_peer = value.lacking(&payload)?;
+            self.unsent_delta = Some(missing_from_peer);
+            self.has_queued_catch_up = true;
             return Ok(None);
         }
         self.has_peers_state = true;
-        Ok(Some(whole))
+        Ok(Some(payload))
     }
 }

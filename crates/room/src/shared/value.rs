@@ -66,7 +66,7 @@ pub struct Author {
     pub(super) version: u32,
 }
 
-/// Which way a page goes through its own edits.
+/// Whether to undo or redo an edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
     /// Back.
@@ -97,13 +97,14 @@ pub trait Value: Default {
     /// About the length of [`encoded`](Self::encoded), without the work of encoding.
     fn size(&self) -> usize;
 
-    /// What a page announces of its state when it subscribes.
+    /// The hash that a page sends when it subscribes, so that a peer with the same state need not send that state.
     fn hash(&mut self) -> u64;
 
-    /// The first bytes for a peer that has announced this hash: a summary, or else a delta with all that it may lack.
+    /// The first payload for a peer that has subscribed with this hash. That is a summary of this page's state if
+    /// [`HAS_SUMMARIES`](Self::HAS_SUMMARIES), and otherwise a delta with all that the peer may lack.
     fn opening(&mut self, peers_hash: u64) -> Arc<[u8]>;
 
-    /// What the page with this summary lacks.
+    /// The part of this page's state that is missing from the peer that sent `summary`.
     ///
     /// # Errors
     ///
@@ -151,11 +152,11 @@ pub trait Value: Default {
         false
     }
 
-    /// Makes the edits so far final.
+    /// Clears the history of edits to undo or redo.
     fn clear_history(&mut self) {}
 
-    /// After a merge: compares this page's type with the state, and reports where they differ. Returns the delta of any
-    /// change that this made.
+    /// After a merge: checks whether another version of the application has written the state, and reports any mismatch
+    /// to the callback. If this page records itself as the newest version, returns the delta of that change.
     fn review(&mut self, _: Author, _now_ms: u64, _: &mut dyn FnMut(Error)) -> Option<Self::Delta> {
         None
     }

@@ -1,11 +1,12 @@
 //! Keeps the state in one store, as pieces that never change.
 //!
-//! A store knows one request: add a piece, then delete some, and tell what has come and gone. Several pages may use it
-//! at once without a lock, because a page deletes only pieces whose content is in the piece that it adds.
+//! A store supports one request: add a piece, then delete some, and list the pieces that are new or gone. Several pages
+//! may use a store at once without a lock, because a page deletes only pieces whose content is in the piece that it
+//! adds.
 //!
 //! The client's invariant: all of the page's state is in the pieces of its index, in the request under way, or unsent.
-//! So a piece that has left the store becomes unsent again, unless a new piece has its content. That fills a store
-//! again which has lost its data.
+//! So the content of a piece that has left the store becomes unsent again, unless a new piece includes it. This refills
+//! a store that has lost its data.
 
 use alloc::vec::Vec;
 use core::mem::take;
@@ -14,7 +15,7 @@ use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use protocol::time::{Instant, RoomTime};
 
 use super::index::{Content, PieceIndex};
-use super::piece::{self, Sealer};
+use super::piece::{self, PieceCipher};
 use super::schedule::Schedule;
 use crate::shared::error::Error;
 use crate::shared::limits::Pacing;
@@ -22,21 +23,21 @@ use crate::shared::value::{State, Value};
 
 #[derive(Debug)]
 pub(super) struct StoreClient<D> {
-    sealer: Sealer,
+    cipher: PieceCipher,
     index: PieceIndex,
     schedule: Schedule,
     unsent: Unsent<D>,
     in_flight: Option<InFlight<D>>,
-    pub(super) contact: Contact,
+    pub(super) best_outcome: Outcome,
     /// Whether the store has refused the last write because the room was full.
     is_full: bool,
 }
 
 /// The best outcome of any request so far. The variants are ordered from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Contact {
+pub(super) enum Outcome {
     /// No request has finished yet.
-    Awaited,
+    Pending,
     /// The store was unreachable, or refused for a temporary reason.
     Failed,
     /// The store has responded, possibly with a lasting refusal.
@@ -56,7 +57,7 @@ enum InFlight<D> {
 #[derive(Debug, Default)]
 struct Unsent<D> {
     delta: Option<D>,
-    /// Whether no other page can be expected to store some of them.
+    /// Whether this page is responsible for storing some of the changes, because no other page can be expected to.
     is_own: bool,
 }
 
@@ -65,7 +66,7 @@ struct Unsent<D> {
 struct Write<D> {
     id: PieceId,
     /// The piece before encryption.
-    plain: Vec<u8>,
+    plaintext: Vec<u8>,
     /// The new changes in the piece, which become unsent again if the write fails.
     changes: Unsent<D>,
     /// The pieces that were compacted into this one, and that the request deletes.
@@ -74,17 +75,17 @@ struct Write<D> {
 
 /// What a response of the store has brought.
 #[derive(Debug, Default)]
-pub(in crate::shared) struct Arrival<D> {
+pub(in crate::shared) struct StoreUpdate<D> {
     /// The join of the new pieces.
     pub(in crate::shared) delta: Option<D>,
     /// The total length of the new pieces.
     pub(in crate::shared) bytes: usize,
-    /// The highest clock reading in the new pieces.
-    pub(in crate::shared) reading: RoomTime,
+    /// The highest timestamp of the application's clock in the new pieces.
+    pub(in crate::shared) timestamp: RoomTime,
     pub(super) errors: Vec<Error>,
-    /// Whether data has left the store that no new piece has.
-    pub(super) has_lost: bool,
-    /// Whether the store has taken a piece.
+    /// Whether the store has lost data: pieces are gone, and no new piece includes their content.
+    pub(super) has_lost_data: bool,
+    /// Whether the store has confirmed a write.
     pub(super) has_written: bool,
 }
 
@@ -99,22 +100,22 @@ impl<D: State> Unsent<D> {
 }
 
 impl<D: State> StoreClient<D> {
-    pub(super) fn new(sealer: Sealer, pacing: Pacing, now: Instant) -> Self {
+    pub(super) fn new(cipher: PieceCipher, pacing: Pacing, now: Instant) -> Self {
         Self {
-            sealer,
+            cipher,
             index: PieceIndex::default(),
             schedule: Schedule::new(pacing, now),
             unsent: Unsent::default(),
             in_flight: None,
-            contact: Contact::Awaited,
+            best_outcome: Outcome::Pending,
             is_full: false,
         }
     }
 
     /// Whether the store has confirmed all of the page's state.
-    pub(super) fn has_all(&self) -> bool {
+    pub(super) fn has_confirmed_all(&self) -> bool {
         let is_writing = matches!(self.in_flight, Some(InFlight::Write(_)));
-        self.contact == Contact::Read && self.unsent.delta.is_none() && !is_writing
+        self.best_outcome == Outcome::Read && self.unsent.delta.is_none() && !is_writing
     }
 
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool) {
@@ -126,20 +127,20 @@ impl<D: State> StoreClient<D> {
         self.schedule.refresh(now);
     }
 
-    /// When [`request`](Self::request) is to be called; `None` while a request is under way.
-    pub(super) fn next_request(&self) -> Option<Instant> {
+    /// When [`start_request`](Self::start_request) is to be called; `None` while a request is under way.
+    pub(super) fn next_request_at(&self) -> Option<Instant> {
         if self.in_flight.is_some() {
             return None;
         }
-        Some(self.schedule.next())
+        Some(self.schedule.next_request_at())
     }
 
     /// Starts the next request. Every request reads the pieces that this page lacks. If the schedule allows a write,
     /// it also adds one piece with the unsent changes, which may replace older pieces.
-    pub(super) fn request(
+    pub(super) fn start_request(
         &mut self,
         now: Instant,
-        reading: RoomTime,
+        timestamp: RoomTime,
         state_bytes: usize,
     ) -> Request {
         let mut request = Request { known: self.index.ids(), ..Request::default() };
@@ -155,11 +156,11 @@ impl<D: State> StoreClient<D> {
             }
             joined.merge(delta);
 
-            let plain = piece::encode(reading, &joined);
-            let piece = self.sealer.seal(&plain);
+            let plaintext = piece::encode(timestamp, &joined);
+            let piece = self.cipher.seal(&plaintext);
             request.delete.clone_from(&replaced);
             let changes = take(&mut self.unsent);
-            in_flight = InFlight::Write(Write { id: piece.id, plain, changes, replaced });
+            in_flight = InFlight::Write(Write { id: piece.id, plaintext, changes, replaced });
             request.add = Some(piece);
         }
 
@@ -169,10 +170,11 @@ impl<D: State> StoreClient<D> {
         request
     }
 
-    /// For a page that stops: a request that stores all unconfirmed changes, if there are any. Nobody awaits its
-    /// response. It includes the changes of other pages, because their authors may have crashed.
-    pub(super) fn last_request(&mut self, reading: RoomTime) -> Option<Request> {
-        if self.contact != Contact::Read {
+    /// Builds a request that stores all unconfirmed changes, for a page that may be about to close. It includes the
+    /// changes of other pages, because their authors may have crashed. Nobody awaits the response, so the changes also
+    /// stay queued. Returns `None` if there are none, or if the store has not been read yet.
+    pub(super) fn flush_request(&mut self, timestamp: RoomTime) -> Option<Request> {
+        if self.best_outcome != Outcome::Read {
             // A page writes only after its first successful read.
             return None;
         }
@@ -188,38 +190,38 @@ impl<D: State> StoreClient<D> {
         }
 
         let delta = unconfirmed.delta?;
-        let piece = self.sealer.seal(&piece::encode(reading, &delta));
+        let piece = self.cipher.seal(&piece::encode(timestamp, &delta));
         Some(Request { known: self.index.ids(), add: Some(piece), ..Request::default() })
     }
 
-    /// Handles the response to the request in flight, and schedules the next request. `response` is `None` if the
-    /// store has failed or can't be reached.
-    pub(super) fn receive<V>(&mut self, now: Instant, response: Option<Response>) -> Arrival<D>
+    /// Handles the response to the request in flight, and schedules the next request. Returns the new data for the
+    /// caller to merge, and any errors. `response` is `None` if the store has failed or can't be reached.
+    pub(super) fn receive<V>(&mut self, now: Instant, response: Option<Response>) -> StoreUpdate<D>
     where
         V: Value<Delta = D>,
     {
-        let mut arrival = Arrival::default();
-        let Some(in_flight) = self.in_flight.take() else { return arrival };
-        let contact = match &response {
+        let mut update = StoreUpdate::default();
+        let Some(in_flight) = self.in_flight.take() else { return update };
+        let outcome = match &response {
             None | Some(Response { refusal: Some(Refusal::Busy | Refusal::Failed), .. }) => {
-                Contact::Failed
+                Outcome::Failed
             }
-            Some(_) => Contact::Answered,
+            Some(_) => Outcome::Answered,
         };
-        self.contact = self.contact.max(contact);
+        self.best_outcome = self.best_outcome.max(outcome);
 
         // A response that lists more pieces than a store can hold counts as a failure.
         let response =
             response.filter(|response| response.pieces.len().max(response.gone.len()) <= PIECES);
         let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
         match in_flight {
-            InFlight::Write(Write { id, plain, replaced, .. }) if has_succeeded => {
+            InFlight::Write(Write { id, plaintext, replaced, .. }) if has_succeeded => {
                 for old_id in replaced {
                     self.index.remove(old_id);
                 }
-                self.index.insert(id, Content::Merged(plain));
+                self.index.insert(id, Content::Merged(plaintext));
                 self.is_full = false;
-                arrival.has_written = true;
+                update.has_written = true;
             }
             InFlight::Write(Write { changes, .. }) => {
                 // The write is not confirmed, so its changes are unsent again.
@@ -235,18 +237,18 @@ impl<D: State> StoreClient<D> {
                 if refusal == Refusal::RoomFull {
                     self.is_full = true;
                 }
-                arrival.errors.push(Error::NotKept(refusal));
+                update.errors.push(Error::NotKept(refusal));
             }
-            self.update_index::<V>(now, pieces, &gone, &mut arrival);
+            self.update_index::<V>(now, pieces, &gone, &mut update);
         }
 
         if has_succeeded {
-            self.contact = Contact::Read;
-            self.schedule.record_success(now, self.unsent.delta.is_some(), arrival.has_written);
+            self.best_outcome = Outcome::Read;
+            self.schedule.record_success(now, self.unsent.delta.is_some(), update.has_written);
         } else {
             self.schedule.record_failure(now);
         }
-        arrival
+        update
     }
 
     /// Marks all pieces as unreadable, after their content could not be merged into the state. This page lacks that
@@ -264,7 +266,7 @@ impl<D: State> StoreClient<D> {
         now: Instant,
         pieces: Vec<Piece>,
         gone: &[PieceId],
-        arrival: &mut Arrival<D>,
+        update: &mut StoreUpdate<D>,
     ) {
         let mut vanished = Unsent::default();
         for &id in gone {
@@ -274,52 +276,54 @@ impl<D: State> StoreClient<D> {
             self.index.remove(id);
         }
 
+        // A store holds at most `PIECES` pieces. Ignore any more, so that a faulty store can't grow the index for ever.
         let capacity = PIECES.saturating_sub(self.index.ids().len());
         for piece in pieces.into_iter().take(capacity) {
-            self.take_piece(piece, arrival);
+            self.receive_piece(piece, update);
         }
 
-        // Returns the part of a delta that the new pieces lack. That also joins the delta into `arrival`, which is
-        // harmless because the state contains it already.
-        let mut lacking = |delta| match &mut arrival.delta {
+        // Returns the part of a delta that the new pieces lack. As a side effect, `absorb` joins the delta into
+        // `update.delta`. That is harmless, because the page's state already contains every delta passed here.
+        let mut not_in_new_pieces = |delta| match &mut update.delta {
             Some(arrived) => V::absorb(arrived, delta),
             None => Some(delta),
         };
         // Another page may have stored some of the unsent changes.
-        self.unsent.delta = self.unsent.delta.take().and_then(&mut lacking);
+        self.unsent.delta = self.unsent.delta.take().and_then(&mut not_in_new_pieces);
         if self.unsent.delta.is_none() {
             self.unsent.is_own = false;
         }
 
-        // Compaction moves the content of deleted pieces into a new piece. Anything else was lost, and is stored again.
-        let lost = vanished.delta.and_then(lacking);
+        // When another page compacts pieces, their content reappears in a new piece. Content that has not reappeared
+        // was lost by the store, so this page writes it again.
+        let lost = vanished.delta.and_then(not_in_new_pieces);
         if let Some(lost) = lost {
-            arrival.has_lost = true;
+            update.has_lost_data = true;
             self.queue(now, &lost, true);
         }
     }
 
-    /// Decrypts and decodes a new piece, and adds its delta or its error to `arrival`. Even a bad piece enters the
+    /// Decrypts and decodes a new piece, and adds its delta or its error to `update`. Even a bad piece enters the
     /// index, so that the store does not send it again.
-    fn take_piece(&mut self, piece: Piece, arrival: &mut Arrival<D>) {
+    fn receive_piece(&mut self, piece: Piece, update: &mut StoreUpdate<D>) {
         let id = piece.id;
-        let Some(plain) = self.sealer.open(piece) else {
-            arrival.errors.push(Error::Forged);
+        let Some(plaintext) = self.cipher.open(piece) else {
+            update.errors.push(Error::Forged);
             self.index.insert(id, Content::Forged);
             return;
         };
-        let Some((reading, delta)) = piece::decode::<D>(&plain) else {
-            arrival.errors.push(Error::Unreadable);
+        let Some((timestamp, delta)) = piece::decode::<D>(&plaintext) else {
+            update.errors.push(Error::Unreadable);
             self.index.insert(id, Content::Unreadable);
             return;
         };
 
-        arrival.reading = arrival.reading.max(reading);
-        arrival.bytes += plain.len();
-        match &mut arrival.delta {
+        update.timestamp = update.timestamp.max(timestamp);
+        update.bytes += plaintext.len();
+        match &mut update.delta {
             Some(arrived) => _ = arrived.merge(&delta),
-            None => arrival.delta = Some(delta),
+            None => update.delta = Some(delta),
         }
-        self.index.insert(id, Content::Merged(plain));
+        self.index.insert(id, Content::Merged(plaintext));
     }
 }

@@ -9,14 +9,14 @@ use super::piece;
 use crate::shared::limits::{LOOSE_PIECES, MERGED_BYTES, SLACK_BYTES};
 use crate::shared::value::State;
 
-/// What this page has made of a piece.
+/// The result of reading a piece.
 #[derive(Debug)]
 pub(super) enum Content {
-    /// It is merged into the state. These are its plain bytes.
+    /// The piece is merged into the state. This is its plaintext.
     Merged(Vec<u8>),
-    /// Nobody can read it, so it may be deleted.
+    /// The piece failed to decrypt, so it may be deleted.
     Forged,
-    /// Another version of the page can read it, so it must stay.
+    /// This page could not decode or merge the piece. Another page may be able to, so the piece must stay.
     Unreadable,
 }
 
@@ -61,8 +61,8 @@ impl PieceIndex {
         let total_bytes: usize = pieces.iter().map(|(Reverse(bytes), _)| bytes).sum();
 
         // How many of the largest pieces stay as they are.
-        let staying = if state_bytes > MERGED_BYTES {
-            // No store would take a piece with everything.
+        let untouched_count = if state_bytes > MERGED_BYTES {
+            // A single piece with the whole state could exceed a store's size limit, so compact nothing.
             pieces.len()
         } else if is_full || total_bytes > 2 * state_bytes + SLACK_BYTES {
             // Replace all pieces, so that removed data leaves the store.
@@ -79,7 +79,7 @@ impl PieceIndex {
             });
             large.count()
         };
-        pieces[staying..].iter().map(|(_, id)| *id).collect()
+        pieces[untouched_count..].iter().map(|(_, id)| *id).collect()
     }
 }
 

@@ -21,8 +21,8 @@ const FORMAT: u8 = 1;
 /// The length of an XChaCha20 nonce.
 const NONCE_BYTES: usize = 24;
 
-pub(super) fn encode<D: State>(reading: RoomTime, delta: &D) -> Vec<u8> {
-    frame::encode(&(FORMAT, reading, delta))
+pub(super) fn encode<D: State>(timestamp: RoomTime, delta: &D) -> Vec<u8> {
+    frame::encode(&(FORMAT, timestamp, delta))
 }
 
 /// `None` if the piece is of another format or type.
@@ -32,43 +32,44 @@ pub(super) fn decode<D: State>(bytes: &[u8]) -> Option<(RoomTime, D)> {
 
 /// Gives pieces their ids, and encrypts them if it has a key.
 #[derive(Debug)]
-pub(super) struct Sealer {
+pub(super) struct PieceCipher {
     key: Option<Secret>,
     /// Random bytes that no other page has, from which ids and nonces are derived.
     seed: Secret,
-    /// How many pieces were sealed.
-    sealed: u64,
+    /// How many pieces were made. It makes each id and nonce unique.
+    piece_count: u64,
 }
 
-impl Sealer {
+impl PieceCipher {
     pub(super) const fn new(key: Option<Secret>, seed: Secret) -> Self {
-        Self { key, seed, sealed: 0 }
+        Self { key, seed, piece_count: 0 }
     }
 
     /// Makes a piece with a new id. Its bytes are encrypted if there is a key.
-    pub(super) fn seal(&mut self, plain: &[u8]) -> Piece {
-        self.sealed += 1;
-        let number = self.sealed.to_be_bytes();
-        // The sealers of the device and the server share their seed, so this byte keeps their ids apart.
-        let store = [u8::from(self.key.is_some())];
-        let random = |label| hash(Purpose::Nonce, &[label, &self.seed.0, &store, &number]);
+    pub(super) fn seal(&mut self, plaintext: &[u8]) -> Piece {
+        self.piece_count += 1;
+        let number = self.piece_count.to_be_bytes();
+        // The device and the server use the same seed, but only the server has a key. This byte keeps their ids apart.
+        let store_tag = [u8::from(self.key.is_some())];
+        let random = |label| hash(Purpose::Nonce, &[label, &self.seed.0, &store_tag, &number]);
         let id = truncated(random(b"piece id"));
-        let Some(key) = &self.key else { return Piece { id, bytes: plain.to_vec() } };
+        let Some(key) = &self.key else { return Piece { id, bytes: plaintext.to_vec() } };
 
         let nonce: [u8; NONCE_BYTES] = truncated(random(b"piece iv"));
-        let sealed = cipher(key).encrypt(&nonce.into(), Payload { msg: plain, aad: &id });
-        let sealed = sealed.expect("a piece is far shorter than the cipher's limit of 256 GB");
-        Piece { id, bytes: [&nonce, &sealed[..]].concat() }
+        let ciphertext = aead(key).encrypt(&nonce.into(), Payload { msg: plaintext, aad: &id });
+        let ciphertext =
+            ciphertext.expect("a piece is far shorter than the cipher's limit of 256 GB");
+        Piece { id, bytes: [&nonce, &ciphertext[..]].concat() }
     }
 
-    /// Returns the plain bytes of a piece, or `None` if it was not encrypted with this sealer's key.
+    /// Returns the plaintext of a piece, or `None` if decryption fails. Without a key, returns the bytes unchanged.
     pub(super) fn open(&self, Piece { id, bytes }: Piece) -> Option<Vec<u8>> {
         let Some(key) = &self.key else { return Some(bytes) };
         let (nonce, msg) = bytes.split_first_chunk::<NONCE_BYTES>()?;
-        cipher(key).decrypt(&(*nonce).into(), Payload { msg, aad: &id }).ok()
+        aead(key).decrypt(&(*nonce).into(), Payload { msg, aad: &id }).ok()
     }
 }
 
-fn cipher(key: &Secret) -> XChaCha20Poly1305 {
+fn aead(key: &Secret) -> XChaCha20Poly1305 {
     XChaCha20Poly1305::new(&key.0.into())
 }

@@ -4,38 +4,44 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use crate::shared::limits::{FIRST_RETRY, IDLE_INTERVAL, Pacing};
+use crate::shared::limits::{IDLE_INTERVAL, INITIAL_BACKOFF, Pacing};
 
 #[derive(Debug)]
 pub(super) struct Schedule {
     pacing: Pacing,
-    /// When there is something to do.
+    /// When the next request is wanted. `not_before` may delay it.
     due: Instant,
-    /// The end of the gap after a write, or of the wait after a failure.
+    /// The end of the minimum interval after a write, or of the backoff after a failure.
     not_before: Instant,
     /// The wait after the next failure.
-    retry: Duration,
-    may: May,
+    backoff: Duration,
+    permission: Permission,
 }
 
 /// What the next request may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum May {
-    /// It is the first request, or follows a failure, so the page does not know what the store lacks.
-    OnlyRead,
-    /// The changes of other pages wait for a read, which may show that those pages have stored them.
+enum Permission {
+    /// Before the first request and after a failure, the page does not know what the store lacks.
+    ReadOnly,
+    /// Write only if this page has changes of its own. Otherwise read first: other pages may have stored theirs.
     WriteOwn,
-    /// It follows a read that was made for the waiting changes.
+    /// The previous request only read, and left changes unsent. Write them, whichever page made them.
     WriteAll,
 }
 
 impl Schedule {
     pub(super) const fn new(pacing: Pacing, now: Instant) -> Self {
-        Self { pacing, due: now, not_before: now, retry: FIRST_RETRY, may: May::OnlyRead }
+        Self {
+            pacing,
+            due: now,
+            not_before: now,
+            backoff: INITIAL_BACKOFF,
+            permission: Permission::ReadOnly,
+        }
     }
 
     /// When the next request may start.
-    pub(super) fn next(&self) -> Instant {
+    pub(super) fn next_request_at(&self) -> Instant {
         self.due.max(self.not_before)
     }
 
@@ -48,53 +54,55 @@ impl Schedule {
     /// Makes a request due and cuts any backoff short, because the store may have changed or become reachable again.
     pub(super) fn refresh(&mut self, now: Instant) {
         self.due = now;
-        self.not_before = self.not_before.min(now + self.pacing.gap);
-        // A request that is under way may still fail for the old reason, so its retry must come soon too.
-        self.retry = self.pacing.gap;
+        self.not_before = self.not_before.min(now + self.pacing.min_write_interval);
+        // A request in flight may have started while the store was unreachable. If it fails, retry soon as well.
+        self.backoff = self.pacing.min_write_interval;
     }
 
-    /// Whether the next request may write the unsent changes. `is_own` says that some of them are this page's own.
-    pub(super) const fn may_write(&self, is_own: bool) -> bool {
-        match self.may {
-            May::OnlyRead => false,
-            May::WriteOwn => is_own || self.pacing.peer_timeout.is_zero(),
-            May::WriteAll => true,
+    /// Whether the next request may write the unsent changes, given whether some of them are this page's own.
+    pub(super) const fn may_write(&self, has_own_changes: bool) -> bool {
+        match self.permission {
+            Permission::ReadOnly => false,
+            // A store without a timeout, which is the device, never waits for other pages to write their changes.
+            Permission::WriteOwn => has_own_changes || self.pacing.peer_timeout.is_zero(),
+            Permission::WriteAll => true,
         }
     }
 
-    /// Records that a request has started. `has_unsent` says that it leaves changes behind, which the next request
-    /// then writes.
+    /// Records that a request has started. `has_unsent` says that there are changes which this request does not write.
+    /// The next request is then due at once, and may write them.
     pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_unsent: bool) {
         if has_unsent {
             self.due = now;
-            self.may = May::WriteAll;
+            self.permission = Permission::WriteAll;
         } else {
             self.due = now + IDLE_INTERVAL;
-            self.may = May::WriteOwn;
+            self.permission = Permission::WriteOwn;
         }
         if is_write {
-            self.not_before = now + self.pacing.gap;
+            self.not_before = now + self.pacing.min_write_interval;
         }
     }
 
     /// Records that a request has succeeded. `has_unsent` says that the store still lacks changes.
     pub(super) fn record_success(&mut self, now: Instant, has_unsent: bool, was_write: bool) {
-        // A read between two failing writes must not reset the backoff.
+        // Every failure is followed by a read. If that read reset the backoff, a store that refuses only writes would
+        // be retried at the shortest interval for ever.
         if was_write || !has_unsent {
-            self.retry = FIRST_RETRY;
+            self.backoff = INITIAL_BACKOFF;
         }
-        if self.may == May::WriteAll && !has_unsent {
+        if self.permission == Permission::WriteAll && !has_unsent {
             // The read has shown that the store has the waiting changes, so the planned write is not needed.
             self.due = now + IDLE_INTERVAL;
-            self.may = May::WriteOwn;
+            self.permission = Permission::WriteOwn;
         }
     }
 
     /// Backs off after a failed request. The store may have carried it out anyway, so the next request only reads.
     pub(super) fn record_failure(&mut self, now: Instant) {
         self.due = now;
-        self.not_before = now + self.retry;
-        self.may = May::OnlyRead;
-        self.retry = IDLE_INTERVAL.min(self.retry * 2);
+        self.not_before = now + self.backoff;
+        self.permission = Permission::ReadOnly;
+        self.backoff = IDLE_INTERVAL.min(self.backoff * 2);
     }
 }

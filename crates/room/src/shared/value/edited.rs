@@ -1,9 +1,9 @@
 //! A state with `#[derive(Shared)]`, which is edited in place.
 //!
 //! Pages with different versions of the type can share a room, because each carries along the fields that it does not
-//! know. The fields don't show which version is newer, since a field may have been added or removed. So the state has a
-//! [`Note`] of the newest page. That is the page with the highest version number. Among equal numbers it is the page
-//! that was loaded last, because a page usually gets the newest code when it is loaded.
+//! know. The fields don't show which version is newer, since a field may have been added or removed. So the state holds
+//! the [`VersionStamp`] of the newest page. That is the page with the highest version number. Among equal numbers it is
+//! the page that was loaded last, because a page usually gets the newest code when it is loaded.
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
@@ -23,19 +23,20 @@ pub struct Edited<T: Shared> {
     document: Document<T>,
     /// The cached fingerprint of the type `T`.
     fingerprint: Option<u64>,
-    /// A page replaces a note of its own version only once, so two pages with wrong clocks can't take turns for ever.
-    has_replaced_note: bool,
+    /// Whether this page has replaced a stamp with the same version number. It does so only once.
+    has_replaced_stamp: bool,
 }
 
-/// Describes a page. Of concurrent notes, the greatest counts.
+/// Identifies the code that a page runs. It is stored as the document's *note*. Of concurrent stamps the greatest wins,
+/// so the order of the fields matters.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Note {
+struct VersionStamp {
     version: u32,
     loaded_ms: u64,
     fingerprint: u64,
 }
 
-impl Note {
+impl VersionStamp {
     /// The version comes last, because pages of 0.1.5 neither write nor read it.
     fn encode(&self) -> Vec<u8> {
         let head = [self.loaded_ms, self.fingerprint].map(u64::to_be_bytes);
@@ -57,7 +58,7 @@ impl Note {
 
 impl<T: Shared> Default for Edited<T> {
     fn default() -> Self {
-        Self { document: Document::default(), fingerprint: None, has_replaced_note: false }
+        Self { document: Document::default(), fingerprint: None, has_replaced_stamp: false }
     }
 }
 
@@ -73,14 +74,14 @@ impl<T: Shared> Edited<T> {
     }
 
     /// Records this page as the newest one, and returns the delta of that change.
-    fn write_note(&mut self, Author { writer, loaded_ms, version }: Author) -> Tree {
-        let note = Note { version, loaded_ms, fingerprint: self.fingerprint() };
-        self.document.set_note(writer, &note.encode())
+    fn write_version_stamp(&mut self, Author { writer, loaded_ms, version }: Author) -> Tree {
+        let stamp = VersionStamp { version, loaded_ms, fingerprint: self.fingerprint() };
+        self.document.set_note(writer, &stamp.encode())
     }
 
-    /// The note of the newest page, if any page has written one.
-    fn note(&self) -> Option<Note> {
-        self.document.notes().filter_map(Note::decode).max()
+    /// The version stamp of the newest page, if any page has written one.
+    fn newest_version_stamp(&self) -> Option<VersionStamp> {
+        self.document.notes().filter_map(VersionStamp::decode).max()
     }
 }
 
@@ -102,15 +103,17 @@ impl<T: Shared> Value for Edited<T> {
         self.document.tree().size()
     }
 
-    /// The summary makes a hash needless.
+    /// A constant, because these pages compare their states by exchanging summaries, and ignore the hash.
     fn hash(&mut self) -> u64 {
         0
     }
 
+    /// The first payload for a peer: a summary of this page's state, which the peer answers with what is missing here.
     fn opening(&mut self, _: u64) -> Arc<[u8]> {
         frame::encode(&self.document.tree().summary()).into()
     }
 
+    /// The part of this page's state that is missing from the peer that sent `summary`.
     fn lacking(&self, summary: &[u8]) -> Result<Tree, DecodeError> {
         Ok(self.document.tree().delta_since(&frame::decode(summary)?))
     }
@@ -128,25 +131,25 @@ impl<T: Shared> Value for Edited<T> {
         known.absorb(&delta)
     }
 
-    fn edit(&mut self, by: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
+    fn edit(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
         // The upper half of a writer identifies the member across reloads.
-        self.document.set_author(by.writer >> 32);
-        let ((), mut delta) = self.document.edit(by.writer, limits::STATE_BYTES, edit)?;
+        self.document.set_author(author.writer >> 32);
+        let ((), mut delta) = self.document.edit(author.writer, limits::STATE_BYTES, edit)?;
         if delta.is_empty() {
             return Ok(None);
         }
-        if self.note().is_none() {
+        if self.newest_version_stamp().is_none() {
             // The room's first edit records which version has made it.
-            let note = self.write_note(by);
-            delta.merge(&note);
+            let stamp = self.write_version_stamp(author);
+            delta.merge(&stamp);
         }
         Ok(Some(delta))
     }
 
-    fn revert(&mut self, by: Author, direction: Direction) -> Result<Option<Tree>, Error> {
+    fn revert(&mut self, author: Author, direction: Direction) -> Result<Option<Tree>, Error> {
         Ok(match direction {
-            Direction::Undo => self.document.undo(by.writer, limits::STATE_BYTES)?,
-            Direction::Redo => self.document.redo(by.writer, limits::STATE_BYTES)?,
+            Direction::Undo => self.document.undo(author.writer, limits::STATE_BYTES)?,
+            Direction::Redo => self.document.redo(author.writer, limits::STATE_BYTES)?,
         })
     }
 
@@ -161,26 +164,33 @@ impl<T: Shared> Value for Edited<T> {
         self.document.clear_history();
     }
 
-    /// Compares this page with the note in the state. An older page reports that it is outdated. A newer page
-    /// replaces the note, and returns that delta.
-    fn review(&mut self, by: Author, now_ms: u64, report: &mut dyn FnMut(Error)) -> Option<Tree> {
+    /// Compares this page's version of the application with the newest one that the state records. If this page is
+    /// older, reports [`Error::Outdated`]. If it is newer, records its own version and returns that delta. Also reports
+    /// data that this page's type can't read.
+    fn review(
+        &mut self,
+        author: Author,
+        now_ms: u64,
+        report: &mut dyn FnMut(Error),
+    ) -> Option<Tree> {
         if self.document.has_unreadable() {
             report(Error::Unreadable);
         }
 
-        let note = self.note()?;
-        let is_outdated = if note.version != by.version {
-            note.version > by.version
-        } else if note.fingerprint == self.fingerprint() {
+        let stamp = self.newest_version_stamp()?;
+        let is_outdated = if stamp.version != author.version {
+            stamp.version > author.version
+        } else if stamp.fingerprint == self.fingerprint() {
             // Both pages have the same version and the same type.
             return None;
         } else {
-            // Only the types differ, so the page that was loaded later is the newer one. A note from the future does
-            // not count, because it shows only that its page's clock was wrong.
-            let since_this_load = by.loaded_ms..now_ms + limits::CLOCK_SKEW_MS;
-            let must_yield = since_this_load.contains(&note.loaded_ms) || self.has_replaced_note;
+            // Only the types differ, so the page that was loaded later is the newer one. A load time in the future
+            // shows only that the other page's clock is wrong. This page replaces a stamp of its own version only once,
+            // or two pages with wrong clocks could overwrite each other's stamps for ever.
+            let since_this_load = author.loaded_ms..now_ms + limits::MAX_CLOCK_SKEW_MS;
+            let must_yield = since_this_load.contains(&stamp.loaded_ms) || self.has_replaced_stamp;
             if !must_yield {
-                self.has_replaced_note = true;
+                self.has_replaced_stamp = true;
             }
             must_yield
         };
@@ -190,6 +200,6 @@ impl<T: Shared> Value for Edited<T> {
             report(Error::Outdated);
             return None;
         }
-        Some(self.write_note(by))
+        Some(self.write_version_stamp(author))
     }
 }

@@ -19,13 +19,13 @@ pub struct Plain<T> {
     encoded: Option<Arc<[u8]>>,
     /// An upper bound of the encoded size: the length of the last encoding plus that of all deltas since. A join is no
     /// larger than its parts together.
-    max_bytes: usize,
+    size_bound: usize,
 }
 
 impl<T: State> Default for Plain<T> {
     fn default() -> Self {
-        let mut value = Self { state: T::default(), encoded: None, max_bytes: 0 };
-        // Encoding the empty state initialises `max_bytes`.
+        let mut value = Self { state: T::default(), encoded: None, size_bound: 0 };
+        // Encoding the empty state initialises `size_bound`.
         value.encoded();
         value
     }
@@ -49,12 +49,12 @@ impl<T: State> Value for Plain<T> {
 
     fn encoded(&mut self) -> Arc<[u8]> {
         let encoded = self.encoded.get_or_insert_with(|| frame::encode(&self.state).into());
-        self.max_bytes = encoded.len();
+        self.size_bound = encoded.len();
         Arc::clone(encoded)
     }
 
     fn size(&self) -> usize {
-        self.max_bytes
+        self.size_bound
     }
 
     fn hash(&mut self) -> u64 {
@@ -63,11 +63,12 @@ impl<T: State> Value for Plain<T> {
         hasher.finish()
     }
 
-    /// The whole state, or an empty delta if the peer has the same state.
+    /// The first payload for a peer: the whole state, or an empty delta if the peer's hash shows the same state.
     fn opening(&mut self, peers_hash: u64) -> Arc<[u8]> {
         if peers_hash == self.hash() { frame::encode(&T::default()).into() } else { self.encoded() }
     }
 
+    /// The whole state, because an arbitrary lattice can't work out which part a peer is missing.
     fn lacking(&self, _: &[u8]) -> Result<T, DecodeError> {
         Ok(self.state.clone())
     }
@@ -75,17 +76,17 @@ impl<T: State> Value for Plain<T> {
     fn merge<'a>(
         &mut self,
         delta: &'a T,
-        bytes: usize,
+        delta_bytes: usize,
         limit: usize,
     ) -> Result<Option<Cow<'a, T>>, Error> {
-        if self.max_bytes + bytes <= limit {
+        if self.size_bound + delta_bytes <= limit {
             // The result is certain to fit, so merge in place.
             let has_changed = self.state.merge(delta);
             if !has_changed {
                 return Ok(None);
             }
             self.encoded = None;
-            self.max_bytes += bytes;
+            self.size_bound += delta_bytes;
         } else {
             // The result may be too large, so merge into a copy and measure that.
             let mut state = self.state.clone();
@@ -100,22 +101,24 @@ impl<T: State> Value for Plain<T> {
                 return Err(Error::StateTooLarge);
             }
             self.state = state;
-            self.max_bytes = encoded.len();
+            self.size_bound = encoded.len();
             self.encoded = Some(encoded.into());
         }
         Ok(Some(Cow::Borrowed(delta)))
     }
 
+    /// Joins `delta` into `known`. Returns the whole delta if any part of it was new.
     fn absorb(known: &mut T, delta: T) -> Option<T> {
-        let is_news = known.merge(&delta);
-        is_news.then_some(delta)
+        let has_changed = known.merge(&delta);
+        has_changed.then_some(delta)
     }
 
+    /// Lets `edit` fill in an empty delta, and merges that. Returns the delta if it has changed the state.
     fn edit(&mut self, _: Author, edit: Edit<'_, T>) -> Result<Option<T>, Error> {
         let mut delta = T::default();
         edit(&mut delta)?;
-        let bytes = frame::encode_checked(&delta).ok_or(Error::Encoding)?.len();
-        let is_news = self.merge(&delta, bytes, limits::STATE_BYTES)?.is_some();
-        Ok(is_news.then_some(delta))
+        let delta_bytes = frame::encode_checked(&delta).ok_or(Error::Encoding)?.len();
+        let has_changed = self.merge(&delta, delta_bytes, limits::STATE_BYTES)?.is_some();
+        Ok(has_changed.then_some(delta))
     }
 }
