@@ -38,9 +38,10 @@ impl Destination {
         }
     }
 
+    /// The destination for an invalid key. A session needs some key even to fail, so it gets the new key `placeholder`.
     fn damaged(placeholder: RoomKey) -> Self {
-        // The key was generated here, so entering its room would otherwise create that room.
-        placeholder.disown();
+        // This browser has just generated the placeholder, and would therefore create a room for it.
+        placeholder.forbid_creation();
         Self { key: placeholder, is_damaged: true }
     }
 
@@ -48,14 +49,16 @@ impl Destination {
     ///
     /// If the key in the address is damaged, `new_key` generates a placeholder.
     pub(super) fn from_address(new_key: fn() -> RoomKey) -> Option<Self> {
-        if let Some(url) = unescaped(&web::window().location().href().unwrap_or_default()) {
+        if let Some(url) =
+            repair_escaped_fragment(&web::window().location().href().unwrap_or_default())
+        {
             replace_url(&url);
         }
 
         let fragment = fragment();
-        match parse(&fragment) {
+        match find_key(&fragment) {
             Some(key) => Some(Self::from_key(key)),
-            None if is_damaged(&fragment) => Some(Self::damaged(new_key())),
+            None if has_damaged_key(&fragment) => Some(Self::damaged(new_key())),
             None => None,
         }
     }
@@ -66,17 +69,18 @@ impl Destination {
         Self::from_key(key)
     }
 
-    /// Calls `go` when the address gets another key, until the result is dropped. If a router or a link to a heading
-    /// takes the key out of the address, this puts it back.
-    pub(super) fn watch_address(self, go: impl Fn(Self) + 'static) -> impl Sized {
-        let check = Rc::new(move || match parse(&fragment()) {
-            Some(key) if key != self.key => go(Self::from_key(key)),
+    /// Calls `switch_room` when the page's URL gets another key, until the result is dropped. If a router or a
+    /// hyperlink to a heading removes the key from the URL, this puts the key back.
+    pub(super) fn watch_address(self, switch_room: impl Fn(Self) + 'static) -> impl Sized {
+        let check = Rc::new(move || match find_key(&fragment()) {
+            Some(key) if key != self.key => switch_room(Self::from_key(key)),
             None if !self.is_damaged => write_key(self.key),
             _ => {}
         });
         let check = move || check();
 
-        // After an event that may navigate, let the router render first: its new route may not contain this room.
+        // After an event that may navigate, let the router render first. If the new route removes the room's provider,
+        // the check is cancelled, and the key is not written into that route's URL.
         let timeout = Rc::new(Cell::new(None));
         let check_soon = {
             let check = check.clone();
@@ -94,7 +98,7 @@ fn fragment() -> String {
     web::window().location().hash().unwrap_or_default()
 }
 
-/// The first run of letters and digits. Programs that detect links often include trailing punctuation, or append
+/// The first run of letters and digits. Apps that detect URLs in text often include trailing punctuation, or append
 /// parameters, and neither is a part of the key.
 fn first_word(text: &str) -> &str {
     let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
@@ -102,19 +106,19 @@ fn first_word(text: &str) -> &str {
 }
 
 /// The value of a route's [`PARAMETER`].
-fn parameter(fragment: &str) -> Option<&str> {
+fn room_parameter(fragment: &str) -> Option<&str> {
     fragment.split(['?', '&']).skip(1).find_map(|pair| pair.strip_prefix(PARAMETER))
 }
 
 /// Finds a valid key at the start of the fragment, or else in its [`PARAMETER`].
-fn parse(fragment: &str) -> Option<RoomKey> {
+fn find_key(fragment: &str) -> Option<RoomKey> {
     let key_in = |text| first_word(text).parse().ok();
-    key_in(fragment).or_else(|| key_in(parameter(fragment)?))
+    key_in(fragment).or_else(|| key_in(room_parameter(fragment)?))
 }
 
 /// Repairs a URL in which a messenger has percent-encoded the `#` before the key, once or twice. Returns `None` if
 /// the URL needs no repair.
-fn unescaped(url: &str) -> Option<String> {
+fn repair_escaped_fragment(url: &str) -> Option<String> {
     let (address, actual_fragment) = url.split_once('#').unwrap_or((url, ""));
     let (page, rest) = address.rsplit_once("%23").or_else(|| address.rsplit_once("%2523"))?;
     let mut fragment = format!("#{rest}");
@@ -122,28 +126,29 @@ fn unescaped(url: &str) -> Option<String> {
         fragment = fragment.replace(code, letter).replace(&code.to_ascii_lowercase(), letter);
     }
 
-    let word = first_word(parameter(&fragment).unwrap_or(&fragment));
+    let word = first_word(room_parameter(&fragment).unwrap_or(&fragment));
     // Restore a damaged key too, so that the page fails instead of entering another room. Digits tell such a key
     // from a long hashtag.
     let is_like_key =
         word.len() >= MIN_DAMAGED_KEY_LEN && word.contains(|c: char| c.is_ascii_digit());
-    let has_escaped_key = parse(&fragment).is_some() || (is_like_key && page.ends_with('/'));
+    let has_escaped_key = find_key(&fragment).is_some() || (is_like_key && page.ends_with('/'));
     // A key in the actual fragment takes precedence.
-    if !has_escaped_key || parse(actual_fragment).is_some() {
+    if !has_escaped_key || find_key(actual_fragment).is_some() {
         return None;
     }
     Some(format!("{page}{fragment}"))
 }
 
-/// Whether a fragment without a key was meant to have one.
-fn is_damaged(fragment: &str) -> bool {
+/// Whether a fragment without a valid key was meant to have one. That holds for every fragment except an empty one, and
+/// a route such as `#/about` without a [`PARAMETER`].
+fn has_damaged_key(fragment: &str) -> bool {
     let is_route = fragment.starts_with("#/") && first_word(fragment).len() < MIN_DAMAGED_KEY_LEN;
-    !fragment.is_empty() && (!is_route || parameter(fragment).is_some())
+    !fragment.is_empty() && (!is_route || room_parameter(fragment).is_some())
 }
 
 /// Adds `key` to a fragment. A route gets the key as a parameter, and any other fragment is replaced.
 fn with_key(fragment: &str, key: RoomKey) -> String {
-    if !fragment.starts_with("#/") || is_damaged(fragment) {
+    if !fragment.starts_with("#/") || has_damaged_key(fragment) {
         return format!("#{key}");
     }
     let separator = if fragment.contains('?') { '&' } else { '?' };
@@ -181,11 +186,11 @@ mod tests {
             let text = key.to_string();
             let capitals = format!("#{}?a=b", text.to_uppercase());
             for fragment in [format!("#{text}"), format!("#/{text})."), capitals] {
-                assert_eq!(parse(&fragment), Some(key), "{fragment}");
+                assert_eq!(find_key(&fragment), Some(key), "{fragment}");
             }
             let cut = [format!("#/{}", &text[1..]), format!("#/a?room={}", &text[1..])];
             for fragment in ["#top", &text[1..], &format!("#{text}0"), &cut[0], &cut[1]] {
-                assert!(parse(fragment).is_none() && is_damaged(fragment), "{fragment}");
+                assert!(find_key(fragment).is_none() && has_damaged_key(fragment), "{fragment}");
                 assert_eq!(with_key(fragment, key), format!("#{key}"));
             }
         }
@@ -206,7 +211,7 @@ mod tests {
             ("/?back=%23KEY#KEY", None),
         ] {
             let url = |path: &str| format!("https://example.org{}", path.replace("KEY", key));
-            assert_eq!(unescaped(&url(escaped)), repaired.map(url), "{escaped}");
+            assert_eq!(repair_escaped_fragment(&url(escaped)), repaired.map(url), "{escaped}");
         }
     }
 
@@ -216,9 +221,9 @@ mod tests {
         for (route, start) in
             [("", "#"), ("#/", "#/?room="), ("#/poll/7?a=b", "#/poll/7?a=b&room=")]
         {
-            assert!(parse(route).is_none() && !is_damaged(route), "{route}");
+            assert!(find_key(route).is_none() && !has_damaged_key(route), "{route}");
             assert_eq!(with_key(route, key), format!("{start}{key}"));
-            assert_eq!(parse(&with_key(route, key)), Some(key));
+            assert_eq!(find_key(&with_key(route, key)), Some(key));
         }
     }
 }

@@ -19,7 +19,7 @@ use super::use_provided;
 pub(super) trait Access<T> {
     fn state(&self) -> Ref<'_, T>;
     /// The listeners that are notified when the state has changed, at most once a frame.
-    fn watchers(&self) -> &Listeners<()>;
+    fn state_listeners(&self) -> &Listeners<()>;
     fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
     fn revert(&self, direction: Direction) -> Result<bool, Error>;
     fn can_revert(&self, direction: Direction) -> bool;
@@ -187,18 +187,19 @@ impl<T> RoomHandle<T> {
     ) -> Result<R, E> {
         // `Access::edit` takes an `FnMut` with a fixed result type, so `write` and its result pass through options.
         let mut write = Some(write);
-        let mut outcome = None;
-        let written = self.0.edit(&mut |state| {
-            outcome = write.take().map(|write| write(state));
-            // Any error rolls the edit back. `Ended` is only a placeholder: the caller gets the error in `outcome`.
-            if matches!(outcome, Some(Ok(_))) { Ok(()) } else { Err(Error::Ended) }
+        let mut write_result = None;
+        let room_result = self.0.edit(&mut |state| {
+            write_result = write.take().map(|write| write(state));
+            // Any error rolls the edit back. `Ended` is only a placeholder: the caller gets the error in
+            // `write_result`.
+            if matches!(write_result, Some(Ok(_))) { Ok(()) } else { Err(Error::Ended) }
         });
 
-        match (outcome, written) {
+        match (write_result, room_result) {
             (Some(Err(error)), _) => Err(error),
             (Some(Ok(result)), Ok(())) => Ok(result),
             // The room has rejected the edit, before or after `write` ran.
-            (_, written) => Err(written.err().unwrap_or(Error::Ended).into()),
+            (_, room_result) => Err(room_result.err().unwrap_or(Error::Ended).into()),
         }
     }
 }
@@ -290,12 +291,12 @@ where
     let value = select(&room.state());
 
     let watched = Rc::clone(&room);
-    let shown = value.clone();
+    let rendered_value = value.clone();
     let render_if_changed = move |(): &()| {
-        if select(&watched.state()) != shown {
+        if select(&watched.state()) != rendered_value {
             component.force_update();
         }
     };
-    use_listener(room.watchers(), Rc::new(render_if_changed));
+    use_listener(room.state_listeners(), Rc::new(render_if_changed));
     value
 }

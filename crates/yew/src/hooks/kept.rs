@@ -14,7 +14,7 @@ use super::key::RoomKey;
 use super::{person, saves};
 use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
-pub(super) use adapter::{StoreAdapter, StoreEvent, token_in_use};
+pub(super) use adapter::{StoreAdapter, StoreEvent, kept_member_token_in_use};
 pub(super) use record::Record;
 
 /// The keys of the rooms of this application that the browser keeps, beginning with the one that was opened last.
@@ -37,13 +37,13 @@ pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
 ///
 /// [`Error::Storage`] if the browser's storage can't be changed.
 pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
-    let room = key.stored_as(application);
+    let room = key.storage_id(application);
     adapter::broadcast_forgotten(room);
-    key.disown();
+    key.forbid_creation();
     saves::forget(room);
     person::forget(room);
-    if Memory::Person.load(&last_room_key(application)) == Some(key.to_string()) {
-        Memory::Person.forget(&last_room_key(application));
+    if Memory::Person.load(&last_room_storage_key(application)) == Some(key.to_string()) {
+        Memory::Person.forget(&last_room_storage_key(application));
     }
     Ok(database::forget(room).await?)
 }
@@ -53,25 +53,26 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
 pub(super) async fn last_room(application: &str) -> Option<RoomKey> {
     match kept_rooms(application).await {
         Ok(keys) => keys.first().copied(),
-        Err(_) => Memory::Person.load(&last_room_key(application))?.parse().ok(),
+        Err(_) => Memory::Person.load(&last_room_storage_key(application))?.parse().ok(),
     }
 }
 
-fn last_room_key(application: &str) -> String {
+fn last_room_storage_key(application: &str) -> String {
     format!("seesaw.last-room.{application}")
 }
 
 /// Updates and returns the record of a room that a page enters, or creates the record if it is missing.
 ///
-/// `is_member` says whether the page enters as the record's member. If so, the page gets an unused incarnation.
+/// The record stores one member, which only one tab at a time can use. `is_kept_member` says whether this page does. If
+/// so, the page gets an unused incarnation of that member.
 pub(super) async fn enter(
     application: &str,
     key: RoomKey,
     name: &Name,
     opening: Opening,
-    is_member: bool,
+    is_kept_member: bool,
 ) -> Result<Record, Error> {
-    let new = Record {
+    let new_record = Record {
         application: application.into(),
         key: key.to_string(),
         opened_ms: clock::wall_millis(),
@@ -81,21 +82,21 @@ pub(super) async fn enter(
         token: random::token(),
         private_key: random::secret().0,
     };
-    Memory::Person.save(&last_room_key(application), &new.key);
+    Memory::Person.save(&last_room_storage_key(application), &new_record.key);
 
-    let mut entered = new.clone();
+    let mut entered = new_record.clone();
     let mut update = |stored: Option<Record>| {
         if let Some(stored) = stored {
-            let opened_ms = new.opened_ms;
-            let increment = u16::from(is_member);
+            let opened_ms = new_record.opened_ms;
+            let increment = u16::from(is_kept_member);
             entered = match stored.incarnation.checked_add(increment) {
                 Some(incarnation) => Record { incarnation, opened_ms, ..stored },
                 // The incarnations are used up, so continue as a new member with the same name.
-                None => Record { name: stored.name, is_creator: false, ..new.clone() },
+                None => Record { name: stored.name, is_creator: false, ..new_record.clone() },
             };
         }
         Some(entered.clone())
     };
-    database::update_record(key.stored_as(application), &mut update).await?;
+    database::update_record(key.storage_id(application), &mut update).await?;
     Ok(entered)
 }

@@ -19,7 +19,7 @@ use crate::shell::random;
 const HALF_DIGITS: usize = 13;
 
 /// The first letter of a strong key. No other key has it, so a truncated strong key can't pass for another kind.
-const STRONG: char = 'u';
+const STRONG_PREFIX: char = 'u';
 
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
 ///
@@ -44,7 +44,7 @@ enum Form {
 /// What a page needs to keep a room on the server.
 pub(super) struct ServerKeys {
     /// The server gives the room's pieces to whoever shows this.
-    pub(super) access: [u8; 32],
+    pub(super) access_token: [u8; 32],
     /// The key of the pieces' encryption.
     pub(super) cipher: Secret,
 }
@@ -55,31 +55,31 @@ impl RoomKey {
     /// The key ends in a check character, so a wrong letter is noticed. And pages prove the whole key to each other.
     #[must_use]
     pub fn strong() -> Self {
-        Self(Form::Strong([random::bits(), random::bits()])).made_here()
+        Self(Form::Strong([random::bits(), random::bits()])).mark_as_generated_here()
     }
 
     /// As [`strong`](Self::strong), for a key that pages of version 0.1.5 can read too. It has no check character, and
     /// pages prove only 60 bits to each other.
     #[must_use]
     pub fn random() -> Self {
-        Self(Form::Long([random::bits(), random::bits()])).made_here()
+        Self(Form::Long([random::bits(), random::bits()])).mark_as_generated_here()
     }
 
     /// Records that this browser has generated the key, so that the first tab to enter its room creates the room.
-    fn made_here(self) -> Self {
-        new_keys::remember(&self.to_string());
+    fn mark_as_generated_here(self) -> Self {
+        new_keys::mark_as_generated(&self.to_string());
         self
     }
 
     /// Gives up this browser's right to create the key's room, which may exist elsewhere by now.
-    pub(super) fn disown(self) {
-        new_keys::forget(&self.to_string());
+    pub(super) fn forbid_creation(self) {
+        new_keys::forbid_creation(&self.to_string());
     }
 
     /// Decides whether this page creates the room or joins it. Only the browser that generated the key gets `Create`,
     /// and only once for each application.
-    pub(super) fn claim(self, application: &str) -> Opening {
-        if new_keys::claim(&self.to_string(), application) {
+    pub(super) fn create_or_join(self, application: &str) -> Opening {
+        if new_keys::claim_creation(&self.to_string(), application) {
             Opening::Create
         } else {
             Opening::Join
@@ -102,7 +102,7 @@ impl RoomKey {
 
     /// The id under which the browser stores things about the room. Two applications of one site must not read each
     /// other's data, even if they are given the same invitation.
-    pub(super) fn stored_as(self, application: &str) -> RoomId {
+    pub(super) fn storage_id(self, application: &str) -> RoomId {
         let invitation = self.invitation(application).to_string();
         let digest = hash(Purpose::Transcript, &[invitation.as_bytes(), application.as_bytes()]);
         RoomId::from_random(u64::from_be_bytes(truncated(digest)))
@@ -113,7 +113,7 @@ impl RoomKey {
     pub(super) fn server_keys(self, application: &str) -> Option<ServerKeys> {
         let (Form::Long(key) | Form::Strong(key)) = self.0 else { return None };
         let cipher = Secret(self.derive(b"cipher..", key, application));
-        Some(ServerKeys { access: self.derive(b"access..", key, application), cipher })
+        Some(ServerKeys { access_token: self.derive(b"access..", key, application), cipher })
     }
 
     /// What pages prove to each other besides the invite code, if the key is strong.
@@ -130,7 +130,8 @@ impl RoomKey {
     }
 }
 
-/// Computes a strong key's check character. It is returned as the last digit of an id, whose alphabet it shares.
+/// Computes a strong key's check character. Keys use the alphabet of ids, so the result is a `PlayerId` whose last
+/// digit is the check character, and whose other digits are zero.
 ///
 /// The key's base-32 digits are the coefficients of a polynomial over GF(32), which is evaluated at a generator. That
 /// detects every wrong digit, and every swap of two digits.
@@ -168,7 +169,7 @@ impl fmt::Display for RoomKey {
             Form::Strong(key) => {
                 let padded_check = check_character(key).to_string();
                 let check = &padded_check[HALF_DIGITS - 1..];
-                write!(f, "{STRONG}{}{check}", Self(Form::Long(key)))
+                write!(f, "{STRONG_PREFIX}{}{check}", Self(Form::Long(key)))
             }
             Form::Long([first, second]) => {
                 PlayerId::from_random(first).fmt(f)?;
@@ -182,8 +183,11 @@ impl FromStr for RoomKey {
     type Err = ParseIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
+        // Each half of a key is written like a `PlayerId`, so that type parses the digits.
         let bits = |half: &str| half.parse().map(PlayerId::to_bits);
-        if let Some(rest) = text.trim().strip_prefix([STRONG, STRONG.to_ascii_uppercase()]) {
+        if let Some(rest) =
+            text.trim().strip_prefix([STRONG_PREFIX, STRONG_PREFIX.to_ascii_uppercase()])
+        {
             let (first, rest) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
             let (second, check) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
             let key = [bits(first)?, bits(second)?];
@@ -242,7 +246,7 @@ impl<'de> Deserialize<'de> for RoomKey {
 pub fn new_invitation() -> Invitation {
     let game = RoomId::from_random(random::bits());
     let invitation = Invitation { game, code: InviteCode::from_random(random::bits()) };
-    RoomKey::from(invitation).made_here();
+    RoomKey::from(invitation).mark_as_generated_here();
     invitation
 }
 
@@ -257,10 +261,10 @@ mod tests {
     fn only_the_page_that_made_a_key_creates_its_room() {
         for key in [RoomKey::random(), new_invitation().into()] {
             let key = key.to_string().parse::<RoomKey>().unwrap();
-            let openings = ["list", "chat", "list"].map(|it| key.claim(it));
+            let openings = ["list", "chat", "list"].map(|it| key.create_or_join(it));
             assert_eq!(openings, [Opening::Create, Opening::Create, Opening::Join]);
         }
-        assert_eq!(RoomKey(Form::Long([1, 2])).claim("list"), Opening::Join);
+        assert_eq!(RoomKey(Form::Long([1, 2])).create_or_join("list"), Opening::Join);
     }
 
     #[test]
@@ -269,8 +273,8 @@ mod tests {
         assert_ne!(key.invitation("list").game, key.invitation("chat").game);
         let list = key.server_keys("list").unwrap();
         let chat = key.server_keys("chat").unwrap();
-        assert!(list.access != chat.access && list.cipher != chat.cipher);
-        assert_ne!(list.access, list.cipher.0);
+        assert!(list.access_token != chat.access_token && list.cipher != chat.cipher);
+        assert_ne!(list.access_token, list.cipher.0);
     }
 
     #[test]
@@ -326,7 +330,7 @@ mod tests {
         let long = RoomKey(Form::Long([1, 2]));
         let secret = strong.link_secret("list").unwrap();
         let keys = strong.server_keys("list").unwrap();
-        let starts = [secret.0, keys.access, keys.cipher.0].map(|it| [it[0], it[1]]);
+        let starts = [secret.0, keys.access_token, keys.cipher.0].map(|it| [it[0], it[1]]);
         assert_eq!(
             format!("{strong} {} {starts:?}", strong.invitation("list")),
             "u00000000000010000000000002s 0gfhz387s53hny0c70zzbjx0 [[238, 97], [32, 243], [98, 193]]"
@@ -341,14 +345,14 @@ mod tests {
     #[test]
     fn released_keys_lead_to_the_same_room_and_data() {
         let long: RoomKey = "0123456789abc0defghjkmnpqr".parse().unwrap();
-        let ServerKeys { access, cipher } = long.server_keys("list").unwrap();
+        let ServerKeys { access_token, cipher } = long.server_keys("list").unwrap();
         assert_eq!(long.invitation("list").to_string(), "aq7ksmxadt0snme5w8y8gyac");
         assert_eq!(
-            (&access[..4], &cipher.0[..4]),
+            (&access_token[..4], &cipher.0[..4]),
             (&[154, 54, 30, 152][..], &[128, 70, 198, 166][..])
         );
         let short: RoomKey = "0123456789abcdefghjkmnpq".parse().unwrap();
         assert_eq!(short.invitation("list").to_string(), short.to_string());
-        assert_eq!(short.stored_as("list").to_string(), "bnd1d0wphkkj");
+        assert_eq!(short.storage_id("list").to_string(), "bnd1d0wphkkj");
     }
 }

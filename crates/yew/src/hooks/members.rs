@@ -65,7 +65,8 @@ pub fn use_members() -> Rc<[Member]> {
     use_provided::<Rc<[Member]>, Member>()
 }
 
-/// As [`use_members`], with one member for each person. This page stands for its own person.
+/// As [`use_members`], with one member for each person. That is the person's first tab, or this page for its own
+/// person.
 ///
 /// # Panics
 ///

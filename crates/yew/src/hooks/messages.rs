@@ -10,13 +10,13 @@ use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
 /// What [`use_messages`] needs from a page. The trait erases the type of the page's state.
-pub(super) trait Post<M> {
+pub(super) trait MessageAccess<M> {
     fn send(&self, message: M);
-    fn receivers(&self) -> &Listeners<(PlayerId, M)>;
+    fn message_listeners(&self) -> &Listeners<(PlayerId, M)>;
 }
 
 /// The context through which components send and receive.
-pub(super) struct Mailbox<M>(pub(super) Rc<dyn Post<M>>);
+pub(super) struct Mailbox<M>(pub(super) Rc<dyn MessageAccess<M>>);
 
 impl<M> Clone for Mailbox<M> {
     fn clone(&self) -> Self {
@@ -48,7 +48,7 @@ where
 {
     let mailbox = use_provided::<Mailbox<M>, M>();
     use_listener(
-        mailbox.0.receivers(),
+        mailbox.0.message_listeners(),
         Rc::new(move |(sender, message)| receive(*sender, message)),
     );
     use_callback(mailbox, |message, mailbox| mailbox.0.send(message))

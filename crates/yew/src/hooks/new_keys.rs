@@ -18,32 +18,36 @@ const MAX_MARKS: usize = 512;
 
 thread_local! {
     /// The marks that this page has added. Unlike those in the shared list, they are never dropped.
-    static OWN: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+    static PAGE_MARKS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Records that this browser has generated `key`.
-pub(super) fn remember(key: &str) {
+pub(super) fn mark_as_generated(key: &str) {
     add(mark(&["made", key]));
 }
 
 /// Prevents all tabs from creating a room with `key` from now on.
-pub(super) fn forget(key: &str) {
+pub(super) fn forbid_creation(key: &str) {
     add(mark(&["used", key]));
 }
 
-/// Claims the right to create this application's room. Succeeds at most once, and only for a key that was
-/// [remembered](remember) and not [forgotten](forget).
-pub(super) fn claim(key: &str, application: &str) -> bool {
+/// Returns whether this page may create the application's room, and if so, records that the room is created. This
+/// returns `true` at most once, and only if this browser has generated the key and [`forbid_creation`] was not called.
+pub(super) fn claim_creation(key: &str, application: &str) -> bool {
     let list = load();
-    let has = |mark: &String| list.contains(mark) || OWN.with_borrow(|own| own.contains(mark));
-    let entered = mark(&["used", key, application]);
-    let is_first = has(&mark(&["made", key])) && !has(&mark(&["used", key])) && !has(&entered);
-    if is_first {
-        add(entered);
+    let has =
+        |mark: &String| list.contains(mark) || PAGE_MARKS.with_borrow(|own| own.contains(mark));
+    let created_mark = mark(&["used", key, application]);
+    let may_create =
+        has(&mark(&["made", key])) && !has(&mark(&["used", key])) && !has(&created_mark);
+    if may_create {
+        add(created_mark);
     }
-    is_first
+    may_create
 }
 
+/// Hashes a fact about a key into a short string, so that the stored list does not reveal the key. `RoomId` serves only
+/// to format the hash.
 fn mark(words: &[&str]) -> String {
     let digest = hash(Purpose::Nonce, &[words.join(" ").as_bytes()]);
     RoomId::from_random(u64::from_be_bytes(truncated(digest))).to_string()
@@ -56,7 +60,7 @@ fn add(mark: String) {
         let max_len = MAX_MARKS * (mark.len() + 1);
         Memory::Person.save(STORAGE_KEY, list.get(..max_len).unwrap_or(&list));
     }
-    OWN.with_borrow_mut(|own| own.push(mark));
+    PAGE_MARKS.with_borrow_mut(|own| own.push(mark));
 }
 
 /// The shared list: marks separated by spaces, the newest first.
@@ -76,5 +80,5 @@ fn has_storage() -> bool {
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
 pub(super) fn become_another_tab() {
-    OWN.take();
+    PAGE_MARKS.take();
 }

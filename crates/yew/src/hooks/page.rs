@@ -27,7 +27,7 @@ use super::key::RoomKey;
 use super::listeners::Listeners;
 use super::members::{Member, members_of};
 use super::saves::{self, Slot};
-use super::tab::{self, Entry, Plan};
+use super::tab::{self, RoomOptions, SessionInputs};
 use super::warnings::Warnings;
 use crate::shell::alarm::Alarm;
 use crate::shell::other_tabs::TabResponder;
@@ -35,8 +35,9 @@ use crate::shell::platform::{self, Platform};
 use crate::shell::queue::{InputQueue, Queued};
 use crate::shell::{clock, page_lifecycle, web};
 
-/// A hidden tab gets no frames. Its components are told after this time, so that it can still change its title.
-const HIDDEN_FRAME_MS: u32 = 250;
+/// A hidden tab gets no animation frames. A timer notifies its components after this time instead, so that they can
+/// still change the tab's title.
+const FRAME_FALLBACK_MS: u32 = 250;
 
 type Session<V, M> = room::Session<Shared<<V as Value>::Delta, M, V>>;
 
@@ -66,18 +67,22 @@ pub(super) struct PageGuard<V: Value + 'static, M: EphemeralMessage + 'static> {
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> PageGuard<V, M> {
     /// Starts the session, and connects it to the events of the page's lifecycle.
-    pub(super) fn start(plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
+    pub(super) fn start(
+        options: &RoomOptions,
+        inputs: SessionInputs,
+        callbacks: Callbacks,
+    ) -> Self {
         // Tell other tabs that this member is in use, but ignore their requests to take it over.
-        let responder = TabResponder::of(entry.stored_as, entry.config.token.clone(), || ());
-        let page = Rc::new_cyclic(|this| Page::new(this, plan, entry, callbacks));
+        let responder = TabResponder::of(inputs.storage_id, inputs.config.token.clone(), || ());
+        let page = Rc::new_cyclic(|this| Page::new(this, options, inputs, callbacks));
         page.drive();
 
         let lifecycle = page_lifecycle::listen(
-            weak_callback(&page.this, Page::hide),
-            weak_callback(&page.this, Page::restore),
-            weak_callback(&page.this, Page::wake),
+            weak_callback(&page.this, Page::on_page_hide),
+            weak_callback(&page.this, Page::on_page_restore),
+            weak_callback(&page.this, Page::on_wake),
         );
-        // The browser may end a hidden tab without warning.
+        // The browser may kill a hidden tab without warning, so store all pending changes when the tab is hidden.
         let store_at_once = weak_callback(&page.this, |page| {
             page.act(|session| session.store_at_once(clock::now()));
         });
@@ -94,6 +99,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Drop for PageGuard<V, M>
     fn drop(&mut self) {
         self.page.end(Ending::Left);
         self.page.release();
+        // Handles may keep the page alive, but it must not store anything from now on.
         self.page.storage.take();
         self.page.warnings.withdraw_all();
     }
@@ -103,7 +109,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Drop for PageGuard<V, M>
 pub(super) struct Page<V: Value, M> {
     this: Weak<Self>,
     key: RoomKey,
-    stored_as: RoomId,
+    storage_id: RoomId,
     /// Never borrowed mutably while the application's code runs, because that code may use the room.
     engine: RefCell<Engine<Session<V, M>>>,
     /// Whether the session has lent its state to an edit, and must not run.
@@ -113,37 +119,43 @@ pub(super) struct Page<V: Value, M> {
     storage: RefCell<Option<Storage>>,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<()>>,
-    /// The request for the next frame, once something has changed.
-    frame: RefCell<Option<(Timeout, AnimationFrame)>>,
+    /// The requested animation frame and its fallback timer. Whichever fires first calls [`Self::on_frame`].
+    pending_frame: RefCell<Option<(Timeout, AnimationFrame)>>,
+    /// The version of the state of which the components were last notified.
     shown_version: Cell<u64>,
     shown_status: RefCell<Option<Status>>,
     /// Whether the server's socket was working after the last input.
-    has_server: Cell<bool>,
+    is_server_reachable: Cell<bool>,
     warnings: Warnings,
-    watchers: Listeners<()>,
-    receivers: Listeners<(PlayerId, M)>,
+    state_listeners: Listeners<()>,
+    message_listeners: Listeners<(PlayerId, M)>,
     on_status: Callback<Connection>,
 }
 
 struct Storage {
-    slot: Slot,
+    save_slot: Slot,
     /// Only a kept room has one.
     adapter: Option<Rc<StoreAdapter>>,
 }
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Opens the session from what the tab has saved, and sets up its I/O. Call [`Self::drive`] next.
-    fn new(this: &Weak<Self>, plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
-        let Entry { mut config, keys, stored_as, record, is_kept_member, person } = entry;
+    fn new(
+        this: &Weak<Self>,
+        options: &RoomOptions,
+        inputs: SessionInputs,
+        callbacks: Callbacks,
+    ) -> Self {
+        let SessionInputs { mut config, keys, storage_id, record, is_kept_member, person } = inputs;
         let is_readable =
             |saved: &[u8]| room::shared::is_readable::<V::Delta>(saved, config.invitation.game);
-        let (slot, earlier) = Slot::choose(stored_as, &is_readable);
-        config.saved = earlier.own;
+        let (save_slot, saved_sessions) = Slot::choose(storage_id, &is_readable);
+        config.saved = saved_sessions.own;
 
-        let server_keys = plan.key.server_keys(&plan.application);
-        let access = server_keys.as_ref().map(|keys| keys.access);
+        let server_keys = options.key.server_keys(&options.application);
+        let access_token = server_keys.as_ref().map(|keys| keys.access_token);
         let keep = match server_keys {
-            _ if !plan.is_kept => Keep::No,
+            _ if !options.is_kept => Keep::No,
             Some(keys) => Keep::Everywhere(keys.cipher),
             None => Keep::Device,
         };
@@ -151,53 +163,54 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             loaded_ms: clock::loaded_millis(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
             keep,
-            also_saved: earlier.others,
+            also_saved: saved_sessions.others,
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
         if matches!(setup.keep, Keep::Device) {
             // The application wants the room kept, but the key is too short to use the server.
             warnings.queue(Error::ShortKey);
         }
-        let adapter = if plan.is_kept {
+        let adapter = if options.is_kept {
             let on_event = weak_handler(this, Self::handle_store_event);
-            Some(StoreAdapter::new(stored_as, record, is_kept_member, access, on_event))
+            Some(StoreAdapter::new(storage_id, record, is_kept_member, access_token, on_event))
         } else {
             None
         };
 
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
-        extras.version = plan.version;
+        extras.version = options.version;
         extras.person = Some(person);
-        extras.link_secret = plan.key.link_secret(&plan.application);
+        extras.link_secret = options.key.link_secret(&options.application);
         let session =
-            Session::open_with(config, &plan.application, (&setup, &extras), clock::now());
+            Session::open_with(config, &options.application, (&setup, &extras), clock::now());
 
-        let on_incoming = weak_handler(this, Self::feed);
-        let on_alarm = weak_callback(this, |page| page.feed(Input::Tick.into()));
+        let on_incoming = weak_handler(this, Self::enqueue_and_drive);
+        let on_alarm = weak_callback(this, |page| page.enqueue_and_drive(Input::Tick.into()));
         Self {
             this: this.clone(),
-            key: plan.key,
-            stored_as,
+            key: options.key,
+            storage_id,
             engine: RefCell::new(Engine::new(session, transport)),
             is_editing: Cell::new(false),
-            platform: RefCell::new(Platform::new(stored_as, keys, on_incoming)),
-            storage: RefCell::new(Some(Storage { slot, adapter })),
+            platform: RefCell::new(Platform::new(storage_id, keys, on_incoming)),
+            storage: RefCell::new(Some(Storage { save_slot, adapter })),
             alarm: RefCell::new(Alarm::new(on_alarm)),
             queue: RefCell::default(),
-            frame: RefCell::default(),
+            pending_frame: RefCell::default(),
             shown_version: Cell::default(),
             shown_status: RefCell::default(),
-            has_server: Cell::new(false),
+            is_server_reachable: Cell::new(false),
             warnings,
-            watchers: Listeners::default(),
-            receivers: Listeners::default(),
+            state_listeners: Listeners::default(),
+            message_listeners: Listeners::default(),
             on_status: callbacks.on_status,
         }
     }
 
-    /// The status as of the last frame, which the provider must render. Changes are detected against this status, so a
-    /// provider that rendered a newer one would miss a change back.
+    /// The status that was last published, which is the one that the provider must render. Suppose that the status goes
+    /// from A to B and back to A between two frames. [`Self::publish_status`] sees no change, so a provider that had
+    /// rendered B would go on showing B.
     pub(super) fn shown_status(&self) -> Status {
         self.shown_status.borrow_mut().get_or_insert_with(|| self.status()).clone()
     }
@@ -256,7 +269,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     }
 
     /// Queues an input from the browser, and runs the session.
-    fn feed(&self, incoming: Incoming) {
+    fn enqueue_and_drive(&self, incoming: Incoming) {
         self.queue.borrow_mut().push(Queued::Incoming(incoming));
         self.drive();
     }
@@ -268,32 +281,34 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
                     session.set_wall_clock(clock::now(), clock::wall_millis());
                     session.handle_response(clock::now(), store, response);
                 });
-                // The first rendering does not wait for a frame.
+                // The provider renders nothing while the kept state is loading. This response may have ended the
+                // loading, so publish the status without waiting for a frame.
                 if self.shown_status.borrow().as_ref().is_none_or(|shown| shown.is_loading) {
-                    self.show_status();
+                    self.publish_status();
                 }
             }
             StoreEvent::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
             StoreEvent::Forgotten => {
-                self.key.disown();
+                self.key.forbid_creation();
                 // Drop the storage first, so that ending the session saves nothing.
                 self.storage.take();
                 self.end(Ending::Left);
-                saves::forget(self.stored_as);
+                saves::forget(self.storage_id);
             }
             StoreEvent::Failure(error) => self.warnings.report(error),
         }
     }
 
-    /// Handles inputs and carries out commands until there are none left. A command can cause an input at once. That
-    /// input waits in the queue for the call that is already running.
+    /// Runs the session until no inputs or tasks are left. Then sets the alarm, passes on the session's storage
+    /// requests, errors and ephemeral messages, and requests a frame if the components need an update.
     fn drive(&self) {
         if self.is_editing.get() {
             // The session has lent out its state. It is driven again when the edit ends.
             return;
         }
         let Ok(mut engine) = self.engine.try_borrow_mut() else {
-            // This is a re-entrant call, so the inputs stay queued.
+            // This call is re-entrant, as when a command fails at once and reports that as an input. The input stays
+            // queued for the outer call's loop.
             return;
         };
 
@@ -308,7 +323,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
 
         let session = engine.session_mut();
         while let Some(request) = session.poll_request() {
-            self.with_adapter(|adapter| adapter.run(request));
+            self.with_adapter(|adapter| adapter.start_request(request));
         }
         while let Some(error) = session.poll_error() {
             self.warnings.queue(error);
@@ -318,22 +333,24 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         }
         let messages: Vec<_> = core::iter::from_fn(|| session.poll_message()).collect();
 
-        // The receivers are the application's code, which may use the room.
+        // End the borrow first: the listeners are the application's code, which may use the room.
         drop(engine);
         for message in &messages {
-            self.receivers.notify(message);
+            self.message_listeners.notify(message);
         }
 
         // A frame costs the browser more than an input does, and most inputs change nothing that is shown. Ephemeral
         // messages skip the check: they come in streams, so checking once a frame is cheaper than once a message.
-        if self.frame.borrow().is_none() && (!messages.is_empty() || self.needs_frame()) {
+        if self.pending_frame.borrow().is_none() && (!messages.is_empty() || self.needs_frame()) {
             let on_frame = weak_callback(&self.this, Self::on_frame);
-            let timeout = Timeout::new(HIDDEN_FRAME_MS, on_frame.clone());
-            self.frame.replace(Some((timeout, request_animation_frame(move |_| on_frame()))));
+            let timeout = Timeout::new(FRAME_FALLBACK_MS, on_frame.clone());
+            self.pending_frame
+                .replace(Some((timeout, request_animation_frame(move |_| on_frame()))));
         }
     }
 
-    /// Passes one input to the engine, and checks the server's store if that input has brought the server back.
+    /// Passes one input to the engine. If the server has become reachable again, also synchronises the kept room with
+    /// it.
     fn handle_input(&self, engine: &mut Engine<Session<V, M>>, incoming: Incoming) {
         if matches!(incoming, Incoming::Input(Input::Tick)) {
             self.alarm.borrow_mut().rang();
@@ -343,10 +360,11 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         engine.session_mut().set_wall_clock(now, clock::wall_millis());
         engine.handle_input(now, incoming);
 
-        // The browser fires no `online` event after a gap in reception, so watch the socket instead.
-        let has_server = engine.session().room().has_server() && !engine.is_server_silent();
-        let had_server = self.has_server.replace(has_server);
-        if has_server && !had_server {
+        // The browser fires no `online` event after a gap in mobile reception, so watch the signalling socket instead.
+        let is_server_reachable =
+            engine.session().room().has_server() && !engine.is_server_silent();
+        let was_server_reachable = self.is_server_reachable.replace(is_server_reachable);
+        if is_server_reachable && !was_server_reachable {
             self.with_adapter(|adapter| adapter.shorten_request_timeout());
             engine.act(now, |session| session.look_at(now, Store::Server));
         }
@@ -355,7 +373,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Whether the next frame has anything to tell the components.
     fn needs_frame(&self) -> bool {
         self.engine.borrow().session().version() != self.shown_version.get()
-            || self.warnings.are_waiting()
+            || self.warnings.has_queued()
             || self.shown_status.borrow().as_ref() != Some(&self.status())
     }
 
@@ -365,7 +383,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             Task::Command(Command::Save(bytes)) => {
                 let mut storage = self.storage.borrow_mut();
                 let Some(storage) = storage.as_mut() else { return };
-                if let Err(error) = storage.slot.save(&bytes) {
+                if let Err(error) = storage.save_slot.save(&bytes) {
                     self.warnings.queue(error);
                 }
             }
@@ -386,56 +404,59 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
 
     /// Notifies the components of all that has changed since the last frame.
     fn on_frame(&self) {
-        self.frame.take();
+        // Cancel whichever of the animation frame and the timer has not fired, and let `drive` request a new frame.
+        self.pending_frame.take();
         let version = self.engine.borrow().session().version();
         let previous = self.shown_version.replace(version);
         if previous != version {
-            self.watchers.notify(&());
+            self.state_listeners.notify(&());
         }
         self.warnings.flush();
-        self.show_status();
+        self.publish_status();
     }
 
-    /// Notifies the provider if the status has changed.
-    fn show_status(&self) {
+    /// Notifies the provider if the status has changed. If another tab has replaced this page, also stops storing.
+    fn publish_status(&self) {
         let status = self.status();
         let previous = self.shown_status.replace(Some(status.clone()));
         if previous.as_ref() == Some(&status) {
             return;
         }
         if status.connection == Connection::Ended(Ending::Replaced) {
-            // Another tab has taken this member. If this tab remembered it, both would be one replica after a reload.
-            tab::forget_member(self.stored_as);
+            // Another tab has connected as this member. If this tab kept the identity, a reload could give it the same
+            // incarnation as that tab, and two pages would write as one replica.
+            tab::forget_member(self.storage_id);
             self.storage.take();
         }
         self.on_status.emit(status.connection);
     }
 
     /// Says goodbye when the page is unloaded or enters the back/forward cache.
-    fn hide(&self) {
-        self.feed(Input::Unloading.into());
+    fn on_page_hide(&self) {
+        self.enqueue_and_drive(Input::Unloading.into());
         self.release();
     }
 
     /// Closes all connections, and marks the member as free for another page.
     fn release(&self) {
         self.platform.borrow_mut().page_hides();
-        self.with_adapter(|adapter| adapter.release());
+        self.with_adapter(|adapter| adapter.release_member());
     }
 
     /// Resumes when the page is restored from the back/forward cache.
-    fn restore(&self) {
-        // Only queue the inputs: `feed` would borrow the platform, which this loop still holds.
+    fn on_page_restore(&self) {
+        // These inputs report the links and sockets that were closed on `pagehide`. Only queue them: driving the
+        // session would borrow the platform, which this loop still holds.
         for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
-        self.with_adapter(|adapter| adapter.hold());
-        self.wake();
+        self.with_adapter(|adapter| adapter.mark_member_in_use());
+        self.on_wake();
     }
 
     /// Checks the connections and the stores when the tab is visible again or the network is back.
-    fn wake(&self) {
-        self.feed(Input::Resumed.into());
+    fn on_wake(&self) {
+        self.enqueue_and_drive(Input::Resumed.into());
         self.with_adapter(|adapter| adapter.shorten_request_timeout());
         for store in [Store::Device, Store::Server] {
             self.act(|session| session.look_at(clock::now(), store));

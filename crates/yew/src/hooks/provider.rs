@@ -16,7 +16,7 @@ use super::key::{RoomKey, new_invitation};
 use super::members::Member;
 use super::messages::Mailbox;
 use super::page::{Callbacks, Page, PageGuard, Status};
-use super::tab::{self, Plan};
+use super::tab::{self, RoomOptions};
 use crate::shell::web;
 
 /// The properties of a [`Room`].
@@ -147,43 +147,46 @@ fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
     html! { <ContextProvider<C> {context}>{ children }</ContextProvider<C>> }
 }
 
-/// The room of the given key, or else that of the page's address; `None` while the last room is looked up.
+/// The room to enter: that of the `room_key` property, or else that of the page's URL, whose changes are followed.
+/// Returns `None` while the most recently opened room is looked up for `reopen`.
 #[hook]
 fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
-    let given = props.room_key;
+    let key_from_props = props.room_key;
     let application = props.application.clone();
-    let current = use_memo(given, |_| Cell::new(initial_destination(props, new_key)));
+    let current = use_memo(key_from_props, |_| Cell::new(initial_destination(props, new_key)));
     let destination = current.get();
     let component = use_force_update();
 
-    use_effect_with((given, destination), move |_| {
-        let go = Rc::new(move |next| {
+    use_effect_with((key_from_props, destination), move |_| {
+        let switch_room = Rc::new(move |next| {
             current.set(Some(next));
             component.force_update();
         });
         if destination.is_none() {
             // Reopen the last room. The weak reference discards the result if this effect is cleaned up first.
-            let go = Rc::downgrade(&go);
+            let switch_room = Rc::downgrade(&switch_room);
             web::spawn(async move {
                 let last = last_room(&application).await;
-                let Some(go) = go.upgrade() else { return };
-                // Another provider may have filled the address meanwhile.
+                let Some(switch_room) = switch_room.upgrade() else { return };
+                // Another provider on this page may have written a key into the URL meanwhile.
                 match Destination::from_address(new_key) {
-                    Some(named) => go(named),
-                    None => go(Destination::write_to_address(last.unwrap_or_else(new_key))),
+                    Some(from_address) => switch_room(from_address),
+                    None => {
+                        switch_room(Destination::write_to_address(last.unwrap_or_else(new_key)))
+                    }
                 }
             });
         }
 
         // A provider that is given its key leaves the address alone.
-        let watch = match destination {
-            Some(destination) if given.is_none() => {
-                let go = Rc::clone(&go);
-                Some(destination.watch_address(move |next| go(next)))
+        let address_watcher = match destination {
+            Some(destination) if key_from_props.is_none() => {
+                let switch_room = Rc::clone(&switch_room);
+                Some(destination.watch_address(move |next| switch_room(next)))
             }
             _ => None,
         };
-        move || drop((watch, go))
+        move || drop((address_watcher, switch_room))
     });
     destination
 }
@@ -204,7 +207,7 @@ fn initial_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<De
 }
 
 /// Starts a page in the room, and returns it once it has entered. The page leaves when the component is removed, and
-/// is replaced when its [`Plan`] changes.
+/// is replaced when its [`RoomOptions`] change.
 #[hook]
 fn use_page<V, M>(props: &RoomProps, destination: Option<Destination>) -> Option<Rc<Page<V, M>>>
 where
@@ -218,29 +221,30 @@ where
     let on_recovery = use_mut_ref(Callback::noop);
     on_recovery.replace(props.on_recovery.clone());
 
-    let replacements = use_memo(destination, |_| RefCell::new(0));
-    let plan = destination.map(|destination| Plan {
+    let times_replaced = use_memo(destination, |_| RefCell::new(0));
+    let options = destination.map(|destination| RoomOptions {
         application: props.application.to_string(),
         key: destination.key,
         is_kept: props.keep && !destination.is_damaged,
         version: props.version,
-        replacements: *replacements.borrow(),
+        times_replaced: *times_replaced.borrow(),
     });
-    // A new plan drops the old guard, whose page then leaves its room.
-    let guard = use_memo(plan.clone(), |_| RefCell::new(None::<PageGuard<V, M>>));
-    let slot = Rc::downgrade(&guard);
+    // A change of the options drops the old guard, whose page then leaves its room.
+    let guard = use_memo(options.clone(), |_| RefCell::new(None::<PageGuard<V, M>>));
+    let guard_cell = Rc::downgrade(&guard);
     let name = props.member_name.clone();
     let first_content = props.first_content.clone();
 
-    use_effect_with(plan, move |plan| {
-        let Some(plan) = plan.clone() else { return };
+    use_effect_with(options, move |options| {
+        let Some(options) = options.clone() else { return };
         let Some(destination) = destination else { return };
-        let is_kept = plan.is_kept;
+        let is_kept = options.is_kept;
         let on_status = Callback::from(move |connection| {
-            // Another tab has taken this member. The state is on the device, so change the plan to enter again as a
-            // separate member.
+            // Another tab has connected as this member, which has ended this session. The state of a kept room is still
+            // in IndexedDB, so enter again as a separate member. The counter is a part of the options, so raising it
+            // starts a new page.
             if is_kept && connection == Connection::Ended(Ending::Replaced) {
-                *replacements.borrow_mut() += 1;
+                *times_replaced.borrow_mut() += 1;
             }
             component.force_update();
         });
@@ -258,20 +262,20 @@ where
         });
 
         web::spawn(async move {
-            let entry = tab::enter(&plan, &name).await;
-            let Some(slot) = slot.upgrade() else {
-                // The component was removed or the plan has changed meanwhile.
+            let inputs = tab::enter(&options, &name).await;
+            let Some(guard_cell) = guard_cell.upgrade() else {
+                // The component was removed or the options have changed meanwhile.
                 return;
             };
             let callbacks = Callbacks { on_status: on_status.clone(), on_error, on_recovery };
-            let guard = PageGuard::start(&plan, entry, callbacks);
+            let guard = PageGuard::start(&options, inputs, callbacks);
             if destination.is_damaged {
                 guard.page.end(Ending::Uninvited);
             } else if let Some(content) = &first_content {
                 guard.page.add_first_content(content);
             }
             let connection = guard.page.status().connection;
-            slot.replace(Some(guard));
+            guard_cell.replace(Some(guard));
             on_status.emit(connection);
         });
     });

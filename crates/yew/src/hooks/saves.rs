@@ -19,7 +19,7 @@ pub(super) struct Slot {
 
 /// What earlier pages of the tab have saved.
 #[derive(Default)]
-pub(super) struct Earlier {
+pub(super) struct SavedSessions {
     /// The session in this page's slot.
     pub(super) own: Option<Vec<u8>>,
     /// The sessions in all other slots, readable or not.
@@ -27,39 +27,45 @@ pub(super) struct Earlier {
 }
 
 impl Slot {
-    /// Chooses the first slot whose session `is_readable`, or else a new slot. Also returns the contents of all slots.
-    pub(super) fn choose(room: RoomId, is_readable: &dyn Fn(&[u8]) -> bool) -> (Self, Earlier) {
-        let first = identity::saved_key(room);
-        let key = |index| if index == 0 { first.clone() } else { format!("{first}.{index}") };
+    /// Chooses the slot of `sessionStorage` to which this page saves: the first whose session `is_readable`, or else a
+    /// new one. An unreadable session may be from another version of the application, and must not be overwritten. Also
+    /// returns the contents of all slots.
+    pub(super) fn choose(
+        room: RoomId,
+        is_readable: &dyn Fn(&[u8]) -> bool,
+    ) -> (Self, SavedSessions) {
+        let first_key = identity::saved_key(room);
+        let key =
+            |index| if index == 0 { first_key.clone() } else { format!("{first_key}.{index}") };
 
-        let mut earlier = Earlier::default();
+        let mut saved = SavedSessions::default();
         let mut chosen = None;
         let mut index = 0;
         while let Some(text) = Memory::Tab.load(&key(index)) {
             let bytes = Memory::Tab.load_bytes(&key(index)).unwrap_or_else(|| text.into_bytes());
             if chosen.is_none() && is_readable(&bytes) {
                 chosen = Some(index);
-                earlier.own = Some(bytes);
+                saved.own = Some(bytes);
             } else {
-                earlier.others.push(bytes);
+                saved.others.push(bytes);
             }
             index += 1;
         }
 
         // `index` is now that of the first unused slot.
         let slot = Self { room, key: key(chosen.unwrap_or(index)), is_failing: false };
-        (slot, earlier)
+        (slot, saved)
     }
 
     /// Saves a session. If the browser refuses it, the session from before stays.
     ///
     /// # Errors
     ///
-    /// [`Error::Storage`] for the first of a series of refusals.
+    /// [`Error::Storage`] if this save fails and the previous one did not, so that a lasting failure is reported once.
     pub(super) fn save(&mut self, bytes: &[u8]) -> Result<(), Error> {
         Memory::Tab.save_bytes(&self.key, bytes);
         let was_failing = self.is_failing;
-        self.is_failing = Memory::Tab.has_refused(&self.key);
+        self.is_failing = Memory::Tab.is_only_in_memory(&self.key);
         if !self.is_failing {
             Memory::Tab.save(&identity::saved_at_key(self.room), &clock::wall_millis().to_string());
         }
@@ -69,9 +75,9 @@ impl Slot {
 
 /// Removes all slots, and the tab's identity in the room.
 pub(super) fn forget(room: RoomId) {
-    let first = identity::saved_key(room);
+    let first_key = identity::saved_key(room);
     for index in 1.. {
-        let key = format!("{first}.{index}");
+        let key = format!("{first_key}.{index}");
         if Memory::Tab.load(&key).is_none() {
             break;
         }

@@ -22,21 +22,21 @@ use crate::shell::storage::Memory;
 
 /// Which room a tab enters, and how.
 #[derive(Clone, PartialEq)]
-pub(super) struct Plan {
+pub(super) struct RoomOptions {
     pub(super) application: String,
     pub(super) key: RoomKey,
     pub(super) is_kept: bool,
     pub(super) version: u32,
     /// How often another tab has taken this tab's member in a kept room.
-    pub(super) replacements: u32,
+    pub(super) times_replaced: u32,
 }
 
 /// All that a session needs to start.
-pub(super) struct Entry {
+pub(super) struct SessionInputs {
     pub(super) config: Config,
     pub(super) keys: KeyPair,
     /// The id under which the tab stores its identity and its session.
-    pub(super) stored_as: RoomId,
+    pub(super) storage_id: RoomId,
     /// The record of a kept room, unless the device has failed.
     pub(super) record: Option<Record>,
     /// Whether the tab is the member of that record.
@@ -44,44 +44,46 @@ pub(super) struct Entry {
     pub(super) person: PlayerId,
 }
 
-/// Enters as the stored member, or else as a new one with this `name`.
-pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
-    let Plan { application, key, is_kept, replacements, .. } = plan;
-    let opening = key.claim(application);
-    let stored_as = key.stored_as(application);
+/// Chooses this tab's member, and loads its keys. In a kept room, that is the *kept member*, which is stored in
+/// IndexedDB, unless another tab is using it. Otherwise it is the tab's member from before a reload, or a new member.
+/// `name` is used only if no name is stored.
+pub(super) async fn enter(options: &RoomOptions, name: &str) -> SessionInputs {
+    let RoomOptions { application, key, is_kept, times_replaced, .. } = options;
+    let opening = key.create_or_join(application);
+    let storage_id = key.storage_id(application);
     let name = name_or_default(name);
 
     let mut record = None;
     let mut is_kept_member = false;
     if *is_kept {
-        let is_taken = match kept::token_in_use(stored_as) {
+        let is_used_by_other_tab = match kept::kept_member_token_in_use(storage_id) {
             Some(token) => is_in_another_tab(&token).await,
             None => false,
         };
         // A tab that has lost the kept member to another tab does not take it back.
-        let is_free = !is_taken && *replacements == 0;
-        // The page reports the failure when it first reads the device.
-        record = kept::enter(application, *key, &name, opening, is_free).await.ok();
-        is_kept_member = is_free && record.is_some();
+        let may_use_kept_member = !is_used_by_other_tab && *times_replaced == 0;
+        // If IndexedDB fails, go on without a record. The page reports the failure after its first storage request.
+        record = kept::enter(application, *key, &name, opening, may_use_kept_member).await.ok();
+        is_kept_member = may_use_kept_member && record.is_some();
     }
 
     let (member, keys) = match &record {
         Some(record) if is_kept_member => kept_member(record),
-        Some(record) => member_of_tab(stored_as, Opening::Join, record.name.clone()).await,
-        None => member_of_tab(stored_as, opening, name).await,
+        Some(record) => member_of_tab(storage_id, Opening::Join, record.name.clone()).await,
+        None => member_of_tab(storage_id, opening, name).await,
     };
-    let config = member.config(key.invitation(application), stored_as, keys.public());
+    let config = member.config(key.invitation(application), storage_id, keys.public());
 
     // All tabs are the same person as the kept member, whichever member they entered as.
     let kept_keys = record.as_ref().map(|record| KeyPair::with_private_key(&record.private_key));
     let kept_id = kept_keys.map(|keys| PlayerId::of(config.invitation.game, keys.public()));
-    let person = person::choose(stored_as, kept_id);
-    Entry { config, keys, stored_as, record, is_kept_member, person }
+    let person = person::choose(storage_id, kept_id);
+    SessionInputs { config, keys, storage_id, record, is_kept_member, person }
 }
 
 /// Makes the tab a new member at its next load. Its saved session stays, and is merged then.
-pub(super) fn forget_member(stored_as: RoomId) {
-    Memory::Tab.forget(&identity::identity_key(stored_as));
+pub(super) fn forget_member(storage_id: RoomId) {
+    Memory::Tab.forget(&identity::identity_key(storage_id));
 }
 
 /// The identity and keys of the member that the browser keeps. Only the creator's first page load creates the room.
@@ -97,10 +99,10 @@ fn kept_member(record: &Record) -> (Identity, KeyPair) {
 }
 
 /// The identity and keys of a member that belongs to this tab alone: the one from before a reload, or else a new one.
-async fn member_of_tab(stored_as: RoomId, opening: Opening, name: Name) -> (Identity, KeyPair) {
+async fn member_of_tab(storage_id: RoomId, opening: Opening, name: Name) -> (Identity, KeyPair) {
     let fresh = || Identity::fresh(opening, Profile::new(name, Colour::default()));
-    let member = returning_member(stored_as).await.unwrap_or_else(fresh);
-    member.save(stored_as);
+    let member = returning_member(storage_id).await.unwrap_or_else(fresh);
+    member.save(storage_id);
 
     // If the stored key pair can't be opened, use one that lasts only for this page load.
     let for_this_page = || KeyPair::with_private_key(&random::secret().0);
@@ -109,9 +111,9 @@ async fn member_of_tab(stored_as: RoomId, opening: Opening, name: Name) -> (Iden
 }
 
 /// The next incarnation of the stored member. There is none if this tab is a duplicate of one that is still open.
-async fn returning_member(stored_as: RoomId) -> Option<Identity> {
-    let member = Identity::load(stored_as)?;
-    if identity::is_held(stored_as) && is_in_another_tab(&member.token).await {
+async fn returning_member(storage_id: RoomId) -> Option<Identity> {
+    let member = Identity::load(storage_id)?;
+    if identity::is_held(storage_id) && is_in_another_tab(&member.token).await {
         return None;
     }
     member.next_incarnation()

@@ -7,7 +7,7 @@ use yew::Callback;
 
 pub(super) struct Warnings {
     /// What the next frame reports, in order.
-    waiting: RefCell<Vec<Notice>>,
+    queued: RefCell<Vec<Notice>>,
     /// The errors that the application may be showing.
     shown: RefCell<Vec<Error>>,
     on_error: Callback<Error>,
@@ -21,17 +21,17 @@ enum Notice {
 
 impl Warnings {
     pub(super) fn new(on_error: Callback<Error>, on_recovery: Callback<Error>) -> Self {
-        Self { waiting: RefCell::default(), shown: RefCell::default(), on_error, on_recovery }
+        Self { queued: RefCell::default(), shown: RefCell::default(), on_error, on_recovery }
     }
 
     /// Queues an error for the next [`flush`](Self::flush).
     pub(super) fn queue(&self, error: Error) {
-        self.waiting.borrow_mut().push(Notice::Error(error));
+        self.queued.borrow_mut().push(Notice::Error(error));
     }
 
     /// Queues the notice that the cause of an earlier error has gone.
     pub(super) fn queue_recovery(&self, error: Error) {
-        self.waiting.borrow_mut().push(Notice::Recovery(error));
+        self.queued.borrow_mut().push(Notice::Recovery(error));
     }
 
     /// Passes an error to the application at once, and remembers it so that it can be withdrawn.
@@ -42,13 +42,13 @@ impl Warnings {
         self.on_error.emit(error);
     }
 
-    pub(super) fn are_waiting(&self) -> bool {
-        !self.waiting.borrow().is_empty()
+    pub(super) fn has_queued(&self) -> bool {
+        !self.queued.borrow().is_empty()
     }
 
     /// Passes all queued errors and recoveries to the application.
     pub(super) fn flush(&self) {
-        for notice in self.waiting.take() {
+        for notice in self.queued.take() {
             match notice {
                 Notice::Error(error) => self.report(error),
                 Notice::Recovery(error) => {

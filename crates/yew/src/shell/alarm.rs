@@ -21,9 +21,9 @@ const SCRIPT: &str = "let t;onmessage=e=>{clearTimeout(t);t=setTimeout(postMessa
 #[doc(alias = "timer")]
 pub struct Alarm {
     ring: Rc<dyn Fn()>,
-    set_to: Option<Instant>,
+    rings_at: Option<Instant>,
     worker: Option<TimerWorker>,
-    timeout: Option<Timeout>,
+    window_timer: Option<Timeout>,
 }
 
 impl Alarm {
@@ -31,32 +31,32 @@ impl Alarm {
     pub fn new(ring: impl Fn() + 'static) -> Self {
         let ring: Rc<dyn Fn()> = Rc::new(ring);
         let worker = TimerWorker::start(&ring).ok();
-        Self { ring, set_to: None, worker, timeout: None }
+        Self { ring, rings_at: None, worker, window_timer: None }
     }
 
-    /// Makes the alarm ring no later than `then`. `None` changes nothing.
+    /// Makes the alarm ring no later than `deadline`. `None` changes nothing.
     ///
     /// The alarm is never postponed: nearly every message moves the session's next wake-up, and telling the worker
     /// each time costs more than a needless ring.
-    pub fn set(&mut self, then: Option<Instant>, now: Instant) {
-        let Some(then) = then else { return };
-        if self.set_to.is_some_and(|set_to| set_to <= then) {
+    pub fn set(&mut self, deadline: Option<Instant>, now: Instant) {
+        let Some(deadline) = deadline else { return };
+        if self.rings_at.is_some_and(|rings_at| rings_at <= deadline) {
             return;
         }
 
-        self.set_to = Some(then);
-        self.timeout = None;
-        let millis = clock::millis_until(then, now);
+        self.rings_at = Some(deadline);
+        self.window_timer = None;
+        let millis = clock::millis_until(deadline, now);
         let is_set_in_worker = self.worker.as_ref().is_some_and(|worker| worker.set(millis));
         if !is_set_in_worker {
             let ring = Rc::clone(&self.ring);
-            self.timeout = Some(Timeout::new(millis, move || ring()));
+            self.window_timer = Some(Timeout::new(millis, move || ring()));
         }
     }
 
     /// Marks the alarm as not set. Call this after it has rung.
     pub fn rang(&mut self) {
-        self.set_to = None;
+        self.rings_at = None;
     }
 }
 

@@ -47,7 +47,8 @@ pub fn wall_millis() -> u64 {
 }
 
 /// When the page was loaded, by the [wall clock](wall_millis). [`now`] may stand still while the device sleeps, and
-/// some browsers then move their `timeOrigin`, so the first result is cached.
+/// some browsers then move their `timeOrigin` forward. Both make the load seem later than it was, so this uses the
+/// earlier of two estimates, and caches the result.
 #[cfg(feature = "hooks")]
 pub(crate) fn loaded_millis() -> u64 {
     thread_local! {

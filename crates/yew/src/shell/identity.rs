@@ -133,7 +133,7 @@ pub(crate) fn saved_at_key(room: RoomId) -> String {
     format!("seesaw.{room}.saved-at")
 }
 
-fn held_key(room: RoomId) -> String {
+fn in_use_key(room: RoomId) -> String {
     format!("seesaw.{room}.held")
 }
 
@@ -158,7 +158,7 @@ pub fn session_age(room: RoomId) -> Duration {
 
 /// Removes everything that this tab stored about a room.
 pub fn forget(room: RoomId) {
-    for key in [identity_key(room), saved_key(room), saved_at_key(room), held_key(room)] {
+    for key in [identity_key(room), saved_key(room), saved_at_key(room), in_use_key(room)] {
         Memory::Tab.forget(&key);
     }
 }
@@ -166,22 +166,22 @@ pub fn forget(room: RoomId) {
 /// Marks this tab's identity as in use. If a page finds the mark when it loads, the tab was duplicated or the previous
 /// page crashed.
 pub fn hold(room: RoomId) {
-    Memory::Tab.save(&held_key(room), "");
+    Memory::Tab.save(&in_use_key(room), "");
 }
 
-/// Removes the mark, when the page is unloaded.
+/// Marks this tab's identity as no longer in use. Call this when the page is unloaded.
 pub fn release(room: RoomId) {
-    Memory::Tab.forget(&held_key(room));
+    Memory::Tab.forget(&in_use_key(room));
 }
 
 /// Whether the identity is marked as in use.
 #[must_use]
 pub fn is_held(room: RoomId) -> bool {
-    Memory::Tab.load(&held_key(room)).is_some()
+    Memory::Tab.load(&in_use_key(room)).is_some()
 }
 
 /// Serialises this tab's player for [`move_in`] in another tab.
-fn packed(room: RoomId) -> String {
+fn serialise_player(room: RoomId) -> String {
     // The saved session comes last, because it can contain line breaks.
     let mut text = String::new();
     for key in [identity_key(room), saved_at_key(room), saved_key(room)] {
@@ -194,7 +194,7 @@ fn packed(room: RoomId) -> String {
 /// Removes the player from this tab, and returns it serialised for [`move_in`] in another tab.
 #[must_use]
 pub fn move_out(room: RoomId) -> String {
-    let text = packed(room);
+    let text = serialise_player(room);
     forget(room);
     text
 }

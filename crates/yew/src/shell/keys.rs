@@ -42,7 +42,7 @@ impl KeyPair {
     }
 
     /// Signs a statement, and calls `done` with the signature. Signing should not fail once the key pair exists. If it
-    /// does, `done` is never called, and the waiting peer closes the link.
+    /// does, `done` is never called, and the peer that waits for the signature closes the link.
     pub fn sign(&self, statement: &Statement, done: impl FnOnce(Signature) + 'static) {
         let statement = Uint8Array::from(&statement.as_bytes()[..]);
         let done = |signature: Option<JsValue>| {
@@ -55,7 +55,7 @@ impl KeyPair {
 
     /// Verifies signatures, and calls `done` with whether all of them are valid.
     pub fn verify(&self, checks: &[Check], done: impl FnOnce(bool) + 'static) {
-        // The function takes all checks as one array of fixed-size records.
+        // The script's `verify` takes all checks as one array of fixed-size records.
         let mut records = Vec::new();
         for Check { key, statement, signature } in checks {
             for part in [key.as_bytes(), statement.as_bytes(), signature.as_bytes()] {

@@ -44,11 +44,11 @@ pub fn preconnect(address: Address, token: &str) {
 /// All open sockets and links.
 pub struct Network {
     sink: Sink,
-    frames: FrameSink,
+    frame_sink: FrameSink,
     sockets: BTreeMap<SocketId, Socket>,
     links: BTreeMap<LinkId, Link>,
     /// Links that wait for their last messages to leave.
-    closing: Vec<ClosingLink>,
+    closing_links: Vec<ClosingLink>,
 }
 
 impl Network {
@@ -57,17 +57,17 @@ impl Network {
     pub fn new(sink: Sink) -> Self {
         Self {
             sink,
-            frames: Rc::new(|_, _| {}),
+            frame_sink: Rc::new(|_, _| {}),
             sockets: BTreeMap::new(),
             links: BTreeMap::new(),
-            closing: Vec::new(),
+            closing_links: Vec::new(),
         }
     }
 
     /// Adds a sink for the relay's frames.
     #[must_use]
-    pub fn with_frames(self, frames: FrameSink) -> Self {
-        Self { frames, ..self }
+    pub fn with_frames(self, frame_sink: FrameSink) -> Self {
+        Self { frame_sink, ..self }
     }
 
     /// Sends a relay frame. A frame of the live channel is dropped if the socket's send buffer is too full.
@@ -83,8 +83,8 @@ impl Network {
         match command {
             Command::OpenSocket { socket: id, address, token } => {
                 let sink = Rc::clone(&self.sink);
-                let frames = Rc::clone(&self.frames);
-                match Socket::open(id, &address.to_peer_id(), &token, sink, frames) {
+                let frame_sink = Rc::clone(&self.frame_sink);
+                match Socket::open(id, &address.to_peer_id(), &token, sink, frame_sink) {
                     Ok(socket) => drop(self.sockets.insert(id, socket)),
                     Err(_) => (self.sink)(Input::SocketClosed { socket: id }),
                 }
@@ -95,15 +95,15 @@ impl Network {
                     socket.send(&envelope);
                 }
             }
-            Command::MakeOffer { link } => self.connect(link, offer::take, Link::make_offer),
+            Command::MakeOffer { link } => self.negotiate(link, offer::take, Link::make_offer),
             Command::MakeAnswer { link, offer } => {
-                self.connect(link, || None, |link| link.make_answer(&offer));
+                self.negotiate(link, || None, |link| link.make_answer(&offer));
             }
             Command::TakeAnswer { link, answer } => {
-                self.with_link(link, |link| link.take_answer(&answer));
+                self.with_link(link, |link| link.set_remote_answer(&answer));
             }
             Command::TakeCandidate { link, candidate } => {
-                self.with_link(link, |link| link.take_candidate(&candidate));
+                self.with_link(link, |link| link.add_remote_candidate(&candidate));
             }
             Command::Send { link, channel, bytes } => {
                 self.with_link(link, |link| link.send(channel, &bytes));
@@ -114,7 +114,8 @@ impl Network {
         }
     }
 
-    /// Whether a link goes through a TURN server. The answer dates from the previous call.
+    /// Whether a link goes through a TURN server. The browser's statistics are asynchronous, so this returns the result
+    /// of the last finished query, and starts a new query.
     #[must_use]
     pub fn is_relayed(&self, link: LinkId) -> bool {
         self.links.get(&link).is_some_and(Link::is_relayed)
@@ -130,10 +131,10 @@ impl Network {
         drop(self.sockets.remove(&socket));
     }
 
-    /// Closes everything at once, while the page is unloaded. Returns the inputs that the session
-    /// needs if the page is shown again.
+    /// Closes all links and sockets at once, when the page is unloaded. Returns the inputs that report them as closed,
+    /// which the session needs if the page is restored from the back/forward cache.
     pub fn close_all(&mut self) -> Vec<Input> {
-        self.closing.clear();
+        self.closing_links.clear();
         let links = core::mem::take(&mut self.links);
         let sockets = core::mem::take(&mut self.sockets);
         let links_down = links.keys().map(|&link| Input::LinkDown { link });
@@ -141,9 +142,10 @@ impl Network {
         links_down.chain(sockets_closed).collect()
     }
 
-    /// Starts an exchange of descriptions on a link, and creates the link if needed. A new link uses the prepared peer
-    /// connection from `take_prepared`, if there is one.
-    fn connect(
+    /// Calls `start` to make the WebRTC offer or answer of a link, and first creates the link if it is new. A new link
+    /// uses the peer connection from `take_prepared`, if there is one. If no connection can be created, the link is
+    /// reported as down.
+    fn negotiate(
         &mut self,
         id: LinkId,
         take_prepared: fn() -> Option<Connection>,
@@ -173,9 +175,9 @@ impl Network {
 
     /// Closes a link once its last messages have left. Also frees the links that have finished closing.
     fn close(&mut self, id: LinkId) {
-        self.closing.retain(|link| !link.is_closed());
+        self.closing_links.retain(|link| !link.is_closed());
         if let Some(link) = self.links.remove(&id) {
-            self.closing.push(link.close());
+            self.closing_links.push(link.close());
         }
     }
 }

@@ -19,16 +19,16 @@ pub struct Online {
 }
 
 impl Online {
-    /// Reports to `feed`. Marks this tab's identity as in use.
+    /// Sets up the I/O, which passes each of its events to `on_incoming`. Marks this tab's identity as in use.
     pub fn new(
         config: &Config,
-        stored_as: RoomId,
+        storage_id: RoomId,
         keys: KeyPair,
-        feed: Rc<dyn Fn(Incoming)>,
+        on_incoming: Rc<dyn Fn(Incoming)>,
     ) -> Self {
         Self {
             transport: platform::transport(config),
-            platform: Platform::new(stored_as, keys, feed),
+            platform: Platform::new(storage_id, keys, on_incoming),
         }
     }
 
@@ -71,7 +71,8 @@ impl Online {
         &self.transport
     }
 
-    /// Whether a link goes through the server's relay or a TURN server. The answer about TURN dates from the last call.
+    /// Whether a link goes through the server's relay or a TURN server. TURN is detected asynchronously, so that part
+    /// of the result comes from a query that an earlier call has started.
     pub fn is_relayed(&self, now: Instant, link: LinkId) -> bool {
         self.platform.is_relayed(&self.transport, now, link)
     }
@@ -81,7 +82,8 @@ impl Online {
         self.platform.page_hides();
     }
 
-    /// The page is restored from the back/forward cache. Returns the inputs that [`handle`](Self::handle) needs first.
+    /// Call this when the page is restored from the back/forward cache. Returns the inputs that report the links and
+    /// sockets that [`Self::page_hides`] has closed. Handle these inputs before any others.
     pub fn page_returns(&mut self) -> Vec<Input> {
         self.platform.page_returns()
     }

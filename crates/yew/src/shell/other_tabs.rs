@@ -40,9 +40,9 @@ const HANDOVER: &str = "take ";
 /// The prefix of a notice to an unresponsive tab that another tab has taken its player.
 const TAKEN: &str = "taken ";
 
-/// Builds the start of a message from its prefix and the name or token that it concerns.
-fn header(prefix: &str, name: &str) -> String {
-    prefix.to_owned() + name + ":"
+/// Builds the start of a message from its prefix and the player's token or room id that it concerns.
+fn header(prefix: &str, token_or_room: &str) -> String {
+    prefix.to_owned() + token_or_room + ":"
 }
 
 /// Sends a message to the other tabs, and passes theirs to `on_message` until the channel is dropped.
@@ -58,29 +58,31 @@ pub struct TabResponder {
 }
 
 impl TabResponder {
-    /// Answers queries for this token and for players of this room. Calls `on_request` when another tab wants to take
+    /// Answers queries for this token and for players of this room. Calls `on_takeover` when another tab wants to take
     /// over this player. Without `BroadcastChannel` it does nothing, and no tab can ask.
     #[must_use]
-    pub fn of(room: RoomId, token: String, on_request: impl Fn() + 'static) -> Self {
+    pub fn of(room: RoomId, token: String, on_takeover: impl Fn() + 'static) -> Self {
         let room = room.to_string();
         let on_message = move |reply: Reply<'_>, message: String| {
-            for name in [&room, &token] {
-                if message == header(QUESTION, name) {
-                    reply.send(&(header(ANSWER, name) + &token));
+            for token_or_room in [&room, &token] {
+                if message == header(QUESTION, token_or_room) {
+                    reply.send(&(header(ANSWER, token_or_room) + &token));
                 }
             }
 
-            // A tab that was suspended gets this when it wakes up.
+            // While this tab was suspended, another tab has continued from the parked copy of the player. This tab gets
+            // the notice when it wakes up, and must give the player up.
             if message == header(TAKEN, &token) {
-                on_request();
+                on_takeover();
             }
 
-            // A suspended tab also gets the request late. Ignore it if the requesting tab has already timed out.
+            // A request can arrive late if this tab was suspended. Ignore it once the requesting tab has timed out,
+            // because that tab no longer expects the player.
             if let Some(time) = message.strip_prefix(&header(REQUEST, &token))
                 && let Ok(asked_at) = time.parse::<u64>()
                 && clock::wall_millis() < asked_at.saturating_add(HANDOVER_MS.into())
             {
-                on_request();
+                on_takeover();
             }
         };
         Self { _channel: TabChannel::open(CHANNEL, on_message) }
@@ -95,9 +97,13 @@ pub struct Probe {
 
 impl Probe {
     /// Asks for the player with a token, or for any player of a room. Calls `done` once: with the
-    /// player's token when a tab answers, or with `None` after `limit_ms`.
-    pub fn ask(name: &str, limit_ms: u32, done: impl FnOnce(Option<String>) + 'static) -> Self {
-        // The answers and the timeout race, and only the first of them finds `done`.
+    /// player's token when a tab answers, or with `None` after `timeout_ms`.
+    pub fn ask(
+        token_or_room: &str,
+        timeout_ms: u32,
+        done: impl FnOnce(Option<String>) + 'static,
+    ) -> Self {
+        // Several tabs may answer, and the timeout fires in any case. Only the first of these events calls `done`.
         let done = Rc::new(RefCell::new(Some(done)));
         let finish = move |token| {
             if let Some(done) = done.take() {
@@ -106,14 +112,14 @@ impl Probe {
         };
 
         let on_answer = finish.clone();
-        let answer = header(ANSWER, name);
+        let answer = header(ANSWER, token_or_room);
         let on_message = move |message: String| {
             if let Some(token) = message.strip_prefix(&answer) {
                 on_answer(Some(token.to_owned()));
             }
         };
-        let channel = send(&header(QUESTION, name), on_message);
-        let timeout = Timeout::new(limit_ms, move || finish(None));
+        let channel = send(&header(QUESTION, token_or_room), on_message);
+        let timeout = Timeout::new(timeout_ms, move || finish(None));
         Self { _channel: channel, _timeout: timeout }
     }
 }
@@ -130,13 +136,14 @@ pub struct Takeover {
 }
 
 impl Takeover {
-    /// Asks for the player with this token. Calls `done` once this tab has stored it. If no tab answers within
-    /// [`HANDOVER_MS`], this tab takes the parked player, or calls `on_silence` if there is none.
+    /// Asks the other tabs to hand over the player with this token. Calls `done` once this tab has stored the player.
+    /// If no tab answers within [`HANDOVER_MS`], this tab uses the player's parked copy from `localStorage`, or calls
+    /// `on_not_found` if there is no copy.
     pub fn ask(
         room: RoomId,
         token: &str,
         done: impl Fn() + Clone + 'static,
-        on_silence: impl FnOnce() + 'static,
+        on_not_found: impl FnOnce() + 'static,
     ) -> Self {
         let handover = header(HANDOVER, token);
         let on_handover = done.clone();
@@ -153,10 +160,10 @@ impl Takeover {
         let on_timeout = move || {
             let parked = identity::all_parked(room).find(|player| player.identity.token == token);
             let Some(player) = parked else {
-                on_silence();
+                on_not_found();
                 return;
             };
-            identity::move_in(room, &player.packed);
+            identity::move_in(room, &player.serialised);
             // The other tab may only be suspended, and must give the player up when it wakes.
             send(&header(TAKEN, &token), drop);
             done();
@@ -178,14 +185,14 @@ mod tests {
     wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
     /// The token with which another tab answers, however busy the machine is.
-    async fn holder(name: &str) -> Option<String> {
-        holder_within(name, LATE_ANSWER_MS).await
+    async fn holder(token_or_room: &str) -> Option<String> {
+        holder_within(token_or_room, LATE_ANSWER_MS).await
     }
 
-    async fn holder_within(name: &str, limit_ms: u32) -> Option<String> {
+    async fn holder_within(token_or_room: &str, timeout_ms: u32) -> Option<String> {
         let mut probe = None;
         let answered = Promise::new(&mut |resolve: Function, _| {
-            probe = Some(Probe::ask(name, limit_ms, move |token| {
+            probe = Some(Probe::ask(token_or_room, timeout_ms, move |token| {
                 resolve.call1(&JsValue::NULL, &token.into()).unwrap();
             }));
         });
@@ -239,9 +246,9 @@ mod tests {
     async fn a_tab_that_was_closed_gives_no_player() {
         let mut takeover = None;
         let silence = Promise::new(&mut |resolve: Function, _| {
-            let on_silence = move || drop(resolve.call0(&JsValue::NULL));
+            let on_not_found = move || drop(resolve.call0(&JsValue::NULL));
             let done = || panic!("nobody has this player");
-            takeover = Some(Takeover::ask(RoomId::from_random(9), "gone", done, on_silence));
+            takeover = Some(Takeover::ask(RoomId::from_random(9), "gone", done, on_not_found));
         });
         JsFuture::from(silence).await.unwrap();
     }

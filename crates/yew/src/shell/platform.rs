@@ -21,28 +21,29 @@ pub fn transport(config: &Config) -> Transport {
 /// The browser, as an [`Engine`](room::engine::Engine) needs it. The session is saved for as long as the tab is open.
 pub struct Platform {
     /// The id under which the tab stores its identity and its session.
-    stored_as: RoomId,
+    storage_id: RoomId,
     network: Network,
     /// The player's key pair, with which the session signs.
     keys: KeyPair,
     /// Receives the results of signing and verifying.
     sink: Sink,
     /// The inputs for the links and sockets that [`Self::page_hides`] has closed.
-    lost: Vec<Input>,
+    close_notifications: Vec<Input>,
 }
 
 impl Platform {
-    /// Reports to `feed`. Marks this tab's identity as in use.
-    pub fn new(stored_as: RoomId, keys: KeyPair, feed: Rc<dyn Fn(Incoming)>) -> Self {
-        identity::hold(stored_as);
-        let feed_frame = Rc::clone(&feed);
-        let sink: Sink = Rc::new(move |input| feed(Incoming::Input(input)));
-        let on_frame = Rc::new(move |socket, bytes| feed_frame(Incoming::Frame { socket, bytes }));
+    /// Sets up the I/O, which passes each of its events to `on_incoming`. Marks this tab's identity as in use.
+    pub fn new(storage_id: RoomId, keys: KeyPair, on_incoming: Rc<dyn Fn(Incoming)>) -> Self {
+        identity::hold(storage_id);
+        let on_incoming_frame = Rc::clone(&on_incoming);
+        let sink: Sink = Rc::new(move |input| on_incoming(Incoming::Input(input)));
+        let on_frame =
+            Rc::new(move |socket, bytes| on_incoming_frame(Incoming::Frame { socket, bytes }));
         let network = Network::new(Rc::clone(&sink)).with_frames(on_frame);
-        Self { stored_as, network, keys, sink, lost: Vec::new() }
+        Self { storage_id, network, keys, sink, close_notifications: Vec::new() }
     }
 
-    /// Carries out a task. An event is handed back, because only the page can show it.
+    /// Carries out a command or sends a relay frame. If the task is an event, returns it for the caller to show.
     pub fn carry_out<E>(&mut self, task: Task<E>) -> Option<E> {
         match task {
             Task::Command(command) => self.carry_out_command(command),
@@ -63,28 +64,30 @@ impl Platform {
         }
     }
 
-    /// Whether a link goes through the server's relay or a TURN server. The answer about TURN dates from the last call.
+    /// Whether a link goes through the server's relay or a TURN server. TURN is detected asynchronously, so that part
+    /// of the result comes from a query that an earlier call has started.
     pub fn is_relayed(&self, transport: &Transport, now: Instant, link: LinkId) -> bool {
         transport.is_relayed(now, link)
             || transport.connection(link).is_some_and(|direct| self.network.is_relayed(direct))
     }
 
-    /// Closes the network on `pagehide`, after the session has said goodbye.
+    /// Closes the network and marks the tab's identity as free. Call this on `pagehide`, after the session's goodbye.
     pub fn page_hides(&mut self) {
-        identity::release(self.stored_as);
-        self.lost.extend(self.network.close_all());
+        identity::release(self.storage_id);
+        self.close_notifications.extend(self.network.close_all());
     }
 
-    /// The page is restored from the back/forward cache. Returns the inputs that the engine needs first.
+    /// Call this when the page is restored from the back/forward cache. Returns the inputs that report the links and
+    /// sockets that [`Self::page_hides`] has closed. Handle these inputs before any others.
     pub fn page_returns(&mut self) -> Vec<Input> {
-        identity::hold(self.stored_as);
-        core::mem::take(&mut self.lost)
+        identity::hold(self.storage_id);
+        core::mem::take(&mut self.close_notifications)
     }
 
     fn carry_out_command(&mut self, command: Command) {
         let sink = Rc::clone(&self.sink);
         match command {
-            Command::Save(bytes) => identity::save_session(self.stored_as, &bytes),
+            Command::Save(bytes) => identity::save_session(self.storage_id, &bytes),
             Command::Sign { statement } => self.keys.sign(&statement, move |signature| {
                 sink(Input::Signed { statement, signature });
             }),

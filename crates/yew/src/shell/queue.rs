@@ -19,8 +19,8 @@ impl<A> Default for InputQueue<A> {
 }
 
 impl<A> InputQueue<A> {
-    /// Adds an input. A full queue admits no more messages from peers. All other inputs are always added, because this
-    /// page causes them, at most a few for each link.
+    /// Adds an input. If the queue is full, a message from a peer is dropped. All other inputs are always added,
+    /// because this page causes them, at most a few for each link.
     pub fn push(&mut self, input: Queued<A>) {
         let is_full = self.0.len() >= INPUT_QUEUE;
         let input = match input {

@@ -26,5 +26,6 @@ pub fn secret() -> Secret {
 /// A secret of 128 random bits, as 26 base-32 digits.
 #[must_use]
 pub fn token() -> String {
+    // `PlayerId` serves only to format 64 bits as base-32 digits.
     format!("{}{}", PlayerId::from_random(bits()), PlayerId::from_random(bits()))
 }

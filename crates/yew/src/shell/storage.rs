@@ -15,49 +15,50 @@ pub enum Memory {
 }
 
 /// An entry that is held in the page's memory.
-struct Entry {
+struct FallbackEntry {
     memory: Memory,
     key: String,
     text: String,
 }
 
-impl Entry {
+impl FallbackEntry {
     fn is_at(&self, memory: Memory, key: &str) -> bool {
         self.memory == memory && self.key == key
     }
 }
 
 thread_local! {
-    /// The entries that the browser refused: a few keys for each room.
-    static REFUSED: RefCell<Vec<Entry>> = const { RefCell::new(Vec::new()) };
+    /// The entries that could not be written to the browser's storage: a few keys for each room.
+    static FALLBACK: RefCell<Vec<FallbackEntry>> = const { RefCell::new(Vec::new()) };
 }
 
 impl Memory {
     /// The text under this key.
     #[must_use]
     pub fn load(self, key: &str) -> Option<String> {
-        // A refused entry is newer than what the browser still has under its key.
-        let refused = REFUSED.with_borrow(|refused| {
-            let found = refused.iter().find(|entry| entry.is_at(self, key));
+        // If the last save has failed, the fallback has the current text, and the browser may still have an older one.
+        let fallback = FALLBACK.with_borrow(|fallback| {
+            let found = fallback.iter().find(|entry| entry.is_at(self, key));
             found.map(|entry| entry.text.clone())
         });
-        refused.or_else(|| self.storage()?.get_item(key).ok()?)
+        fallback.or_else(|| self.storage()?.get_item(key).ok()?)
     }
 
-    /// Stores a text under this key, in place of the one before.
+    /// Stores or replaces the text under this key. If the browser's storage is full or forbidden, the text is held in
+    /// the page's memory instead.
     pub fn save(self, key: &str, text: &str) {
-        self.forget_refused(key);
+        self.forget_fallback(key);
         let is_stored = self.storage().is_some_and(|storage| storage.set_item(key, text).is_ok());
         if !is_stored {
-            REFUSED.with_borrow_mut(|refused| {
-                refused.push(Entry { memory: self, key: key.into(), text: text.into() });
+            FALLBACK.with_borrow_mut(|fallback| {
+                fallback.push(FallbackEntry { memory: self, key: key.into(), text: text.into() });
             });
         }
     }
 
     /// Removes the text under this key.
     pub fn forget(self, key: &str) {
-        self.forget_refused(key);
+        self.forget_fallback(key);
         if let Some(storage) = self.storage() {
             // `remove_item` throws only where the key could not have been stored either.
             let _ = storage.remove_item(key);
@@ -90,8 +91,8 @@ impl Memory {
                 add(key);
             }
         }
-        REFUSED.with_borrow(|refused| {
-            for entry in refused.iter().filter(|entry| entry.memory == self) {
+        FALLBACK.with_borrow(|fallback| {
+            for entry in fallback.iter().filter(|entry| entry.memory == self) {
                 add(entry.key.clone());
             }
         });
@@ -100,13 +101,13 @@ impl Memory {
 
     /// Whether the text under this key is only in the page's memory.
     #[cfg(feature = "hooks")]
-    pub(crate) fn has_refused(self, key: &str) -> bool {
-        REFUSED.with_borrow(|refused| refused.iter().any(|entry| entry.is_at(self, key)))
+    pub(crate) fn is_only_in_memory(self, key: &str) -> bool {
+        FALLBACK.with_borrow(|fallback| fallback.iter().any(|entry| entry.is_at(self, key)))
     }
 
-    fn forget_refused(self, key: &str) {
-        REFUSED.with_borrow_mut(|refused| {
-            refused.retain(|entry| !entry.is_at(self, key));
+    fn forget_fallback(self, key: &str) {
+        FALLBACK.with_borrow_mut(|fallback| {
+            fallback.retain(|entry| !entry.is_at(self, key));
         });
     }
 

@@ -1,4 +1,5 @@
-//! Takes the requests of one page to the device and to the server, and talks to the browser's other tabs in the room.
+//! Runs a page's storage requests against the *device*, which is the browser's IndexedDB, and against the server. Also
+//! notifies the browser's other tabs in the room.
 
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -33,28 +34,28 @@ pub(in crate::hooks) enum StoreEvent {
     Failure(Error),
 }
 
-/// Takes the requests of one page to the device and to the server.
+/// Runs a page's storage requests against IndexedDB and the server.
 pub(in crate::hooks) struct StoreAdapter {
     room: RoomId,
     /// `None` if the device has failed when the page entered.
     record: RefCell<Option<Record>>,
     /// The token of the record's member, if the page is that member and not an additional tab.
     token: Option<String>,
-    device: Cell<Device>,
+    device_status: Cell<DeviceStatus>,
     writes: Cell<Writes>,
     /// The room's access token for the server. `None` if the key is too short for the server to keep the room.
-    access: Option<[u8; 32]>,
+    access_token: Option<[u8; 32]>,
     /// `None` before the first request to the server, and during each.
     cache: Cell<Option<Cache>>,
     /// The request to the server that is under way.
     exchange: RefCell<Weak<Exchange>>,
-    tabs: Option<TabChannel>,
+    tab_channel: Option<TabChannel>,
     on_event: Rc<dyn Fn(StoreEvent)>,
 }
 
 /// How the last request to the device has ended.
 #[derive(Clone, Copy, PartialEq)]
-enum Device {
+enum DeviceStatus {
     Untried,
     Working,
     Failing,
@@ -69,43 +70,45 @@ enum Writes {
 }
 
 impl StoreAdapter {
-    /// `is_member` says whether the page is the member in `record`. If so, that member is marked as in use.
+    /// `is_kept_member` says whether this page uses the member that is stored in `record`. If so, that member is marked
+    /// as in use.
     pub(in crate::hooks) fn new(
         room: RoomId,
         record: Option<Record>,
-        is_member: bool,
-        access: Option<[u8; 32]>,
+        is_kept_member: bool,
+        access_token: Option<[u8; 32]>,
         on_event: Rc<dyn Fn(StoreEvent)>,
     ) -> Rc<Self> {
         let adapter = Rc::new_cyclic(|this: &Weak<Self>| {
             let this = this.clone();
-            let tabs = TabChannel::open(&channel_name(room), move |_, message| {
+            let tab_channel = TabChannel::open(&channel_name(room), move |_, message| {
                 if let Some(this) = this.upgrade() {
                     this.handle_tab_message(&message);
                 }
             });
             let token = match &record {
-                Some(record) if is_member => Some(record.token.clone()),
+                Some(record) if is_kept_member => Some(record.token.clone()),
                 _ => None,
             };
             Self {
                 room,
                 record: RefCell::new(record),
                 token,
-                device: Cell::new(Device::Untried),
+                device_status: Cell::new(DeviceStatus::Untried),
                 writes: Cell::new(Writes::Allowed { last_ms: 0 }),
-                access,
+                access_token,
                 cache: Cell::default(),
                 exchange: RefCell::default(),
-                tabs,
+                tab_channel,
                 on_event,
             }
         });
-        adapter.hold();
+        adapter.mark_member_in_use();
         adapter
     }
 
-    /// Handles a [`WRITTEN`] or [`FORGOTTEN`] message.
+    /// Handles the notice that another tab has stored a piece ([`WRITTEN`]), or that the application has deleted the
+    /// room from this browser ([`FORGOTTEN`]).
     fn handle_tab_message(&self, message: &str) {
         let Some(Ok(forgotten_ms)) = message.strip_prefix(FORGOTTEN).map(str::parse) else {
             (self.on_event)(StoreEvent::Written);
@@ -126,8 +129,10 @@ impl StoreAdapter {
         }
     }
 
-    /// Notes that a write to the device begins. Returns `false` if the room is forgotten, and must not be written.
-    fn begin_write(&self) -> bool {
+    /// Returns whether the caller may write to IndexedDB, which is forbidden once the room is forgotten. Records the
+    /// time of the write, so that [`Self::handle_tab_message`] can detect a write that has raced with the room's
+    /// deletion.
+    fn try_begin_write(&self) -> bool {
         if self.writes.get() == Writes::Forbidden {
             return false;
         }
@@ -137,33 +142,35 @@ impl StoreAdapter {
 
     /// Marks the kept member as in use, if this page is that member. A new tab that finds the mark asks the other tabs
     /// before it takes the member.
-    pub(in crate::hooks) fn hold(&self) {
+    pub(in crate::hooks) fn mark_member_in_use(&self) {
         if let Some(token) = &self.token {
             Memory::Person.save(&in_use_key(self.room), token);
         }
     }
 
-    /// Removes the mark that [`hold`](Self::hold) has set.
-    pub(in crate::hooks) fn release(&self) {
+    /// Removes the mark that [`mark_member_in_use`](Self::mark_member_in_use) has set.
+    pub(in crate::hooks) fn release_member(&self) {
         if self.token.is_some() {
             Memory::Person.forget(&in_use_key(self.room));
         }
     }
 
-    /// Starts a request. If the session awaits it, the outcome is reported as a [`StoreEvent::Response`].
-    pub(in crate::hooks) fn run(
+    /// Starts a request to IndexedDB or the server. If the session awaits it, the outcome is reported as a
+    /// [`StoreEvent::Response`]. Otherwise it is a last write of a page that may be about to close, so it starts
+    /// synchronously and its outcome is ignored.
+    pub(in crate::hooks) fn start_request(
         self: &Rc<Self>,
         StoreRequest { store, request, is_awaited }: StoreRequest,
     ) {
         let this = Rc::clone(self);
-        match (store, self.access) {
-            (Store::Server, Some(access)) if is_awaited => web::spawn(async move {
-                let response = this.exchange_with_server(request, &access).await;
+        match (store, self.access_token) {
+            (Store::Server, Some(access_token)) if is_awaited => web::spawn(async move {
+                let response = this.exchange_with_server(request, &access_token).await;
                 (this.on_event)(StoreEvent::Response(store, response));
             }),
-            (Store::Server, access) => {
-                if let Some(access) = access
-                    && let Ok(exchange) = Exchange::start(&request, &access)
+            (Store::Server, access_token) => {
+                if let Some(access_token) = access_token
+                    && let Ok(exchange) = Exchange::start(&request, &access_token)
                 {
                     web::spawn(async move { drop(exchange.response().await) });
                 }
@@ -173,7 +180,7 @@ impl StoreAdapter {
                 (this.on_event)(StoreEvent::Response(store, response));
             }),
             // If this fails, the tab's saved session still has the change.
-            (Store::Device, _) => _ = database::write_at_once((self.room, store), &request),
+            (Store::Device, _) => _ = database::write_without_waiting((self.room, store), &request),
         }
     }
 
@@ -190,25 +197,25 @@ impl StoreAdapter {
     async fn exchange_with_server(
         &self,
         mut request: Request,
-        access: &[u8; 32],
+        access_token: &[u8; 32],
     ) -> Option<Response> {
         let mut cache = match self.cache.take() {
             Some(cache) => cache,
             None => Cache::load(self.room).await,
         };
-        cache.add_known(&mut request);
+        cache.list_cached_as_known(&mut request);
 
         let mut response = None;
-        if let Ok(exchange) = Exchange::start(&request, access).map(Rc::new) {
+        if let Ok(exchange) = Exchange::start(&request, access_token).map(Rc::new) {
             self.exchange.replace(Rc::downgrade(&exchange));
             response = exchange.response().await;
         }
 
         if let Some(response) = &mut response {
-            if self.begin_write() {
+            if self.try_begin_write() {
                 cache.store(&request, response);
             }
-            cache.complete(response);
+            cache.add_cached_pieces(response);
         }
         self.cache.set(Some(cache));
         response
@@ -218,26 +225,28 @@ impl StoreAdapter {
     /// add a piece to a forgotten room.
     async fn exchange_with_device(self: &Rc<Self>, request: &Request) -> Option<Response> {
         let is_write = request.add.is_some();
-        if is_write && !self.begin_write() {
+        if is_write && !self.try_begin_write() {
             return None;
         }
         let Ok(response) = database::exchange((self.room, Store::Device), request).await else {
-            self.device.set(Device::Failing);
+            self.device_status.set(DeviceStatus::Failing);
             return None;
         };
-        let before = self.device.replace(Device::Working);
+        let previous_status = self.device_status.replace(DeviceStatus::Working);
 
-        // If only the record was unreadable, the session sees no failure. So report that here, once.
-        if before == Device::Untried && self.record.borrow().is_none() {
+        // The room's record could not be loaded when the page entered, yet this first request has succeeded. The
+        // session reports only failed requests, so the application would never learn of the earlier failure.
+        if previous_status == DeviceStatus::Untried && self.record.borrow().is_none() {
             (self.on_event)(StoreEvent::Failure(Error::Storage));
         }
-        if is_write && let Some(tabs) = &self.tabs {
-            tabs.send(WRITTEN);
+        if is_write && let Some(tab_channel) = &self.tab_channel {
+            tab_channel.send(WRITTEN);
         }
 
-        // After a failure, or when all known pieces are gone, the browser may have cleared the record too.
-        let is_first_piece = is_write && request.known.len() == response.gone.len();
-        if before == Device::Failing || is_first_piece {
+        // A failed request, or a store without any of the known pieces, can mean that the browser has cleared the
+        // site's data. The record with the room's key and member is then gone too, so restore it.
+        let may_be_first_piece = is_write && request.known.len() == response.gone.len();
+        if previous_status == DeviceStatus::Failing || may_be_first_piece {
             self.store_record(None);
         }
         Some(response)
@@ -252,14 +261,14 @@ impl StoreAdapter {
         }
 
         let this = Rc::clone(self);
-        let own = record.clone();
+        let own_record = record.clone();
         web::spawn(async move {
             let mut update = |stored: Option<Record>| match stored {
                 // Change only the name, because another tab may have updated the other fields.
                 Some(stored) => name.clone().map(|name| Record { name, ..stored }),
                 None => {
-                    let may_write = this.begin_write();
-                    if may_write { Some(own.clone()) } else { None }
+                    let may_write = this.try_begin_write();
+                    if may_write { Some(own_record.clone()) } else { None }
                 }
             };
             let updated = database::update_record(this.room, &mut update).await;
@@ -270,15 +279,16 @@ impl StoreAdapter {
     }
 }
 
-/// The token of the room's member, if a tab may be that member now.
-pub(in crate::hooks) fn token_in_use(room: RoomId) -> Option<String> {
+/// The kept member's token, if a tab has marked that member as in use. A crash leaves the mark behind, so the caller
+/// must ask the other tabs to be sure.
+pub(in crate::hooks) fn kept_member_token_in_use(room: RoomId) -> Option<String> {
     Memory::Person.load(&in_use_key(room))
 }
 
 /// Tells the adapters of a room in all tabs that the application forgets the room.
 pub(super) fn broadcast_forgotten(room: RoomId) {
-    if let Some(tabs) = TabChannel::open(&channel_name(room), |_, _| ()) {
-        tabs.send(&format!("{FORGOTTEN}{}", clock::wall_millis()));
+    if let Some(tab_channel) = TabChannel::open(&channel_name(room), |_, _| ()) {
+        tab_channel.send(&format!("{FORGOTTEN}{}", clock::wall_millis()));
     }
     Memory::Person.forget(&in_use_key(room));
 }

@@ -11,15 +11,15 @@ use room::shared::Store;
 
 use super::database;
 
-/// A smaller piece, such as that of one tick, is not worth a transaction. A room has about 32 of them at most.
+/// A smaller piece is not worth an IndexedDB transaction, and is not cached. A room has at most about 32 such pieces.
 const MIN_PIECE_BYTES: usize = 160;
 
 pub(super) struct Cache {
     room: RoomId,
-    /// The copies that the session has not got yet.
+    /// The cached pieces that are withheld from the session until the server confirms that it still has them.
     unconfirmed: Vec<Piece>,
     /// The ids of all cached pieces.
-    stored: Vec<PieceId>,
+    cached_ids: Vec<PieceId>,
 }
 
 impl Cache {
@@ -28,12 +28,12 @@ impl Cache {
         let read = database::exchange((room, Store::Server), &Request::default()).await;
         let mut unconfirmed = read.map_or_else(|_| Vec::new(), |response| response.pieces);
         unconfirmed.truncate(PIECES);
-        Self { room, stored: unconfirmed.iter().map(|piece| piece.id).collect(), unconfirmed }
+        Self { room, cached_ids: unconfirmed.iter().map(|piece| piece.id).collect(), unconfirmed }
     }
 
     /// Lists the cached pieces as known, so that the server omits them. The session itself knows no piece before its
     /// first response.
-    pub(super) fn add_known(&self, request: &mut Request) {
+    pub(super) fn list_cached_as_known(&self, request: &mut Request) {
         request.known.extend(self.unconfirmed.iter().map(|piece| piece.id));
     }
 
@@ -42,17 +42,18 @@ impl Cache {
         let is_accepted = response.refusal.is_none();
         let is_gone =
             |id: &mut _| response.gone.contains(id) || (is_accepted && request.delete.contains(id));
-        let mut delete: Vec<_> = self.stored.extract_if(.., is_gone).collect();
+        let mut delete: Vec<_> = self.cached_ids.extract_if(.., is_gone).collect();
         let write = |add, delete| {
             let request = Request { add, delete, ..Request::default() };
-            // If the storage fails, the requests for the device's own pieces report that.
-            let _ = database::write_at_once((self.room, Store::Server), &request);
+            // A failed write only costs a download later. The application learns of a broken database anyway, because
+            // the session's own requests to it fail too.
+            let _ = database::write_without_waiting((self.room, Store::Server), &request);
         };
 
         let uploaded = if is_accepted { request.add.as_ref() } else { None };
         for piece in response.pieces.iter().chain(uploaded) {
-            if piece.bytes.len() >= MIN_PIECE_BYTES && self.stored.len() < PIECES {
-                self.stored.push(piece.id);
+            if piece.bytes.len() >= MIN_PIECE_BYTES && self.cached_ids.len() < PIECES {
+                self.cached_ids.push(piece.id);
                 // The deletions share the transaction of the first write.
                 write(Some(piece.clone()), take(&mut delete));
             }
@@ -62,8 +63,9 @@ impl Cache {
         }
     }
 
-    /// Adds the pieces that the server has omitted because of [`add_known`](Self::add_known).
-    pub(super) fn complete(&mut self, response: &mut Response) {
+    /// Adds the cached pieces that the server still has, but has omitted because of [`Self::list_cached_as_known`]. A
+    /// refusal may say nothing about which pieces are gone, so the cached pieces then wait for the next response.
+    pub(super) fn add_cached_pieces(&mut self, response: &mut Response) {
         if response.refusal.is_none() {
             let copies = take(&mut self.unconfirmed).into_iter();
             response.pieces.extend(copies.filter(|piece| !response.gone.contains(&piece.id)));

@@ -37,7 +37,7 @@ thread_local! {
     /// The connection stays open, because a page that is being unloaded can't wait for a new connection.
     static CONNECTION: RefCell<Option<Rc<Database>>> = const { RefCell::new(None) };
     /// Whether a request is overdue. No transaction is begun until it is answered, so nothing piles up behind it.
-    static IS_BLOCKED: Cell<bool> = const { Cell::new(false) };
+    static HAS_OVERDUE_REQUEST: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Where pieces are: a room, and whether they are those of the device or the copies of those of the server.
@@ -63,36 +63,37 @@ pub(super) async fn update_record(
     room: RoomId,
     update: &mut dyn FnMut(Option<Record>) -> Option<Record>,
 ) -> Result<(), Failure> {
-    let (transaction, rooms) = begin(ROOMS).await?;
+    let (transaction, rooms) = begin_transaction(ROOMS).await?;
     let key = JsValue::from(room.to_string());
     let stored = await_request(rooms.get(key.clone())?).await?;
     let stored = stored.map(|value| decode_record(&value)).transpose()?;
     if let Some(record) = update(stored) {
         rooms.put(&Uint8Array::from(&record.encode()[..]), Some(&key))?;
     }
-    finish(transaction).await
+    await_transaction(transaction).await
 }
 
 pub(super) async fn records() -> Result<Vec<Record>, Failure> {
-    let (_, rooms) = begin(ROOMS).await?;
+    let (_, rooms) = begin_transaction(ROOMS).await?;
     await_request(rooms.get_all(None, None)?).await?.iter().map(decode_record).collect()
 }
 
 /// Deletes a room's pieces, and then its record.
 pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
-    let (transaction, pieces) = begin(PIECES).await?;
+    let (transaction, pieces) = begin_transaction(PIECES).await?;
     pieces.delete(key_range((room, Store::Server))?)?;
     await_request(pieces.delete(key_range((room, Store::Device))?)?).await?;
-    finish(transaction).await?;
+    await_transaction(transaction).await?;
 
-    let (transaction, rooms) = begin(ROOMS).await?;
+    let (transaction, rooms) = begin_transaction(ROOMS).await?;
     await_request(rooms.delete(JsValue::from(room.to_string()))?).await?;
-    finish(transaction).await
+    await_transaction(transaction).await
 }
 
-/// Carries out a request as a server would, in one transaction.
+/// Carries out a request as a server would, in one transaction. Adds and deletes pieces, and then returns the pieces
+/// that the caller lacks, and the ids of the caller's known pieces that are no longer stored.
 pub(super) async fn exchange(location: Location, request: &Request) -> Result<Response, Failure> {
-    let (transaction, pieces) = begin(PIECES).await?;
+    let (transaction, pieces) = begin_transaction(PIECES).await?;
     write(&pieces, location, request)?;
 
     // Each known piece counts as gone until its key is found.
@@ -109,26 +110,28 @@ pub(super) async fn exchange(location: Location, request: &Request) -> Result<Re
         }
     }
 
-    // Requests finish in their order, so each is awaited before its answer comes.
+    // IndexedDB completes a transaction's requests in order. Awaiting them in the same order therefore starts listening
+    // to each request before its result arrives.
     for (id, read) in reads {
         let value = read.await?.ok_or(Failure)?;
         response.pieces.push(Piece { id, bytes: bytes(&value)? });
     }
-    finish(transaction).await?;
+    await_transaction(transaction).await?;
     Ok(response)
 }
 
 /// Commits the changes of a request without waiting. The browser finishes them even if the page is gone by then.
 /// Fails unless the database is already open.
-pub(super) fn write_at_once(location: Location, request: &Request) -> Result<(), Failure> {
-    let (transaction, pieces) = begin_connected(PIECES)?;
+pub(super) fn write_without_waiting(location: Location, request: &Request) -> Result<(), Failure> {
+    let (transaction, pieces) = begin_if_connected(PIECES)?;
     write(&pieces, location, request)?;
     transaction.commit()?;
     Ok(())
 }
 
 fn write(pieces: &ObjectStore, location: Location, request: &Request) -> Result<(), Failure> {
-    let key = |id| JsValue::from(format!("{}{:032x}", prefix(location), u128::from_be_bytes(id)));
+    let key =
+        |id| JsValue::from(format!("{}{:032x}", key_prefix(location), u128::from_be_bytes(id)));
     if let Some(Piece { id, bytes }) = &request.add {
         pieces.put(&Uint8Array::from(&bytes[..]), Some(&key(*id)))?;
     }
@@ -139,13 +142,13 @@ fn write(pieces: &ObjectStore, location: Location, request: &Request) -> Result<
 }
 
 /// The common prefix of the keys of all pieces at a location.
-fn prefix((room, store): Location) -> String {
+fn key_prefix((room, store): Location) -> String {
     format!("{room}{}/", if store == Store::Server { ".server" } else { "" })
 }
 
 /// The keys of all pieces at a location. `~` sorts after every hexadecimal digit.
 fn key_range(location: Location) -> Result<KeyRange, idb::Error> {
-    KeyRange::bound(&prefix(location).into(), &(prefix(location) + "~").into(), None, None)
+    KeyRange::bound(&key_prefix(location).into(), &(key_prefix(location) + "~").into(), None, None)
 }
 
 fn piece_id(key: &JsValue) -> Option<PieceId> {
@@ -162,35 +165,37 @@ fn decode_record(value: &JsValue) -> Result<Record, Failure> {
     Record::decode(&bytes(value)?).ok_or(Failure)
 }
 
-/// Begins a transaction on one store, and opens the database if necessary.
-async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
-    if IS_BLOCKED.get() {
+/// Begins a transaction on one store, and opens the database if necessary. Fails at once while an earlier request is
+/// overdue, so that transactions do not pile up behind it.
+async fn begin_transaction(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
+    if HAS_OVERDUE_REQUEST.get() {
         return Err(Failure);
     }
-    if let Ok(begun) = begin_connected(store) {
+    if let Ok(begun) = begin_if_connected(store) {
         return Ok(begun);
     }
 
     // There is no connection yet, or it was closed, as happens when the browser clears the site's data.
     let database = connect().await?;
     // Another task may have connected meanwhile.
-    if let Ok(begun) = begin_connected(store) {
+    if let Ok(begun) = begin_if_connected(store) {
         database.close();
         return Ok(begun);
     }
     CONNECTION.set(Some(Rc::new(database)));
-    begin_connected(store)
+    begin_if_connected(store)
 }
 
 /// Begins a transaction on the open connection. Fails if there is none.
-fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
+fn begin_if_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     let database = CONNECTION.with_borrow(Clone::clone).ok_or(Failure)?;
     let transaction = database.transaction(&[store], TransactionMode::ReadWrite)?;
     let store = transaction.object_store(store)?;
     Ok((transaction, store))
 }
 
-/// Waits for the first request of a transaction. After a timeout, [`begin`] fails until that request has ended.
+/// Waits for the first request of a transaction, which a suspended tab can block indefinitely. After a timeout,
+/// [`begin_transaction`] fails until that request has ended.
 async fn await_request<T, R>(request: R) -> Result<T, Failure>
 where
     R: IntoFuture<Output = Result<T, idb::Error>, IntoFuture: 'static>,
@@ -200,11 +205,11 @@ where
         return Ok(answer?);
     }
 
-    IS_BLOCKED.set(true);
+    HAS_OVERDUE_REQUEST.set(true);
     web::spawn(async move {
         // The caller has already got a failure, so the late result is discarded.
         drop(answer.await);
-        IS_BLOCKED.set(false);
+        HAS_OVERDUE_REQUEST.set(false);
     });
     Err(Failure)
 }
@@ -223,7 +228,7 @@ async fn with_timeout<T>(mut future: Pin<&mut impl Future<Output = T>>) -> Optio
 ///
 /// Awaiting the `Transaction` itself would return at the first failed request and drop the listener for the abort,
 /// which the browser then still calls.
-async fn finish(mut transaction: Transaction) -> Result<(), Failure> {
+async fn await_transaction(mut transaction: Transaction) -> Result<(), Failure> {
     let end = Promise::new(&mut |resolve, reject| {
         transaction.on_complete(move |_| drop(resolve.call0(&JsValue::NULL)));
         transaction.on_abort(move |_| drop(reject.call0(&JsValue::NULL)));
@@ -233,8 +238,8 @@ async fn finish(mut transaction: Transaction) -> Result<(), Failure> {
 
 /// Opens the database, and creates its stores on first use.
 async fn connect() -> Result<Database, Failure> {
-    let mut opening = Factory::new()?.open(NAME, Some(1))?;
-    opening.on_upgrade_needed(|event| {
+    let mut open_request = Factory::new()?.open(NAME, Some(1))?;
+    open_request.on_upgrade_needed(|event| {
         // Without its stores, the database fails every transaction, and that is reported.
         if let Ok(database) = event.database() {
             for store in [ROOMS, PIECES] {
@@ -243,7 +248,7 @@ async fn connect() -> Result<Database, Failure> {
         }
     });
 
-    let mut database = with_timeout(pin!(opening.into_future())).await.ok_or(Failure)??;
+    let mut database = with_timeout(pin!(open_request.into_future())).await.ok_or(Failure)??;
     // An open connection would block whoever deletes or upgrades the database.
     database.on_version_change(|_| {
         CONNECTION.with_borrow(|database| {

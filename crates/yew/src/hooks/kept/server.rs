@@ -1,4 +1,4 @@
-//! Takes a request about a kept room to the server that also does the signalling.
+//! Sends a request about a kept room to the server that also does the signalling.
 
 use core::cell::Cell;
 use core::time::Duration;
@@ -16,7 +16,7 @@ use crate::shell::{clock, net};
 
 /// The largest body that is sent with `keepalive`, which lets a request outlive its page. Browsers limit all such
 /// bodies to 64 kB in total.
-const KEEPALIVE_BYTES: usize = 16_000;
+const MAX_KEEPALIVE_BYTES: usize = 16_000;
 
 /// A request fails when nothing has arrived for this long. A page can't see the progress of an upload, so each byte
 /// that it sends adds [`UPLOAD_PER_BYTE`] to the first wait.
@@ -36,19 +36,19 @@ const MAX_RESPONSE_BYTES: usize = ROOM_BYTES + (1 << 16);
 
 /// A request that was sent.
 pub(super) struct Exchange {
-    fetching: Promise,
+    response_promise: Promise,
     abort: AbortController,
     /// When the upload should have ended, or when the last bytes have arrived.
-    silent_since: Cell<Instant>,
+    idle_since: Cell<Instant>,
     is_downloading: Cell<bool>,
     timeout: Cell<Option<Timeout>>,
 }
 
 impl Exchange {
-    /// Posts `request` with the room's `access` token, and starts the timeout.
-    pub(super) fn start(request: &Request, access: &[u8; 32]) -> Result<Self, JsValue> {
+    /// Posts `request` with the room's access token, and starts the timeout.
+    pub(super) fn start(request: &Request, access_token: &[u8; 32]) -> Result<Self, JsValue> {
         let signalling = net::signalling_server()?;
-        let body = request.encode(access);
+        let body = request.encode(access_token);
         // `ws` and `wss` become `http` and `https`.
         let base =
             signalling.strip_prefix("ws").map_or(signalling.clone(), |rest| format!("http{rest}"));
@@ -59,17 +59,17 @@ impl Exchange {
         for (name, value) in [
             ("method", "POST".into()),
             ("body", Uint8Array::from(&body[..]).into()),
-            ("keepalive", (body.len() <= KEEPALIVE_BYTES).into()),
+            ("keepalive", (body.len() <= MAX_KEEPALIVE_BYTES).into()),
             ("signal", JsValue::from(abort.signal())),
         ] {
             Reflect::set(&options, &name.into(), &value)?;
         }
 
-        let upload = UPLOAD_PER_BYTE * u32::try_from(body.len()).unwrap_or(u32::MAX);
+        let upload_time = UPLOAD_PER_BYTE * u32::try_from(body.len()).unwrap_or(u32::MAX);
         let exchange = Self {
-            fetching: window().fetch_with_str_and_init(&url, options.unchecked_ref()),
+            response_promise: window().fetch_with_str_and_init(&url, options.unchecked_ref()),
             abort,
-            silent_since: Cell::new(clock::now() + upload),
+            idle_since: Cell::new(clock::now() + upload_time),
             is_downloading: Cell::new(false),
             timeout: Cell::new(None),
         };
@@ -81,15 +81,15 @@ impl Exchange {
     /// download fails.
     pub(super) async fn response(&self) -> Option<Response> {
         let response: web_sys::Response =
-            JsFuture::from(self.fetching.clone()).await.ok()?.unchecked_into();
+            JsFuture::from(self.response_promise.clone()).await.ok()?.unchecked_into();
         let refusal = match response.status() {
             200 => match Response::decode(&self.download(&response).await?) {
                 Ok(response) => return Some(response),
                 Err(_) => Refusal::Off,
             },
-            // An older server, or a PeerServer.
+            // The server does not keep rooms: it is an older version, or a PeerServer.
             404 | 405 | 501 => Refusal::Off,
-            // A proxy may have a limit of its own.
+            // The request is too large, possibly for a proxy in front of the server.
             413 => Refusal::RoomFull,
             // A proxy whose server is down.
             502..=504 => return None,
@@ -116,7 +116,7 @@ impl Exchange {
         let mut bytes = Vec::new();
         self.is_downloading.set(true);
         while bytes.len() <= MAX_RESPONSE_BYTES {
-            self.silent_since.set(clock::now());
+            self.idle_since.set(clock::now());
             self.set_timeout(IDLE_TIMEOUT);
             let read = JsFuture::from(Promise::resolve(&call(&reader, "read")?)).await.ok()?;
             match property(&read, "value").dyn_ref::<Uint8Array>() {
@@ -129,9 +129,9 @@ impl Exchange {
         None
     }
 
-    /// Schedules the request's abort for when it has been silent for `silence`. This replaces the previous timeout.
-    fn set_timeout(&self, silence: Duration) {
-        let millis = clock::millis_until(self.silent_since.get() + silence, clock::now());
+    /// Schedules the request's abort for when it has been idle for `max_idle`. This replaces the previous timeout.
+    fn set_timeout(&self, max_idle: Duration) {
+        let millis = clock::millis_until(self.idle_since.get() + max_idle, clock::now());
         let abort = self.abort.clone();
         self.timeout.set(Some(Timeout::new(millis, move || abort.abort())));
     }

@@ -16,13 +16,14 @@ use crate::hooks::handle::Access;
 use crate::hooks::key::RoomKey;
 use crate::hooks::listeners::Listeners;
 use crate::hooks::members::name_of;
-use crate::hooks::messages::Post;
+use crate::hooks::messages::MessageAccess;
 use crate::shell::identity::Identity;
 use crate::shell::{clock, web};
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
-    /// Acts at once, or right after the edit that is running.
-    fn outside_edits(&self, act: impl FnOnce(&Self) + 'static) {
+    /// Calls `act` at once, unless the application is in the middle of an edit. The session has then lent out its state
+    /// and must not run, so `act` is deferred until the edit has ended.
+    fn run_or_defer(&self, act: impl FnOnce(&Self) + 'static) {
         if self.is_editing.get()
             && let Some(page) = self.this.upgrade()
         {
@@ -43,8 +44,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             return;
         }
 
-        if let Some(member) = Identity::load(self.stored_as) {
-            Identity { profile, ..member }.save(self.stored_as);
+        if let Some(member) = Identity::load(self.storage_id) {
+            Identity { profile, ..member }.save(self.storage_id);
         }
         self.with_adapter(|adapter| adapter.store_record(Some(name)));
     }
@@ -55,8 +56,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         Ref::map(self.engine.borrow(), |engine| engine.session().value())
     }
 
-    fn watchers(&self) -> &Listeners<()> {
-        &self.watchers
+    fn state_listeners(&self) -> &Listeners<()> {
+        &self.state_listeners
     }
 
     fn edit(&self, edit: Edit<'_, V::State>) -> Result<(), Error> {
@@ -117,24 +118,24 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
     }
 
     fn set_name(&self, name: Name) {
-        self.outside_edits(|page| page.rename(name));
+        self.run_or_defer(|page| page.rename(name));
     }
 
     fn leave(&self) {
-        self.outside_edits(|page| page.end(Ending::Left));
+        self.run_or_defer(|page| page.end(Ending::Left));
     }
 }
 
-impl<V: Value + 'static, M: EphemeralMessage + 'static> Post<M> for Page<V, M> {
+impl<V: Value + 'static, M: EphemeralMessage + 'static> MessageAccess<M> for Page<V, M> {
     fn send(&self, message: M) {
-        self.outside_edits(move |page| {
+        self.run_or_defer(move |page| {
             if let Err(error) = page.act(|session| session.send(clock::now(), &message)) {
                 page.report(error);
             }
         });
     }
 
-    fn receivers(&self) -> &Listeners<(PlayerId, M)> {
-        &self.receivers
+    fn message_listeners(&self) -> &Listeners<(PlayerId, M)> {
+        &self.message_listeners
     }
 }

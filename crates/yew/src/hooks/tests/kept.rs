@@ -141,7 +141,7 @@ async fn a_record_that_cannot_be_read_is_reported_and_left_as_it_is() {
         let transaction = database.transaction(&["rooms"], TransactionMode::ReadWrite).unwrap();
         transaction.object_store("rooms").unwrap()
     };
-    let id = JsValue::from(key.stored_as("list").to_string());
+    let id = JsValue::from(key.storage_id("list").to_string());
     rooms().put(&Uint8Array::from(&[99][..]), Some(&id)).unwrap().await.unwrap();
     let page = enter::<Shopping>("list", key).await;
     page.wait_for_error(Error::Storage).await;

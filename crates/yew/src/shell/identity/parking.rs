@@ -6,16 +6,16 @@
 
 use protocol::id::RoomId;
 
-use super::{Identity, is_held, packed};
+use super::{Identity, is_held, serialise_player};
 use crate::shell::storage::Memory;
 use crate::shell::{clock, page_lifecycle};
 
 /// The beginning of each key.
-const PARKED: &str = "seesaw.parked";
+const KEY_PREFIX: &str = "seesaw.parked";
 
 /// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
 /// same link.
-const PARKED_MS: u64 = 8 * 24 * 3_600_000;
+const MAX_AGE_MS: u64 = 8 * 24 * 3_600_000;
 
 /// The maximum number of parked players across all rooms; one more replaces the oldest. Eight sessions of the largest
 /// game take a third of the storage that browsers grant.
@@ -40,29 +40,31 @@ pub struct ParkedPlayer {
     /// The last known state of the player's tab.
     pub tab: TabState,
     /// The text for [`move_in`](super::move_in).
-    pub(crate) packed: String,
+    pub(crate) serialised: String,
     key: String,
     room: RoomId,
-    at_ms: u64,
+    parked_at_ms: u64,
 }
 
-/// Stores a copy of this tab's player for other tabs. Call this at least when the tab is hidden or leaves the room.
-/// Phones suspend a hidden tab, which then can't answer, and may close it.
+/// Stores a copy of this tab's player in `localStorage`, so that another tab can continue as that player. Call this at
+/// least when the tab is hidden or leaves the room: phones suspend or close hidden tabs, and such a tab can't hand its
+/// player over on request.
 pub fn park(room: RoomId) {
-    // If the player has moved to another tab, that tab parks it.
+    // A tab that has handed its player over to another tab has no identity, and so nothing to park.
     let Some(Identity { token, incarnation, .. }) = Identity::load(room) else { return };
-    let key = format!("{PARKED}.{token}");
+    let key = format!("{KEY_PREFIX}.{token}");
 
-    // Remove the copies that are superseded, expired or over the limit. The count includes the new copy.
-    let mut count = 1;
-    for other in stored() {
+    // Remove the copies that are superseded, expired or over the limit. The newest copies come first, so the limit
+    // drops the oldest. The count starts at 1 for the copy that is saved below.
+    let mut retained = 1;
+    for other in load_all() {
         let is_same_player = other.identity.token == token;
         if is_same_player && other.identity.incarnation > incarnation {
             // Another tab has taken the player over, and its copy is newer.
             return;
         }
-        if !is_same_player && other.is_recent() && count < MAX_PARKED {
-            count += 1;
+        if !is_same_player && other.is_unexpired() && retained < MAX_PARKED {
+            retained += 1;
         } else if other.key != key {
             Memory::Person.forget(&other.key);
         }
@@ -73,7 +75,8 @@ pub fn park(room: RoomId) {
         (true, false) => "hidden",
         (false, _) => "closed",
     };
-    Memory::Person.save(&key, &format!("{state} {room} {} {}", clock::wall_millis(), packed(room)));
+    Memory::Person
+        .save(&key, &format!("{state} {room} {} {}", clock::wall_millis(), serialise_player(room)));
 }
 
 /// Whether this tab's player is parked, and no other tab has taken it over.
@@ -92,12 +95,12 @@ pub fn unpark(room: RoomId) {
 /// The player of this room that was parked last, and the text for [`move_in`](super::move_in).
 #[must_use]
 pub fn parked(room: RoomId) -> Option<(Identity, String)> {
-    all_parked(room).next().map(|player| (player.identity, player.packed))
+    all_parked(room).next().map(|player| (player.identity, player.serialised))
 }
 
 /// The parked players of this room, beginning with the one that was parked last.
 pub fn all_parked(room: RoomId) -> impl Iterator<Item = ParkedPlayer> {
-    stored().into_iter().filter(move |player| player.room == room && player.is_recent())
+    load_all().into_iter().filter(move |player| player.room == room && player.is_unexpired())
 }
 
 /// The parked copy of this tab's player in its current incarnation.
@@ -108,10 +111,10 @@ fn own_copy(room: RoomId) -> Option<ParkedPlayer> {
 }
 
 /// The parked players of all rooms, the newest first.
-fn stored() -> Vec<ParkedPlayer> {
+fn load_all() -> Vec<ParkedPlayer> {
     let mut players: Vec<ParkedPlayer> = Vec::new();
-    for player in Memory::Person.keys(PARKED).into_iter().filter_map(ParkedPlayer::load) {
-        let index = players.partition_point(|other| other.at_ms > player.at_ms);
+    for player in Memory::Person.keys(KEY_PREFIX).into_iter().filter_map(ParkedPlayer::load) {
+        let index = players.partition_point(|other| other.parked_at_ms > player.parked_at_ms);
         players.insert(index, player);
     }
     players
@@ -129,15 +132,15 @@ impl ParkedPlayer {
             _ => (TabState::Hidden, text.as_str()),
         };
         let (room, rest) = rest.split_once(' ')?;
-        let (at_ms, packed) = rest.split_once(' ')?;
+        let (parked_at_ms, serialised) = rest.split_once(' ')?;
         let room = room.parse().ok()?;
-        let at_ms = at_ms.parse().ok()?;
-        let identity = Identity::from_text(packed.lines().next()?)?;
-        Some(Self { identity, tab, packed: packed.to_owned(), key, room, at_ms })
+        let parked_at_ms = parked_at_ms.parse().ok()?;
+        let identity = Identity::from_text(serialised.lines().next()?)?;
+        Some(Self { identity, tab, serialised: serialised.to_owned(), key, room, parked_at_ms })
     }
 
-    fn is_recent(&self) -> bool {
-        clock::wall_millis() < self.at_ms.saturating_add(PARKED_MS)
+    fn is_unexpired(&self) -> bool {
+        clock::wall_millis() < self.parked_at_ms.saturating_add(MAX_AGE_MS)
     }
 }
 
@@ -155,7 +158,7 @@ mod tests {
     fn empty_room() -> RoomId {
         let room = RoomId::from_random(11);
         forget(room);
-        for key in Memory::Person.keys(PARKED) {
+        for key in Memory::Person.keys(KEY_PREFIX) {
             Memory::Person.forget(&key);
         }
         room
@@ -169,8 +172,8 @@ mod tests {
 
     /// Parks this tab's player in the past, in the form of version 0.1.7.
     fn park_earlier(key: &str, room: RoomId, age_ms: u64) {
-        let at_ms = clock::wall_millis() - age_ms;
-        Memory::Person.save(key, &format!("{room} {at_ms} {}", packed(room)));
+        let parked_at_ms = clock::wall_millis() - age_ms;
+        Memory::Person.save(key, &format!("{room} {parked_at_ms} {}", serialise_player(room)));
     }
 
     #[wasm_bindgen_test]
@@ -189,7 +192,7 @@ mod tests {
         assert_eq!(load_session(room).as_deref(), Some(&b"two\nlines\n"[..]));
 
         unpark(room);
-        park_earlier(PARKED, room, PARKED_MS);
+        park_earlier(KEY_PREFIX, room, MAX_AGE_MS);
         assert_eq!(parked(room), None);
     }
 
@@ -198,7 +201,7 @@ mod tests {
         let room = empty_room();
         let states = || Vec::from_iter(all_parked(room).map(|it| it.tab));
         enter(room);
-        park_earlier(PARKED, room, 1_000);
+        park_earlier(KEY_PREFIX, room, 1_000);
         assert_eq!(states(), [TabState::Hidden]);
         park(room);
         assert_eq!(states(), [TabState::Closed]);
@@ -213,7 +216,7 @@ mod tests {
         let mut players = Vec::new();
         for minutes in (1..).take(MAX_PARKED) {
             players.push(enter(room));
-            park_earlier(&format!("{PARKED}.{minutes}"), room, minutes * 60_000);
+            park_earlier(&format!("{KEY_PREFIX}.{minutes}"), room, minutes * 60_000);
         }
         players.insert(0, enter(room));
         park(room);

@@ -31,13 +31,13 @@ pub(super) enum ChannelEvent {
 }
 
 /// The outcome of sending a message.
-pub(super) enum Sent {
-    /// The channel took it.
-    Yes,
-    /// The channel took it, and its buffer has just grown beyond [`CONGESTED_BYTES`].
-    AndCongested,
-    /// The channel did not take it.
-    No,
+pub(super) enum SendOutcome {
+    /// The channel accepted the message.
+    Accepted,
+    /// The channel accepted the message, and its buffer has just grown beyond [`CONGESTED_BYTES`].
+    BecameCongested,
+    /// The channel did not accept the message.
+    Failed,
 }
 
 /// A pre-negotiated data channel: each side creates it with the same id. It closes with its peer connection.
@@ -74,7 +74,7 @@ impl DataChannel {
         };
         [
             on("open", |_| ChannelEvent::Opened),
-            on("message", |event| ChannelEvent::Received(bytes(event))),
+            on("message", |event| ChannelEvent::Received(message_bytes(event))),
             on("close", |_| ChannelEvent::Closed),
             on("bufferedamountlow", |_| ChannelEvent::Drained),
         ]
@@ -84,15 +84,16 @@ impl DataChannel {
         self.channel.ready_state() == RtcDataChannelState::Open
     }
 
-    pub(super) fn send(&self, bytes: &[u8]) -> Sent {
+    /// Sends a message. Congestion is reported only once, until [`Self::take_congested`] clears the flag.
+    pub(super) fn send(&self, bytes: &[u8]) -> SendOutcome {
         if self.channel.send_with_u8_array(bytes).is_err() {
-            return Sent::No;
+            return SendOutcome::Failed;
         }
         if self.channel.buffered_amount() <= CONGESTED_BYTES {
-            return Sent::Yes;
+            return SendOutcome::Accepted;
         }
         let was_congested = self.congested.replace(true);
-        if was_congested { Sent::Yes } else { Sent::AndCongested }
+        if was_congested { SendOutcome::Accepted } else { SendOutcome::BecameCongested }
     }
 
     /// Clears the congestion flag, and returns its previous value.
@@ -108,10 +109,10 @@ impl DataChannel {
 
 /// The bytes of a message. The app never sends text, so a text message becomes an empty one, which the session refuses.
 /// An oversized message is cut to one byte over the limit, so that the session refuses it too.
-fn bytes(event: &Event) -> Vec<u8> {
+fn message_bytes(event: &Event) -> Vec<u8> {
     let data = event.dyn_ref::<MessageEvent>().map_or(JsValue::NULL, MessageEvent::data);
     let Some(buffer) = data.dyn_ref::<ArrayBuffer>() else { return Vec::new() };
-    let bound = u32::try_from(PACKET_BYTES + 1).expect("the bound is a few kilobytes");
-    let len = buffer.byte_length().min(bound);
+    let max_len = u32::try_from(PACKET_BYTES + 1).expect("the bound is a few kilobytes");
+    let len = buffer.byte_length().min(max_len);
     Uint8Array::new_with_byte_offset_and_length(buffer, 0, len).to_vec()
 }

@@ -14,7 +14,7 @@ use crate::shell::web::{fetch, has, meta, property, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
-const FILE: &str = "ice";
+const CONFIG_FILE: &str = "ice";
 
 /// The `meta` element by which a server with `--relay-only` marks its page.
 const RELAY_ONLY: &str = "seesaw-relay-only";
@@ -30,9 +30,9 @@ const SERVERS: &str = "iceServers";
 /// # Errors
 ///
 /// The browser's exception, if it refuses to create another connection.
-pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
+pub(super) fn new_connection() -> Result<RtcPeerConnection, JsValue> {
     let configuration = Object::new();
-    choose_policy(&configuration)?;
+    enforce_relay_only(&configuration)?;
     let connection = RtcPeerConnection::new_with_configuration(configuration.unchecked_ref())?;
     // An extension may have replaced the constructor, so check that the result at least accepts listeners.
     Ok(JsValue::from(connection).dyn_into::<EventTarget>()?.unchecked_into())
@@ -43,24 +43,24 @@ pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
 pub fn warm_up() {
     spawn(async {
         // Errors are ignored here, because the first link runs into the same ones and handles them.
-        if let Ok(connection) = connection() {
+        if let Ok(connection) = new_connection() {
             let _ = configure(&connection).await;
             close(&connection);
         }
     });
 }
 
-/// Sets the policy to `relay` if the page or its address forbids direct paths. This overrides the file.
-fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
+/// Sets the ICE policy to `relay` if the page's URL or its `meta` element forbids direct paths. This overrides the
+/// policy in [`CONFIG_FILE`].
+fn enforce_relay_only(configuration: &JsValue) -> Result<(), JsValue> {
     if wants_relay() || meta(RELAY_ONLY).is_some() {
         Reflect::set(configuration, &POLICY.into(), &"relay".into())?;
     }
     Ok(())
 }
 
-/// Fetches the configuration and applies it to a connection. The connection must either have no local description yet,
-/// or be about to restart ICE. The browser's HTTP cache answers for as long as the server allows. The query of the
-/// page's address is passed on.
+/// Fetches [`CONFIG_FILE`] and applies it to a connection. The connection must either have no local description yet, or
+/// be about to restart ICE. The request carries the query of the page's URL, and may be served from the HTTP cache.
 ///
 /// A site may have no such file, and a browser may refuse what it says: Firefox before version 119 has no
 /// `setConfiguration`. The connection then has no ICE servers, and still finds a path within one network.
@@ -72,15 +72,15 @@ fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
 pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsValue> {
     let query = window().location().search().unwrap_or_default();
     let configuration =
-        match fetch(&format!("{FILE}?{}", query.trim_start_matches('?')), "text").await {
+        match fetch(&format!("{CONFIG_FILE}?{}", query.trim_start_matches('?')), "text").await {
             Ok(text) => parse(text.unchecked_ref()),
             Err(error) if is_missing(&error) => Object::new().into(),
             Err(error) => return Err(error),
         };
-    choose_policy(&configuration)?;
+    enforce_relay_only(&configuration)?;
 
-    let applied =
-        apply(connection, &configuration).or_else(|_| apply_in_parts(connection, &configuration));
+    let applied = apply(connection, &configuration)
+        .or_else(|_| apply_accepted_parts(connection, &configuration));
     if let Err(error) = &applied
         && error.is_instance_of::<TypeError>()
     {
@@ -88,9 +88,9 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
     }
 
     // A failure is fatal only if direct paths are forbidden, because the connection could then reveal addresses.
-    let is_private =
+    let forbids_direct_paths =
         property(&configuration, POLICY).as_string().is_some_and(|policy| policy != "all");
-    if is_private { applied } else { Ok(()) }
+    if forbids_direct_paths { applied } else { Ok(()) }
 }
 
 /// Whether a failed fetch shows that the site has no such file.
@@ -105,7 +105,7 @@ fn parse(text: &JsString) -> JsValue {
     let json = String::from(text.trim().replace_by_pattern(&trailing_commas, "$1"));
     match JSON::parse(&json) {
         Ok(found) if has(&found, SERVERS) || has(&found, POLICY) => return found,
-        // Some file servers answer with a page in place of a missing file.
+        // Some file servers answer with an HTML page in place of a missing file.
         _ if matches!(&*json, "" | "{}") || json.starts_with('<') => {}
         Ok(_) => warn("it lacks", &SERVERS.into()),
         Err(error) => warn("it is not JSON", &error),
@@ -119,17 +119,20 @@ fn apply(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), 
 
 /// Applies the policy and each URL that the browser accepts. A browser refuses a whole configuration for one bad URL,
 /// and for a member such as `bundlePolicy`, which can't change once the connection exists.
-fn apply_in_parts(connection: &RtcPeerConnection, configuration: &JsValue) -> Result<(), JsValue> {
+fn apply_accepted_parts(
+    connection: &RtcPeerConnection,
+    configuration: &JsValue,
+) -> Result<(), JsValue> {
     let accepted = Object::new();
     let servers = Array::new();
     Reflect::set(&accepted, &POLICY.into(), &property(configuration, POLICY))?;
     Reflect::set(&accepted, &SERVERS.into(), &servers)?;
     apply(connection, &accepted)?;
 
-    let one_or_more = |value: JsValue| Array::of1(&value).flat(1);
+    let as_array = |value: JsValue| Array::of1(&value).flat(1);
     // Add one URL at a time, and remove it again if the browser refuses the result.
-    for server in one_or_more(property(configuration, SERVERS)).iter().filter(JsValue::is_truthy) {
-        for url in one_or_more(property(&server, "urls")) {
+    for server in as_array(property(configuration, SERVERS)).iter().filter(JsValue::is_truthy) {
+        for url in as_array(property(&server, "urls")) {
             let single = Object::assign(&Object::new(), server.unchecked_ref());
             Reflect::set(&single, &"urls".into(), &url)?;
             servers.push(&single);
@@ -144,10 +147,10 @@ fn apply_in_parts(connection: &RtcPeerConnection, configuration: &JsValue) -> Re
 }
 
 fn warn(problem: &str, cause: &JsValue) {
-    web_sys::console::warn_2(&format!("The site's file `{FILE}`: {problem}:").into(), cause);
+    web_sys::console::warn_2(&format!("The site's file `{CONFIG_FILE}`: {problem}:").into(), cause);
 }
 
-/// Whether a connection's selected path leads through a relay, on either side (W3C WebRTC
+/// Whether a connection's selected path leads through a TURN server, on either side (W3C WebRTC
 /// statistics, `RTCTransportStats.selectedCandidatePairId`).
 ///
 /// # Errors

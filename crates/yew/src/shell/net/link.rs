@@ -28,7 +28,7 @@ use web_sys::{
 
 use super::Sink;
 use super::call::{self, promise};
-use super::channel::{ChannelEvent, DataChannel, Sent};
+use super::channel::{ChannelEvent, DataChannel, SendOutcome};
 use super::ice;
 use crate::shell::web::{property, spawn};
 
@@ -37,7 +37,7 @@ use crate::shell::web::{property, spawn};
 ///
 /// Closing the connection at once loses all but short messages. In Chromium 156, none of twenty messages of 16 kB
 /// arrive that way, whereas all arrive if the channel is closed first.
-const CLOSE_MS: u32 = 1_000;
+const CLOSE_TIMEOUT_MS: u32 = 1_000;
 
 /// A connection, or an attempt at one. Dropping it closes the connection and stops its events.
 pub(super) struct Link {
@@ -61,7 +61,7 @@ impl Connection {
     ///
     /// The browser's exception, if it refuses to create another connection.
     pub(super) fn new() -> Result<Self, JsValue> {
-        let peer = ice::connection()?;
+        let peer = ice::new_connection()?;
         let [control, live] = Channel::ALL.map(|which| DataChannel::new(&peer, which));
         Ok(Self { peer, offer: None, control: control?, live: live? })
     }
@@ -74,13 +74,13 @@ struct Shared {
     connection: RtcPeerConnection,
     control: DataChannel,
     live: DataChannel,
-    /// The offer that was made ahead, until it is set.
-    offer: Cell<Option<Promise>>,
+    /// The offer that was created in advance, until it becomes the local description.
+    prepared_offer: Cell<Option<Promise>>,
     /// Whether it was reported that both channels are open.
-    up: Cell<bool>,
+    has_reported_up: Cell<bool>,
     /// Whether it was reported that the link is down.
-    down: Cell<bool>,
-    /// Whether the path led through a relay when [`Link::is_relayed`] last looked.
+    has_reported_down: Cell<bool>,
+    /// Whether the path led through a TURN server when [`Link::is_relayed`] last looked.
     relayed: Cell<bool>,
 }
 
@@ -92,10 +92,10 @@ impl Link {
             sink: Rc::clone(sink),
             control,
             live,
-            offer: Cell::new(offer),
+            prepared_offer: Cell::new(offer),
             connection,
-            up: Cell::new(false),
-            down: Cell::new(false),
+            has_reported_up: Cell::new(false),
+            has_reported_down: Cell::new(false),
             relayed: Cell::new(false),
         });
         let listeners = shared.listen();
@@ -104,20 +104,22 @@ impl Link {
 
     /// Creates an offer, and reports it. On an existing link the offer restarts ICE, to find a new path.
     pub(super) fn make_offer(&self) {
-        self.shared.clone().describe(Kind::Offer);
+        self.shared.clone().configure_and_describe(DescriptionKind::Offer);
     }
 
     /// Makes an answer to an offer, and reports it.
     pub(super) fn make_answer(&self, offer: &Description) {
-        self.set_remote(Kind::Offer, &offer.sdp, |shared| shared.describe(Kind::Answer));
+        self.set_remote_description(DescriptionKind::Offer, &offer.sdp, |shared| {
+            shared.configure_and_describe(DescriptionKind::Answer)
+        });
     }
 
-    pub(super) fn take_answer(&self, answer: &Description) {
-        self.set_remote(Kind::Answer, &answer.sdp, drop);
+    pub(super) fn set_remote_answer(&self, answer: &Description) {
+        self.set_remote_description(DescriptionKind::Answer, &answer.sdp, drop);
     }
 
-    /// Adds a candidate of the other side, whose description must have been handed in before.
-    pub(super) fn take_candidate(&self, candidate: &Candidate) {
+    /// Adds an ICE candidate of the peer. The peer's offer or answer must have been passed to this link first.
+    pub(super) fn add_remote_candidate(&self, candidate: &Candidate) {
         let json = serde_json::to_string(candidate).expect("a candidate is plain data");
         let candidate = JSON::parse(&json).unwrap_or_default();
         let added = promise(&self.shared.connection, "addIceCandidate", &[&candidate]);
@@ -126,19 +128,21 @@ impl Link {
         spawn(async { drop(added.await) });
     }
 
+    /// Sends a message. Tells the session if the live channel becomes congested, or if the control channel fails.
     pub(super) fn send(&self, channel: Channel, bytes: &[u8]) {
         let shared = &self.shared;
         match (channel, shared.channel(channel).send(bytes)) {
-            (Channel::Live, Sent::AndCongested) => {
+            (Channel::Live, SendOutcome::BecameCongested) => {
                 shared.report(Input::Congested { link: shared.id });
             }
             // The control channel is closed or too full to use. A failure on the live channel is just a lost message.
-            (Channel::Control, Sent::No) => shared.report_down(),
+            (Channel::Control, SendOutcome::Failed) => shared.report_down(),
             _ => {}
         }
     }
 
-    /// Whether the path went through a relay at the previous call. Starts to refresh the answer for the next call.
+    /// Whether the path goes through a TURN server. The browser's statistics are asynchronous, so this returns the
+    /// result of the last finished query, and starts a new query.
     pub(super) fn is_relayed(&self) -> bool {
         let shared = Rc::clone(&self.shared);
         spawn(async move {
@@ -155,7 +159,7 @@ impl Link {
     }
 
     /// Calls `setRemoteDescription` before it returns, and calls `then` once that has succeeded.
-    fn set_remote(&self, kind: Kind, sdp: &str, then: fn(Rc<Shared>)) {
+    fn set_remote_description(&self, kind: DescriptionKind, sdp: &str, then: fn(Rc<Shared>)) {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
         let done = promise(&self.shared.connection, "setRemoteDescription", &[&description]);
@@ -165,7 +169,8 @@ impl Link {
 
 impl Drop for Link {
     fn drop(&mut self) {
-        // A link without listeners is closed by its `ClosingLink`.
+        // Only `Link::close` clears the listeners. In that case the connection must stay open until its `ClosingLink`
+        // has flushed the last messages.
         if !self.listeners.is_empty() {
             call::close(&self.shared.connection);
         }
@@ -185,7 +190,7 @@ impl Shared {
         let mut listeners = Vec::new();
         for which in Channel::ALL {
             let shared = Rc::clone(self);
-            let on_event = move |event| shared.channel_event(which, event);
+            let on_event = move |event| shared.handle_channel_event(which, event);
             listeners.extend(self.channel(which).listen(on_event));
         }
 
@@ -215,13 +220,13 @@ impl Shared {
         listeners
     }
 
-    fn channel_event(&self, channel: Channel, event: ChannelEvent) {
+    fn handle_channel_event(&self, channel: Channel, event: ChannelEvent) {
         let link = self.id;
         match event {
             ChannelEvent::Opened => {
                 let are_both_open = self.control.is_open() && self.live.is_open();
-                if are_both_open && !self.up.get() {
-                    self.up.set(true);
+                if are_both_open && !self.has_reported_up.get() {
+                    self.has_reported_up.set(true);
                     self.report(Input::LinkUp { link });
                 }
             }
@@ -245,40 +250,43 @@ impl Shared {
 
     /// Reports that the link is down. Only the first call has an effect.
     fn report_down(&self) {
-        let was_down = self.down.replace(true);
+        let was_down = self.has_reported_down.replace(true);
         if !was_down {
             self.report(Input::LinkDown { link: self.id });
         }
     }
 
-    /// Makes this side's description when the ICE configuration is known. Until then the link uses the server's relay.
-    fn describe(self: Rc<Self>, kind: Kind) {
+    /// Fetches and applies the ICE configuration, and then creates this side's offer or answer. Meanwhile, messages
+    /// travel through the server's relay. A new link goes down if it can't be configured, because its candidates could
+    /// reveal addresses that the site's policy hides.
+    fn configure_and_describe(self: Rc<Self>, kind: DescriptionKind) {
         let connection = self.connection.clone();
-        let is_restart = self.up.get();
+        let is_restart = self.has_reported_up.get();
         let configured = async move {
             match ice::configure(&connection).await {
-                // A connection that is up already has its policy, so it is safe to go on.
+                // This is an ICE restart. The connection still has the policy from its first configuration, so it is
+                // safe to go on.
                 Err(_) if is_restart => Ok(()),
                 result => result,
             }
         };
-        self.when_done(configured, move |shared, ()| shared.describe_now(kind));
+        self.when_done(configured, move |shared, ()| shared.create_local_description(kind));
     }
 
-    /// Makes this side's description, sets it and reports it.
-    fn describe_now(self: &Rc<Self>, kind: Kind) {
+    /// Creates this side's offer or answer, sets it as the local description, and reports it to the session.
+    fn create_local_description(self: &Rc<Self>, kind: DescriptionKind) {
         let connection = self.connection.clone();
-        let prepared_offer = self.offer.take();
+        let prepared_offer = self.prepared_offer.take();
         let described = async move {
             let made = match (kind, prepared_offer) {
-                (Kind::Offer, Some(offer)) => offer,
-                // A new connection ignores the restart option.
-                (Kind::Offer, None) => {
+                (DescriptionKind::Offer, Some(offer)) => offer,
+                // On an established connection, the offer must restart ICE. A new connection ignores that option.
+                (DescriptionKind::Offer, None) => {
                     let options = RtcOfferOptions::new();
                     options.set_ice_restart(true);
                     promise(&connection, "createOffer", &[&options])
                 }
-                (Kind::Answer, _) => promise(&connection, "createAnswer", &[]),
+                (DescriptionKind::Answer, _) => promise(&connection, "createAnswer", &[]),
             };
             let description = JsFuture::from(made).await?;
             JsFuture::from(promise(&connection, "setLocalDescription", &[&description])).await?;
@@ -310,12 +318,12 @@ impl Shared {
 
 /// The two kinds of description.
 #[derive(Clone, Copy)]
-enum Kind {
+enum DescriptionKind {
     Offer,
     Answer,
 }
 
-impl Kind {
+impl DescriptionKind {
     fn name(self) -> &'static str {
         match self {
             Self::Offer => "offer",
@@ -331,7 +339,7 @@ impl Kind {
     }
 }
 
-/// A link that closes as soon as its last messages have left, or after [`CLOSE_MS`]. Dropping it
+/// A link that closes as soon as its last messages have left, or after [`CLOSE_TIMEOUT_MS`]. Dropping it
 /// closes it at once.
 pub(super) struct ClosingLink {
     connection: RtcPeerConnection,
@@ -366,7 +374,7 @@ impl ClosingLink {
                 on_closed();
             }
         });
-        let timeout = Timeout::new(CLOSE_MS, close);
+        let timeout = Timeout::new(CLOSE_TIMEOUT_MS, close);
         Self { connection, closed, _triggers: Some((listeners, timeout)) }
     }
 

@@ -15,13 +15,13 @@ const LIFETIME_MS: u32 = 60_000;
 
 thread_local! {
     /// The offer that waits for a session.
-    static WAITING: Cell<Option<Waiting>> = const { Cell::new(None) };
+    static PREPARED: Cell<Option<PreparedOffer>> = const { Cell::new(None) };
 }
 
-struct Waiting {
+struct PreparedOffer {
     connection: Connection,
     /// Whether the connection was made to lead through relays only.
-    is_relayed: bool,
+    is_relay_only: bool,
     _lifetime: Timeout,
 }
 
@@ -32,14 +32,18 @@ pub fn prepare() {
     let Ok(mut connection) = Connection::new() else { return };
     connection.offer = Some(promise(&connection.peer, "createOffer", &[]));
     let lifetime = Timeout::new(LIFETIME_MS, discard);
-    WAITING.set(Some(Waiting { connection, is_relayed: wants_relay(), _lifetime: lifetime }));
+    PREPARED.set(Some(PreparedOffer {
+        connection,
+        is_relay_only: wants_relay(),
+        _lifetime: lifetime,
+    }));
 }
 
 /// Takes the prepared connection. If the player has switched relay-only mode on or off since it was made, closes it
 /// and returns `None`.
 pub(super) fn take() -> Option<Connection> {
-    let Waiting { connection, is_relayed, .. } = WAITING.take()?;
-    if is_relayed == wants_relay() {
+    let PreparedOffer { connection, is_relay_only, .. } = PREPARED.take()?;
+    if is_relay_only == wants_relay() {
         return Some(connection);
     }
     close(&connection.peer);

@@ -22,38 +22,39 @@ const HEARTBEAT_MS: u32 = SIGNAL_HEARTBEAT.as_millis() as u32;
 
 thread_local! {
     /// The socket that waits for a session.
-    static WAITING: Cell<Option<Preconnection>> = const { Cell::new(None) };
+    static PRECONNECTION: Cell<Option<Preconnection>> = const { Cell::new(None) };
 }
 
 struct Preconnection {
     socket: WebSocket,
-    /// The event with the server's answer, once it has arrived.
-    answer: Rc<Cell<Option<Event>>>,
+    /// The server's latest message, normally its confirmation of the socket. It is replayed to the session.
+    server_message: Rc<Cell<Option<Event>>>,
     _on_message: EventListener,
     _heartbeats: Interval,
     _when_awake: [EventListener; 2],
 }
 
-/// Opens a socket, and closes the one that waited before.
+/// Opens a socket in advance, and keeps it alive with heartbeats until a session [takes](take) it. Closes any socket
+/// that was opened in advance before.
 pub(super) fn open(url: &str) {
     close();
     // The session reports the error when its own attempt fails.
     let Ok(socket) = WebSocket::new(url) else { return };
-    let answer = Rc::new(Cell::new(None));
+    let server_message = Rc::new(Cell::new(None));
     let on_message = EventListener::new(&socket, "message", {
-        let answer = Rc::clone(&answer);
-        move |event| answer.set(Some(event.clone()))
+        let server_message = Rc::clone(&server_message);
+        move |event| server_message.set(Some(event.clone()))
     });
 
     let heartbeats = Interval::new(HEARTBEAT_MS, {
         let socket = socket.clone();
-        let mut sent = 0;
+        let mut heartbeats_sent = 0;
         move || {
-            if sent == MAX_HEARTBEATS || socket.ready_state() != WebSocket::OPEN {
+            if heartbeats_sent == MAX_HEARTBEATS || socket.ready_state() != WebSocket::OPEN {
                 close();
                 return;
             }
-            sent += 1;
+            heartbeats_sent += 1;
             let heartbeat = signal::encode(&Envelope::bare(Kind::Heartbeat));
             if socket.send_with_str(&heartbeat).is_err() {
                 close();
@@ -61,9 +62,9 @@ pub(super) fn open(url: &str) {
         }
     });
 
-    WAITING.set(Some(Preconnection {
+    PRECONNECTION.set(Some(Preconnection {
         socket,
-        answer,
+        server_message,
         _on_message: on_message,
         _heartbeats: heartbeats,
         // After a sleep or a change of network, a socket can be dead and still seem open.
@@ -71,12 +72,12 @@ pub(super) fn open(url: &str) {
     }));
 }
 
-/// Takes the waiting socket, and the event with the server's answer if it has arrived. If the socket has another URL or
-/// is closing, closes it and returns `None`.
+/// Takes the socket that was opened in advance, and the server's message if one has arrived. If the socket has another
+/// URL or is closing, closes it and returns `None`.
 pub(super) fn take(url: &str) -> Option<(WebSocket, Option<Event>)> {
-    let Preconnection { socket, answer, .. } = WAITING.take()?;
+    let Preconnection { socket, server_message, .. } = PRECONNECTION.take()?;
     if socket.url() == url && socket.ready_state() < WebSocket::CLOSING {
-        return Some((socket, answer.take()));
+        return Some((socket, server_message.take()));
     }
     // `close` throws only for an invalid code or reason, and none is given.
     let _ = socket.close();
@@ -84,6 +85,6 @@ pub(super) fn take(url: &str) -> Option<(WebSocket, Option<Event>)> {
 }
 
 fn close() {
-    // No socket has an empty URL, so this closes the waiting socket.
+    // `take` closes the socket if its URL differs, and no socket has an empty URL.
     take("");
 }

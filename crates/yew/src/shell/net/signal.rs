@@ -27,8 +27,9 @@ pub(super) fn encode(envelope: &Envelope<Payload>) -> String {
     text.expect("a message is plain data")
 }
 
-/// Reads a message; `None` if the text is not one. A malformed payload is omitted: the server passes on
-/// whatever a client writes, and that must not cost this page its socket.
+/// Parses a signalling message, or returns `None` if the text is not one. The caller then gives up the socket. A
+/// malformed payload is only omitted: the server forwards whatever a client writes, so another client could otherwise
+/// disconnect this page.
 pub(super) fn decode(text: &str) -> Option<Envelope<Payload>> {
     let Envelope::<&RawValue> { kind, src, dst, payload } = serde_json::from_str(text).ok()?;
     let payload = payload.and_then(|payload| serde_json::from_str(payload.get()).ok());

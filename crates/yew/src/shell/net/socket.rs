@@ -29,10 +29,10 @@ pub struct Socket {
 struct Shared {
     id: SocketId,
     sink: Sink,
-    frames: FrameSink,
+    frame_sink: FrameSink,
     socket: WebSocket,
     /// Messages to be sent once the socket is open, at most [`QUEUED_SIGNALS`].
-    waiting: RefCell<Vec<String>>,
+    send_queue: RefCell<Vec<String>>,
 }
 
 impl Socket {
@@ -46,16 +46,17 @@ impl Socket {
         peer_id: &str,
         token: &str,
         sink: Sink,
-        frames: FrameSink,
+        frame_sink: FrameSink,
     ) -> Result<Self, JsValue> {
         let url = url(peer_id, token)?;
-        let (socket, answer) = match preconnection::take(&url) {
+        let (socket, early_message) = match preconnection::take(&url) {
             Some(opened) => opened,
             None => (WebSocket::new(&url)?, None),
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
 
-        let shared = Rc::new(Shared { id, sink, frames, socket, waiting: RefCell::default() });
+        let shared =
+            Rc::new(Shared { id, sink, frame_sink, socket, send_queue: RefCell::default() });
         let on = |kind, handle: fn(&Shared, &JsValue)| {
             let shared = Rc::clone(&shared);
             let target = shared.socket.clone();
@@ -70,8 +71,8 @@ impl Socket {
         ];
 
         // Replay what the server sent before these listeners existed.
-        if let Some(answer) = answer {
-            shared.on_message(&answer);
+        if let Some(early_message) = early_message {
+            shared.on_message(&early_message);
         }
         Ok(Self { shared, _listeners: listeners })
     }
@@ -85,11 +86,11 @@ impl Socket {
             return;
         }
 
-        let mut waiting = self.shared.waiting.borrow_mut();
-        if waiting.len() < QUEUED_SIGNALS {
-            waiting.push(text);
+        let mut send_queue = self.shared.send_queue.borrow_mut();
+        if send_queue.len() < QUEUED_SIGNALS {
+            send_queue.push(text);
         } else {
-            drop(waiting);
+            drop(send_queue);
             self.shared.report_closed();
         }
     }
@@ -97,9 +98,9 @@ impl Socket {
     /// Sends a relay frame if the socket is open. A live frame is dropped if it would wait behind a large backlog.
     pub(super) fn send_frame(&self, channel: Channel, bytes: &[u8]) {
         let socket = &self.shared.socket;
-        let is_late =
+        let would_arrive_late =
             channel == Channel::Live && socket.buffered_amount() as usize > SOCKET_BACKLOG_BYTES;
-        if socket.ready_state() == WebSocket::OPEN && !is_late {
+        if socket.ready_state() == WebSocket::OPEN && !would_arrive_late {
             // Sending throws only before the socket is open.
             let _ = socket.send_with_u8_array(bytes);
         }
@@ -115,7 +116,7 @@ impl Drop for Socket {
 
 impl Shared {
     fn on_open(&self) {
-        for text in self.waiting.take() {
+        for text in self.send_queue.take() {
             self.send_text(&text);
         }
     }
@@ -135,7 +136,7 @@ impl Shared {
         if let Some(frame) = data.dyn_ref::<ArrayBuffer>()
             && frame.byte_length() as usize <= FRAME_BYTES
         {
-            (self.frames)(self.id, Uint8Array::new(frame).to_vec());
+            (self.frame_sink)(self.id, Uint8Array::new(frame).to_vec());
             return;
         }
 
@@ -158,7 +159,8 @@ impl Shared {
         }
     }
 
-    /// May be called more than once: the driver drops the socket at the first report.
+    /// Tells the session that the socket is closed. This may happen more than once, such as for `error` and then
+    /// `close`, until the shell has handled the first report and dropped the socket.
     fn report_closed(&self) {
         (self.sink)(Input::SocketClosed { socket: self.id });
     }
