@@ -10,10 +10,10 @@
 //! | `bundle` | writes the page and its files |
 //! | `split`, `shrink`, `compress` | make the released app smaller, without changing what it does |
 
+mod browserslist;
 mod bundle;
 pub mod compile;
 pub mod compress;
-mod floor;
 mod page;
 mod shrink;
 mod split;
@@ -77,8 +77,9 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, profile: Prof
     );
     inputs.extend(modules);
     let versions: Vec<_> = tools.installed.iter().map(|tool| (tool.name, &tool.version)).collect();
-    let stamp = workspace.scratch().join("app-stamp");
-    if fs::read_to_string(&stamp).unwrap_or_default() == fingerprint(&versions, &inputs)? {
+    let fingerprint_file = workspace.scratch().join("app-stamp");
+    if fs::read_to_string(&fingerprint_file).unwrap_or_default() == fingerprint(&versions, &inputs)?
+    {
         step.outcome("unchanged");
         return Ok(());
     }
@@ -94,7 +95,7 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, profile: Prof
     // The target folder may be on another file system, so the files are copied.
     copy_below(staging.path(), &workspace.dist())?;
     // The fingerprint is computed again, because `dist/` has changed.
-    fs::write(stamp, fingerprint(&versions, &inputs)?)?;
+    fs::write(fingerprint_file, fingerprint(&versions, &inputs)?)?;
     Ok(())
 }
 

@@ -2,18 +2,18 @@
 
 use std::{env, ffi::OsString};
 
-/// The value of the option with one of these `names` among `words`, or else that of the environment `variable`.
+/// The value of the option with one of these `names` among `args`, or else that of the environment `variable`.
 ///
 /// Accepts `--name value`, `--name=value` and `-nvalue`. An empty variable counts as unset.
-pub(crate) fn value(words: &[OsString], names: &[&str], variable: &str) -> Option<String> {
-    let words: Vec<_> = words.iter().map(|word| word.to_string_lossy()).collect();
-    for (index, word) in words.iter().enumerate() {
+pub(crate) fn option_value(args: &[OsString], names: &[&str], variable: &str) -> Option<String> {
+    let args: Vec<_> = args.iter().map(|word| word.to_string_lossy()).collect();
+    for (index, word) in args.iter().enumerate() {
         for name in names {
             let Some(rest) = word.strip_prefix(name) else { continue };
             let is_short = name.len() == 2;
             let value = match rest.strip_prefix('=') {
                 Some(value) => Some(value),
-                None if rest.is_empty() => words.get(index + 1).map(AsRef::as_ref),
+                None if rest.is_empty() => args.get(index + 1).map(AsRef::as_ref),
                 None if is_short => Some(rest),
                 // Another option, whose name only begins with this one.
                 None => None,
@@ -36,7 +36,7 @@ pub(crate) mod tests {
 
     #[test]
     fn an_option_is_found_in_each_spelling() {
-        let port = |line| value(&words(line), &["--port", "-p"], "NO_SUCH_VARIABLE");
+        let port = |line| option_value(&words(line), &["--port", "-p"], "NO_SUCH_VARIABLE");
         for line in ["serve --port 80", "--port=80 --open", "-p 80", "-p80", "-p=80"] {
             assert_eq!(port(line).as_deref(), Some("80"), "{line}");
         }

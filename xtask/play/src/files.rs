@@ -32,11 +32,11 @@ pub fn fingerprint(seed: impl Hash, paths: &[PathBuf]) -> Result<String> {
 /// A folder can't be listed.
 pub fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
     let mut files = BTreeSet::new();
-    let mut waiting = vec![path.to_owned()];
-    while let Some(path) = waiting.pop() {
+    let mut unvisited = vec![path.to_owned()];
+    while let Some(path) = unvisited.pop() {
         if path.is_dir() {
             for entry in fs::read_dir(path)? {
-                waiting.push(entry?.path());
+                unvisited.push(entry?.path());
             }
         } else if path.exists() {
             files.insert(path);

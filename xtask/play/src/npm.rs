@@ -43,27 +43,27 @@ impl<'a> Project<'a> {
 
     /// Installs the packages below `cache` unless they are there, and returns the folder of their programs.
     pub(crate) fn install(&self, step: &Step, cache: &Path) -> Result<PathBuf> {
-        let home = cache.join(format!("{}-{}", self.name, fingerprint(self, &[])?));
-        fs::create_dir_all(&home)?;
+        let install_folder = cache.join(format!("{}-{}", self.name, fingerprint(self, &[])?));
+        fs::create_dir_all(&install_folder)?;
         // Without the lock, `npm ci` would delete what another process is installing.
-        let lock_file = fs::File::create(home.join("turn"))?;
+        let lock_file = fs::File::create(install_folder.join("turn"))?;
         lock_file.file().lock()?;
 
         // npm writes this file last, so an interrupted installation does not count.
-        if !home.join("node_modules/.package-lock.json").is_file() {
+        if !install_folder.join("node_modules/.package-lock.json").is_file() {
             step.begin(&format!("installing xtask/npm/{}", self.name));
             // On Windows npm is a script, which is found only with its extension.
             let npm = which("npm")
                 .map_err(|_| Skip("npm is missing: install Node.js 20 or newer".to_owned()))?;
-            fs::write(home.join("package.json"), &self.manifest)?;
-            fs::write(home.join("package-lock.json"), &self.lock)?;
+            fs::write(install_folder.join("package.json"), &self.manifest)?;
+            fs::write(install_folder.join("package-lock.json"), &self.lock)?;
             let mut npm =
                 command(npm, "ci --no-audit --no-fund --ignore-scripts --fetch-retries=1");
-            npm.current_dir(&home);
+            npm.current_dir(&install_folder);
             run_quietly(step, npm)?;
             step.outcome(&format!("xtask/npm/{} installed", self.name));
         }
-        Ok(home.join("node_modules/.bin"))
+        Ok(install_folder.join("node_modules/.bin"))
     }
 }
 

@@ -24,7 +24,7 @@ use fs_err as fs;
 use crate::{
     app, arguments,
     program::{self, Build, SERVER},
-    serve::{self, Foreground, Stopper},
+    serve::{self, ServerProcess, Stopper},
     share::{self, Tunnel},
     trunk_hook::PORT,
     workspace::Workspace,
@@ -43,7 +43,7 @@ type ServerOption = (&'static [&'static str], &'static str);
 /// The options by which the user chooses the port.
 const PORT_OPTIONS: [ServerOption; 2] = [(&["--port", "-p"], "SEESAW_PORT"), (&[], "PORT")];
 
-/// The options by which the user names a public address, which relies on one port too.
+/// The options by which the user names a public address. That address leads to one port, so no spare port may be used.
 const ADDRESS_OPTIONS: [ServerOption; 2] =
     [(&["--public-url", "--public_url"], "SEESAW_PUBLIC_URL"), (&["--domain"], "SEESAW_DOMAIN")];
 
@@ -78,7 +78,7 @@ pub fn run(options: &Options) -> Result<()> {
     // Check this first, so that the user does not wait for a build in vain.
     let cloudflared = if options.share {
         options.check_sharing()?;
-        Some(share::find()?)
+        Some(share::find_cloudflared()?)
     } else {
         None
     };
@@ -86,16 +86,16 @@ pub fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
     app::build_plain(&workspace)?;
     let program = program::build(&workspace, SERVER, Build::Played)?;
-    let store = lock_counter_store(&workspace)?;
+    let counter_store = lock_counter_store(&workspace)?;
 
-    let spare = options.fallback_port(PORT);
-    if spare.is_some() {
+    let spare_port = options.fallback_port(PORT);
+    if spare_port.is_some() {
         println!("Another program has port {PORT}, so the game takes a free port.");
     }
-    let mut port = options.port.or(spare);
+    let mut port = options.port.or(spare_port);
     let server_command = |port: Option<u16>| {
         let mut server = serve::command(&program);
-        if let Some((file, _lock)) = &store {
+        if let Some((file, _lock)) = &counter_store {
             server.env(STORE_VARIABLE, file);
         }
         if let Some(port) = port {
@@ -107,18 +107,24 @@ pub fn run(options: &Options) -> Result<()> {
     // Open the browser once, at the first address that the server prints.
     let mut may_open = !options.no_open;
     let mut on_line = |line: &str| {
-        if may_open && let Some(address) = address_in(line) {
+        if may_open && let Some(address) = url_in(line) {
             open_page(address.to_owned());
             may_open = false;
         }
     };
 
-    let stopper = Stopper::at_ctrl_c()?;
+    let stopper = Stopper::on_ctrl_c()?;
     if let Some(cloudflared) = cloudflared {
         let local = options.tunnel_target(port)?;
         port = Some(local.port());
-        let shared = |url: &str| options.behind_tunnel(server_command(port), local.ip(), url);
-        share::serve(Tunnel::start(&cloudflared, local)?, shared, &stopper, &mut on_line)?;
+        let tunnelled_server =
+            |url: &str| options.behind_tunnel(server_command(port), local.ip(), url);
+        share::serve(
+            Tunnel::start(&cloudflared, local)?,
+            tunnelled_server,
+            &stopper,
+            &mut on_line,
+        )?;
     }
     if stopper.is_stopped() {
         return Ok(());
@@ -128,7 +134,7 @@ pub fn run(options: &Options) -> Result<()> {
     if !options.has_public_address() {
         println!("For friends outside your network, start again with `cargo xtask play --share`.");
     }
-    Foreground::start(server_command(port), &stopper)?.wait(on_line)
+    ServerProcess::start(server_command(port), &stopper)?.wait(on_line)
 }
 
 impl Options {
@@ -145,7 +151,9 @@ impl Options {
 
     /// The value of the first of these options that the user has set, after `--` or in the environment.
     fn server_option(&self, options: &[ServerOption]) -> Option<String> {
-        options.iter().find_map(|(names, variable)| arguments::value(&self.server, names, variable))
+        options
+            .iter()
+            .find_map(|(names, variable)| arguments::option_value(&self.server, names, variable))
     }
 
     fn has_public_address(&self) -> bool {
@@ -177,7 +185,10 @@ impl Options {
             }
             (port, _) => port.unwrap_or(PORT),
         };
-        ensure!(!self.is_taken(port), "another program has port {port}: choose another `--port`");
+        ensure!(
+            !self.is_port_in_use(port),
+            "another program has port {port}: choose another `--port`"
+        );
 
         let listen = self.server_option(&[(&["--listen", "--host", "-H"], "SEESAW_LISTEN")]);
         let ip = self.listen.or_else(|| listen?.parse().ok()).filter(|ip| !ip.is_unspecified());
@@ -195,27 +206,27 @@ impl Options {
         server
     }
 
-    /// A free port, if the `usual` port is taken and the user has named neither a port nor a public address.
-    fn fallback_port(&self, usual: u16) -> Option<u16> {
-        let is_fixed = self.port.is_some()
+    /// A free port, if `default_port` is taken and the user has named neither a port nor a public address.
+    fn fallback_port(&self, default_port: u16) -> Option<u16> {
+        let user_relies_on_port = self.port.is_some()
             || self.server_option(&PORT_OPTIONS).is_some()
             || self.has_public_address();
-        if is_fixed || !self.is_taken(usual) {
+        if user_relies_on_port || !self.is_port_in_use(default_port) {
             return None;
         }
-        let spare = SPARE_PORTS.into_iter().find(|&port| !self.is_taken(port));
+        let spare_port = SPARE_PORTS.into_iter().find(|&port| !self.is_port_in_use(port));
         // With port 0, the system chooses.
-        Some(spare.unwrap_or(0))
+        Some(spare_port.unwrap_or(0))
     }
 
     /// Whether another program listens on `port`, at the address of `--listen` or else at any of the usual ones.
-    fn is_taken(&self, port: u16) -> bool {
-        let is_taken_at = |address: IpAddr| {
+    fn is_port_in_use(&self, port: u16) -> bool {
+        let is_in_use_at = |address: IpAddr| {
             TcpListener::bind((address, port))
                 .is_err_and(|error| error.kind() == ErrorKind::AddrInUse)
         };
         if let Some(address) = self.listen {
-            return is_taken_at(address);
+            return is_in_use_at(address);
         }
 
         // Try each address, because only on Linux does a listener on one address make a wildcard bind fail.
@@ -224,12 +235,13 @@ impl Options {
             Ipv4Addr::UNSPECIFIED.into(),
             Ipv4Addr::LOCALHOST.into(),
         ];
-        all.into_iter().any(is_taken_at)
+        all.into_iter().any(is_in_use_at)
     }
 }
 
-/// A store for the world counter, unless the user has named one. Servers can't share a store, so a
-/// second `play` gets another. The store stays locked until the returned file is dropped.
+/// Chooses the file in which the server stores the world counter, and returns its path and a lock that lasts until it
+/// is dropped. Servers can't share a store, so a second `play` gets the next numbered folder. Returns `None` if the
+/// user has named a store.
 fn lock_counter_store(workspace: &Workspace) -> Result<Option<(PathBuf, File)>> {
     if env::var_os(STORE_VARIABLE).is_some() {
         return Ok(None);
@@ -248,7 +260,7 @@ fn lock_counter_store(workspace: &Workspace) -> Result<Option<(PathBuf, File)>> 
 }
 
 /// The first address of a page in `line`.
-fn address_in(line: &str) -> Option<&str> {
+fn url_in(line: &str) -> Option<&str> {
     line.split_whitespace().find(|word| word.starts_with("http://"))
 }
 
@@ -288,7 +300,8 @@ mod tests {
     fn a_taken_port_is_replaced_unless_the_user_relies_on_it() {
         let other_program = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let taken = other_program.local_addr().unwrap().port();
-        let replacement = |line, usual| Line::parse_from(words(line)).options.fallback_port(usual);
+        let replacement =
+            |line, default_port| Line::parse_from(words(line)).options.fallback_port(default_port);
         for line in ["", "--listen 127.0.0.1", "-- --no-relay"] {
             assert!(replacement(line, taken).is_some_and(|port| port != taken), "{line}");
             assert_eq!(replacement(line, 0), None, "port 0 is always free");
@@ -333,7 +346,7 @@ mod tests {
 
     #[test]
     fn the_address_is_found_in_the_servers_output() {
-        assert_eq!(address_in("listening on http://127.0.0.1:80/"), Some("http://127.0.0.1:80/"));
-        assert_eq!(address_in("no address here"), None);
+        assert_eq!(url_in("listening on http://127.0.0.1:80/"), Some("http://127.0.0.1:80/"));
+        assert_eq!(url_in("no address here"), None);
     }
 }

@@ -49,7 +49,8 @@ fn run_with_progress(step: &Step, mut command: Command, stdout: Option<Stdio>) -
     let stdout = stdout.unwrap_or(writer.try_clone()?.into());
     command.stdin(Stdio::null()).stdout(stdout).stderr(writer).envs(CARGO_PROGRESS);
     let mut child = command.spawn().with_context(|| format!("can't start `{name}`"))?;
-    // The reader sees the end of the output only after the command's writers are closed.
+    // `command` still holds the pipe's write ends. Close them, or the loop below would never reach the end of the
+    // output.
     drop(command);
 
     let mut output = String::new();
@@ -82,7 +83,8 @@ fn handle_line(step: &Step, line: &str, output: &mut String) {
         return;
     }
 
-    // Such a line must not replace the progress bar, which names the same crates and says how many are left.
+    // Do not show cargo's "Compiling …" lines. They would replace the progress message, which names the same crates and
+    // also says how many are left.
     let announces_crate =
         ["Compiling ", "Checking "].iter().any(|verb| line.trim_start().starts_with(verb));
     if !announces_crate {

@@ -31,7 +31,7 @@ const LOG_INTERVAL: Duration = Duration::from_secs(15);
 const MAX_LOGGED_CHARACTERS: usize = 80;
 
 /// The lines of the running steps on a terminal. Steps of several threads may run at once.
-static LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
+static PROGRESS_BARS: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
 /// A running step.
 pub struct Step {
@@ -65,11 +65,11 @@ pub fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
 
     let mark = match &result {
         Ok(_) => "✓",
-        // The reason says more than a line with the time would.
+        // A skipped step gets no line with its duration. The caller receives the reason, which says more.
         Err(error) if error.is::<Skip>() => return result,
         Err(_) => "✗",
     };
-    LINES.suspend(|| {
+    PROGRESS_BARS.suspend(|| {
         println!("{mark} {name} {}{}", seconds(started.elapsed()), step.outcome.borrow());
         for line in step.warnings.borrow().iter().flat_map(|warning| warning.lines()) {
             println!("! {line}");
@@ -94,7 +94,8 @@ fn start(name: &str) -> ProgressBar {
     }
     let style = ProgressStyle::with_template("{spinner} {prefix} {elapsed} {wide_msg:.dim}")
         .expect("the template above is valid");
-    let bar = LINES.add(ProgressBar::new_spinner().with_style(style).with_prefix(name.to_owned()));
+    let bar = PROGRESS_BARS
+        .add(ProgressBar::new_spinner().with_style(style).with_prefix(name.to_owned()));
     bar.enable_steady_tick(REDRAW_INTERVAL);
     bar
 }
@@ -102,7 +103,7 @@ fn start(name: &str) -> ProgressBar {
 impl Step {
     /// Says on a line of its own that a long piece of work begins.
     pub fn begin(&self, text: &str) {
-        LINES.suspend(|| println!("… {text}"));
+        PROGRESS_BARS.suspend(|| println!("… {text}"));
     }
 
     /// Shows `text` until the next message.

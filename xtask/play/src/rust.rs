@@ -14,8 +14,8 @@ use crate::{
 /// The target that the app is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// A rustdoc that takes unstable options, and ignores `#[doc(hidden)]`. Only rustdoc may see the variable that allows
-/// this: build scripts watch the variable, so cargo would compile most dependencies again.
+/// A script that runs rustdoc with unstable options, so that it ignores `#[doc(hidden)]`. Only rustdoc may see
+/// `RUSTC_BOOTSTRAP`: build scripts watch that variable, so cargo would compile most dependencies again.
 const RUSTDOC: &str = "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unstable-options --document-hidden-items\n";
 
 /// The version of the compiler, such as `1.95.0`.

@@ -14,19 +14,19 @@ use anyhow::{Context, Result, ensure};
 const QR_VARIABLE: &str = "SEESAW_QR";
 
 /// A running server.
-pub(crate) struct Foreground {
+pub(crate) struct ServerProcess {
     child: Child,
     stopper: Stopper,
 }
 
 /// A shared handle that stops the xtask command, and the server that is running at that time.
 #[derive(Clone)]
-pub(crate) struct Stopper(Arc<Mutex<Serving>>);
+pub(crate) struct Stopper(Arc<Mutex<StopperState>>);
 
 #[derive(Default)]
-struct Serving {
+struct StopperState {
     /// The process id of the running server.
-    server: Option<u32>,
+    server_pid: Option<u32>,
     is_stopped: bool,
 }
 
@@ -40,15 +40,15 @@ pub(crate) fn command(server: &Path) -> Command {
     command
 }
 
-impl Foreground {
+impl ServerProcess {
     /// Starts a [`command`].
     ///
     /// # Errors
     /// The server can't be started.
     pub(crate) fn start(mut command: Command, stopper: &Stopper) -> Result<Self> {
         let child = command.spawn().context("can't start the server")?;
-        stopper.serving().server = Some(child.id());
-        // A Ctrl-C that came before the id was recorded has found no server to end.
+        stopper.lock_state().server_pid = Some(child.id());
+        // If Ctrl-C came before the process id was recorded, the handler could not end this server, so end it here.
         if stopper.is_stopped() {
             stopper.end_server();
         }
@@ -67,7 +67,7 @@ impl Foreground {
         }
 
         // Clear the id first, because the system may reuse it once the process has been waited for.
-        self.stopper.serving().server = None;
+        self.stopper.lock_state().server_pid = None;
         let status = self.child.wait()?;
         ensure!(
             status.success() || self.stopper.is_stopped(),
@@ -80,7 +80,7 @@ impl Foreground {
 impl Stopper {
     /// Creates a stopper, and installs a signal handler that triggers it. A terminal's Ctrl-C reaches the server
     /// directly, but a signal sent only to this process must be forwarded.
-    pub(crate) fn at_ctrl_c() -> Result<Self> {
+    pub(crate) fn on_ctrl_c() -> Result<Self> {
         let stopper = Self(Arc::default());
         let at_signal = stopper.clone();
         ctrlc::set_handler(move || at_signal.stop()).context("can't handle Ctrl-C")?;
@@ -89,36 +89,36 @@ impl Stopper {
 
     /// Marks the command as stopped, and ends its server.
     pub(crate) fn stop(&self) {
-        self.serving().is_stopped = true;
+        self.lock_state().is_stopped = true;
         self.end_server();
     }
 
     pub(crate) fn is_stopped(&self) -> bool {
-        self.serving().is_stopped
+        self.lock_state().is_stopped
     }
 
     /// Asks the server to exit, without marking the command as stopped. It closes its connections within a second.
     pub(crate) fn end_server(&self) {
-        if let Some(id) = self.serving().server {
-            terminate(id);
+        if let Some(pid) = self.lock_state().server_pid {
+            terminate(pid);
         }
     }
 
-    fn serving(&self) -> MutexGuard<'_, Serving> {
+    fn lock_state(&self) -> MutexGuard<'_, StopperState> {
         self.0.lock().expect("nothing panics while it holds the lock")
     }
 }
 
 /// Sends SIGTERM. The error is ignored, because it only means that the process has already ended.
 #[cfg(unix)]
-pub(crate) fn terminate(id: u32) {
+pub(crate) fn terminate(pid: u32) {
     use rustix::process::{Pid, Signal, kill_process};
-    if let Some(pid) = i32::try_from(id).ok().and_then(Pid::from_raw) {
+    if let Some(pid) = i32::try_from(pid).ok().and_then(Pid::from_raw) {
         let _ended = kill_process(pid, Signal::TERM);
     }
 }
 
 #[cfg(not(unix))]
-pub(crate) fn terminate(id: u32) {
-    let _ended = crate::process::command("taskkill", &format!("/f /pid {id}")).output();
+pub(crate) fn terminate(pid: u32) {
+    let _ended = crate::process::command("taskkill", &format!("/f /pid {pid}")).output();
 }

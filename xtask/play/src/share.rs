@@ -18,17 +18,17 @@ use tempfile::NamedTempFile;
 use crate::{
     poll,
     process::command,
-    serve::{Foreground, Stopper},
+    serve::{ServerProcess, Stopper},
 };
 
-const MISSING: &str =
+const INSTALL_HELP: &str =
     "`--share` needs Cloudflare's program `cloudflared`, which needs no account. Install it:
   macOS    brew install cloudflared
   Windows  winget install --id Cloudflare.cloudflared
   Linux    https://github.com/cloudflare/cloudflared/releases has the program and its packages
 docs/PLAYING.md describes another tunnel, which needs only ssh.";
 
-const NO_TUNNEL: &str = "There is no link to share. Check your connection and try again, or leave out `--share`. \
+const NO_TUNNEL_HELP: &str = "There is no link to share. Check your connection and try again, or leave out `--share`. \
     docs/PLAYING.md describes another tunnel.";
 
 /// Takes the place of the user's `config.yaml`, whose rules would answer all requests. The default protocol needs UDP,
@@ -39,7 +39,7 @@ const CONFIG: &str = "no-autoupdate: true\nprotocol: http2\n";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Enough lines of the log for an error and the shutdown that follows.
-const LAST_LINES: usize = 6;
+const MAX_LOG_LINES: usize = 6;
 
 /// A running `cloudflared`, which ends when this is dropped.
 pub(crate) struct Tunnel {
@@ -49,13 +49,13 @@ pub(crate) struct Tunnel {
     url: Option<String>,
     is_connected: bool,
     /// When the tunnel counts as failed. `None` once it has worked.
-    deadline: Option<Instant>,
+    connect_deadline: Option<Instant>,
     _config: NamedTempFile,
 }
 
 /// The path of `cloudflared`, or an error that says how to install it.
-pub(crate) fn find() -> Result<PathBuf> {
-    which::which("cloudflared").ok().context(MISSING)
+pub(crate) fn find_cloudflared() -> Result<PathBuf> {
+    which::which("cloudflared").ok().context(INSTALL_HELP)
 }
 
 /// Waits for the tunnel's address, and runs the `server` for that address until either of them ends.
@@ -69,28 +69,30 @@ pub(crate) fn serve(
     on_line: impl FnMut(&str) + Send,
 ) -> Result<()> {
     println!("Opening a tunnel with cloudflared…");
-    let Some(url) = wait_for_url(&mut tunnel, stopper).context(NO_TUNNEL)? else {
+    let Some(url) = wait_for_url(&mut tunnel, stopper).context(NO_TUNNEL_HELP)? else {
         return Ok(());
     };
 
     println!("Anybody with the address below can reach this server, through Cloudflare.");
-    let server = Foreground::start(server(&url), stopper)?;
+    let server = ServerProcess::start(server(&url), stopper)?;
     thread::scope(|scope| {
-        let serving = scope.spawn(|| server.wait(on_line));
-        let monitored = monitor(&mut tunnel, || serving.is_finished() || stopper.is_stopped());
-        // The server must not go on offering the dead link.
+        let server_thread = scope.spawn(|| server.wait(on_line));
+        let tunnel_result =
+            monitor(&mut tunnel, || server_thread.is_finished() || stopper.is_stopped());
+        // If the tunnel has died, the server would go on putting the tunnel's URL into invitations, so end the server.
         stopper.end_server();
-        let served = serving.join().expect("printing lines does not panic");
+        let server_result = server_thread.join().expect("printing lines does not panic");
 
         // Ctrl-C ends cloudflared too, which is not a failure of the tunnel.
-        if let Err(ending) = monitored
+        if let Err(tunnel_error) = tunnel_result
             && !stopper.is_stopped()
         {
-            println!("{ending}\nIts link is dead. The game goes on in your own network.");
+            println!("{tunnel_error}\nIts link is dead. The game goes on in your own network.");
             return Ok(());
         }
+        // The user has stopped, or the server has ended by itself. The caller must not start another server.
         stopper.stop();
-        served
+        server_result
     })
 }
 
@@ -106,16 +108,19 @@ fn wait_for_url(tunnel: &mut Tunnel, stopper: &Stopper) -> Result<Option<String>
     })
 }
 
-/// Says when the tunnel loses its connection and when it is back, until `is_over`. Fails if the tunnel ends before.
-fn monitor(tunnel: &mut Tunnel, is_over: impl Fn() -> bool) -> Result<()> {
+/// Prints a message when the tunnel loses or regains its connection, until `should_stop` returns `true`. Fails if
+/// cloudflared exits first.
+fn monitor(tunnel: &mut Tunnel, should_stop: impl Fn() -> bool) -> Result<()> {
     let mut was_connected = true;
     poll::until(|| {
         let is_connected = tunnel.poll(Instant::now())?.is_some();
-        if is_over() {
+        if should_stop() {
             return Ok(Some(()));
         }
         match (was_connected, is_connected) {
-            (true, false) => println!("{}", tunnel.report("is interrupted, and tries again")),
+            (true, false) => {
+                println!("{}", tunnel.message_with_log("is interrupted, and tries again"))
+            }
             (false, true) => println!("The tunnel is connected again."),
             _ => {}
         }
@@ -150,7 +155,7 @@ impl Tunnel {
             last_lines: VecDeque::new(),
             url: None,
             is_connected: false,
-            deadline: Some(Instant::now() + CONNECT_TIMEOUT),
+            connect_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
             _config: config,
         })
     }
@@ -164,24 +169,24 @@ impl Tunnel {
             match self.log.try_recv() {
                 Ok(line) => self.handle_line(line),
                 Err(TryRecvError::Empty) => break,
-                Err(TryRecvError::Disconnected) => bail!(self.report("has ended")),
+                Err(TryRecvError::Disconnected) => bail!(self.message_with_log("has ended")),
             }
         }
 
         if self.is_connected
             && let Some(url) = &self.url
         {
-            self.deadline = None;
+            self.connect_deadline = None;
             return Ok(Some(url.clone()));
         }
-        if self.deadline.is_some_and(|deadline| now >= deadline) {
-            bail!(self.report(&format!("has not connected within {CONNECT_TIMEOUT:?}")));
+        if self.connect_deadline.is_some_and(|connect_deadline| now >= connect_deadline) {
+            bail!(self.message_with_log(&format!("has not connected within {CONNECT_TIMEOUT:?}")));
         }
         Ok(None)
     }
 
     /// Says what has happened to the tunnel, with the end of its log.
-    fn report(&self, event: &str) -> String {
+    fn message_with_log(&self, event: &str) -> String {
         let lines = Vec::from(self.last_lines.clone()).join("\n  ");
         format!("The tunnel {event}. The last words of cloudflared were:\n  {lines}")
     }
@@ -201,14 +206,14 @@ impl Tunnel {
             return;
         }
 
-        // A quick tunnel has only one connection.
+        // A tunnel without an account has only one connection, so that connection's state is the tunnel's state.
         if line.contains("Retrying connection") {
             self.is_connected = false;
         } else if line.contains("Registered tunnel connection") {
             self.is_connected = true;
         }
 
-        if self.last_lines.len() == LAST_LINES {
+        if self.last_lines.len() == MAX_LOG_LINES {
             self.last_lines.pop_front();
         }
         self.last_lines.push_back(line);
@@ -258,7 +263,7 @@ mod tests {
         let mut tunnel = tunnel(2);
         let has_failed = poll::until(|| {
             assert_eq!(tunnel.poll(Instant::now())?, None);
-            Ok(tunnel.report("").contains("i/o timeout").then_some(()))
+            Ok(tunnel.message_with_log("").contains("i/o timeout").then_some(()))
         });
         has_failed.unwrap();
         let error = tunnel.poll(Instant::now() + CONNECT_TIMEOUT).unwrap_err().to_string();

@@ -5,14 +5,14 @@ use std::{io::Read, path::Path};
 use fs_err as fs;
 
 /// Longer than the scripts with which Ubuntu starts its snaps.
-const SCRIPT_BYTES: u64 = 16_384;
+const MAX_SCRIPT_BYTES: u64 = 16_384;
 
 /// Whether `program` is a snap, or a script that starts one. A snap has a temporary folder of its own, so it can't see
 /// the files of a test, such as a browser's profile.
 pub fn is_snap(program: &Path) -> bool {
     let mut start = String::new();
-    let read =
-        fs::File::open(program).and_then(|file| file.take(SCRIPT_BYTES).read_to_string(&mut start));
+    let read = fs::File::open(program)
+        .and_then(|file| file.take(MAX_SCRIPT_BYTES).read_to_string(&mut start));
     let is_launcher_script =
         read.is_ok() && ["/snap/bin/", "snap run "].iter().any(|words| start.contains(words));
     // A snap's command is a symbolic link to the program `snap`.

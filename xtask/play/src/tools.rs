@@ -156,7 +156,7 @@ const COMPILE_PROFILE: [(&str, &str); 2] =
     [("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"), ("CARGO_PROFILE_RELEASE_LTO", "off")];
 
 /// Options of curl that give up early: after 5 s without a connection, or 20 s below 10 kB/s.
-const CURL: &str = "--fail --silent --show-error --location --connect-timeout 5 --speed-time 20 \
+const CURL_OPTIONS: &str = "--fail --silent --show-error --location --connect-timeout 5 --speed-time 20 \
                     --speed-limit 10000 --output";
 
 /// Tools that were found or installed.
@@ -216,7 +216,7 @@ impl Toolbox {
     /// # Errors
     /// Neither the toolbox nor `PATH` has it.
     pub fn program(&self, program: &str) -> Result<PathBuf> {
-        which_in(program, Some(self.path()?), ".")
+        which_in(program, Some(self.search_path()?), ".")
             .with_context(|| format!("{program} is missing; `cargo xtask setup` installs it"))
     }
 
@@ -227,12 +227,12 @@ impl Toolbox {
     /// Neither the toolbox nor `PATH` has it.
     pub fn command(&self, program: &str, line: &str) -> Result<Command> {
         let mut command = command(self.program(program)?, line);
-        command.env("PATH", self.path()?);
+        command.env("PATH", self.search_path()?);
         Ok(command)
     }
 
     /// The user's `PATH`, with the folders of the tools in front.
-    fn path(&self) -> Result<OsString> {
+    fn search_path(&self) -> Result<OsString> {
         let user_path = env::var_os("PATH").unwrap_or_default();
         let folders = self.installed.iter().map(|installed| installed.folder.clone());
         let folders = folders.chain(env::split_paths(&user_path));
@@ -271,22 +271,25 @@ impl Tool {
         let folder = match (self.folder_on_path(&version), &self.source) {
             (Some(folder), _) => folder,
             (None, Source::Crates(package, flags)) => {
-                let home = cache()?.join(format!("{name}-{version}"));
-                if !self.is_installed_in(&home) {
+                let install_folder = cache()?.join(format!("{name}-{version}"));
+                if !self.is_installed_in(&install_folder) {
                     step.begin(&format!("looking for a download of {name} {version}"));
-                    let by_hand = format!("cargo install {package} --version {version} {flags}");
+                    let manual_command =
+                        format!("cargo install {package} --version {version} {flags}");
                     // Try the downloads first. Only the error of the last attempt is reported.
-                    let mut result = self.install_from_conda_forge(step, &version, &home);
+                    let mut result = self.install_from_conda_forge(step, &version, &install_folder);
                     if result.is_err() {
-                        result = install_prebuilt(step, workspace, package, &version, &home);
+                        result =
+                            install_prebuilt(step, workspace, package, &version, &install_folder);
                     }
                     if result.is_err() && matches!(compile, Compile::IfNeeded) {
-                        result = self.compile(step, package, &version, flags, &home);
+                        result = self.compile(step, package, &version, flags, &install_folder);
                     }
-                    result.with_context(|| format!("can't install {name}: run `{by_hand}`"))?;
+                    result
+                        .with_context(|| format!("can't install {name}: run `{manual_command}`"))?;
                     step.outcome(&format!("{name} {version} installed"));
                 }
-                home.join("bin")
+                install_folder.join("bin")
             }
             (None, Source::Npm(folder)) => Project::read(workspace, folder)?
                 .install(step, &cache()?)
@@ -301,35 +304,41 @@ impl Tool {
         if [WASM_BINDGEN.name, WASM_SPLIT.name].contains(&self.name) { "1" } else { "0" }
     }
 
-    /// Installs the tool as a conda environment at `home`. Fails if conda-forge lacks the tool or conda is missing.
-    fn install_from_conda_forge(&self, step: &Step, version: &str, home: &Path) -> Result<()> {
+    /// Installs the tool as a conda environment at `install_folder`. Fails if conda-forge lacks the tool or conda is
+    /// missing.
+    fn install_from_conda_forge(
+        &self,
+        step: &Step,
+        version: &str,
+        install_folder: &Path,
+    ) -> Result<()> {
         let name = self.name;
         ensure!(ON_CONDA_FORGE.iter().any(|tool| tool.name == name), "conda-forge lacks {name}");
         let conda =
             ["micromamba", "mamba", "conda"].into_iter().find_map(|program| which(program).ok());
         let line = format!("create --yes --override-channels -c conda-forge {name}=={version} -p");
         let mut create = command(conda.context("conda is not installed")?, &line);
-        create.arg(home);
+        create.arg(install_folder);
         run_quietly(step, create)?;
         ensure!(
-            self.is_installed_in(home),
+            self.is_installed_in(install_folder),
             "the package of conda-forge has its programs elsewhere"
         );
         Ok(())
     }
 
-    /// Installs the tool below `home` with `cargo install`.
+    /// Installs the tool below `install_folder` with `cargo install`.
     fn compile(
         &self,
         step: &Step,
         package: &str,
         version: &str,
         flags: &str,
-        home: &Path,
+        install_folder: &Path,
     ) -> Result<()> {
         step.begin(&format!("compiling {package} {version}, once"));
         let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
-        cargo.arg("--root").arg(home).envs(COMPILE_PROFILE);
+        cargo.arg("--root").arg(install_folder).envs(COMPILE_PROFILE);
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.opt_level());
         run_quietly(step, cargo).map(drop)
     }
@@ -356,16 +365,18 @@ impl Tool {
         }
 
         let folder = first_program.parent()?.to_owned();
-        let is_pinned = |program: &&str| {
+        let has_pinned_version = |program: &&str| {
             capture(command(folder.join(program), "--version"))
                 .is_ok_and(|text| names_version(&text, version))
         };
-        self.programs.iter().all(is_pinned).then_some(folder)
+        self.programs.iter().all(has_pinned_version).then_some(folder)
     }
 
-    /// Whether the installation of a crate below `home` is complete. Its programs are written last.
-    fn is_installed_in(&self, home: &Path) -> bool {
-        self.programs.iter().all(|program| which_in(program, Some(home.join("bin")), ".").is_ok())
+    /// Whether the installation of a crate below `install_folder` is complete. Its programs are written last.
+    fn is_installed_in(&self, install_folder: &Path) -> bool {
+        self.programs
+            .iter()
+            .all(|program| which_in(program, Some(install_folder.join("bin")), ".").is_ok())
     }
 }
 
@@ -414,19 +425,19 @@ fn names_version(text: &str, version: &str) -> bool {
     words.any(|word| word == version || Some(word) == version.strip_suffix(".0.0"))
 }
 
-/// Downloads a crate's prebuilt programs into `home` with cargo-binstall.
+/// Downloads a crate's prebuilt programs into `install_folder` with cargo-binstall.
 fn install_prebuilt(
     step: &Step,
     workspace: &Workspace,
     package: &str,
     version: &str,
-    home: &Path,
+    install_folder: &Path,
 ) -> Result<()> {
     let line = format!(
         "{package}@{version} --no-confirm --disable-telemetry --disable-strategies compile --root"
     );
     let mut binstall = command(obtain_binstall(step, workspace)?, &line);
-    binstall.arg(home);
+    binstall.arg(install_folder);
     run_quietly(step, binstall).map(drop)
 }
 
@@ -436,8 +447,8 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
         return Ok(program);
     }
     let version = workspace.tool_version("cargo-binstall")?;
-    let home = cache()?.join(format!("cargo-binstall-{version}"));
-    let program = home.join(format!("cargo-binstall{}", consts::EXE_SUFFIX));
+    let install_folder = cache()?.join(format!("cargo-binstall-{version}"));
+    let program = install_folder.join(format!("cargo-binstall{}", consts::EXE_SUFFIX));
     if !program.is_file() {
         let archive = match consts::OS {
             "linux" => format!("{}-unknown-linux-musl.tgz", consts::ARCH),
@@ -445,14 +456,14 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
             _ => format!("{}-pc-windows-msvc.zip", consts::ARCH),
         };
         let releases = "https://github.com/cargo-bins/cargo-binstall/releases/download";
-        let file = home.join("archive");
-        fs::create_dir_all(&home)?;
-        let mut curl = command("curl", CURL);
+        let file = install_folder.join("archive");
+        fs::create_dir_all(&install_folder)?;
+        let mut curl = command("curl", CURL_OPTIONS);
         curl.arg(&file).arg(format!("{releases}/v{version}/cargo-binstall-{archive}"));
         run_quietly(step, curl)?;
 
         let mut tar = command("tar", "-xf");
-        tar.arg(&file).arg("-C").arg(&home);
+        tar.arg(&file).arg("-C").arg(&install_folder);
         run_quietly(step, tar)?;
     }
     Ok(program)
@@ -503,8 +514,8 @@ mod tests {
 
     #[test]
     fn an_interrupted_installation_does_not_count() {
-        let home = tempfile::tempdir().unwrap();
-        fs::create_dir_all(home.path().join("bin")).unwrap();
-        assert!(!GECKODRIVER.is_installed_in(home.path()), "no program");
+        let install_folder = tempfile::tempdir().unwrap();
+        fs::create_dir_all(install_folder.path().join("bin")).unwrap();
+        assert!(!GECKODRIVER.is_installed_in(install_folder.path()), "no program");
     }
 }

@@ -25,13 +25,14 @@ use crate::{
 };
 
 /// Runs trunk with these arguments in place of this process, on the game or on the project that `--config` names.
-pub(crate) fn run(words: &[OsString]) -> Result<()> {
+pub(crate) fn run(args: &[OsString]) -> Result<()> {
     let workspace = Workspace::load()?;
-    trunk_hook::check_port(words)?;
-    let (working_folder, config) = match arguments::value(words, &["--config"], "TRUNK_CONFIG") {
-        Some(config) => (env::current_dir()?, fs::canonicalize(config)?),
-        None => (workspace.root().to_owned(), workspace.root().to_owned()),
-    };
+    trunk_hook::check_port(args)?;
+    let (working_folder, config) =
+        match arguments::option_value(args, &["--config"], "TRUNK_CONFIG") {
+            Some(config) => (env::current_dir()?, fs::canonicalize(config)?),
+            None => (workspace.root().to_owned(), workspace.root().to_owned()),
+        };
     // `--config` names either the project's folder or a file in it.
     let project = match config.parent() {
         Some(parent) if config.is_file() => parent,
@@ -41,14 +42,14 @@ pub(crate) fn run(words: &[OsString]) -> Result<()> {
     let mut trunk = progress::step("trunk", |step| {
         let mut tools = obtain_tools(step, &workspace, project)?;
         // Only a release needs wasm-opt, and the project's configuration may ask for a release too.
-        let mut show = trunk_command(&tools, &workspace, project)?;
-        show.args(["config", "show", "--config"]).arg(&config);
-        if is_release(words, &capture(show)?) {
+        let mut show_config = trunk_command(&tools, &workspace, project)?;
+        show_config.args(["config", "show", "--config"]).arg(&config);
+        if is_release(args, &capture(show_config)?) {
             add_wasm_opt(step, &workspace, &mut tools);
         }
         trunk_command(&tools, &workspace, project)
     })?;
-    trunk.args(words).current_dir(working_folder);
+    trunk.args(args).current_dir(working_folder);
     hand_over(trunk).context("can't run trunk")
 }
 
@@ -67,18 +68,20 @@ fn obtain_tools(step: &Step, workspace: &Workspace, project: &Path) -> Result<To
     rust::ensure_wasm_target(step)?;
     let version = wasm_bindgen_version(workspace, project)?;
     let trunk = TRUNK.obtain(step, workspace)?;
-    let real = |compile| WASM_BINDGEN.obtain_version(step, workspace, version.clone(), compile);
+    let obtain_real_bindgen =
+        |compile| WASM_BINDGEN.obtain_version(step, workspace, version.clone(), compile);
     // The stand-in saves compiling the real command, but exists only in this workspace's version.
     let wasm_bindgen = if version == WASM_BINDGEN.version(workspace)? {
-        real(Compile::Never).or_else(|_| stand_in(step, workspace, &version))
+        obtain_real_bindgen(Compile::Never)
+            .or_else(|_| build_bindgen_stand_in(step, workspace, &version))
     } else {
-        real(Compile::IfNeeded)
+        obtain_real_bindgen(Compile::IfNeeded)
     };
     Ok(Toolbox { installed: vec![trunk, wasm_bindgen?] })
 }
 
 /// Builds the stand-in for wasm-bindgen, and gives it the name under which trunk looks for it.
-fn stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Installed> {
+fn build_bindgen_stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Installed> {
     let cargo = workspace.cargo("build --package xtask-play --bin bindgen-stand-in");
     let built = program::executables(step, cargo, |_| true)?.pop();
     let built = built.context("cargo has not said where the stand-in for wasm-bindgen is")?;
@@ -91,9 +94,10 @@ fn stand_in(step: &Step, workspace: &Workspace, version: &str) -> Result<Install
     Ok(Installed { name, version: version.to_owned(), folder })
 }
 
-/// Whether trunk may build a release, by its arguments, its variable, or the `settings` that `trunk config show` prints.
-fn is_release(words: &[OsString], settings: &str) -> bool {
-    words.iter().any(|word| word.to_string_lossy().starts_with("--release"))
+/// Whether trunk may build a release, judging by its arguments, its variable, or the `settings` that
+/// `trunk config show` prints.
+fn is_release(args: &[OsString], settings: &str) -> bool {
+    args.iter().any(|word| word.to_string_lossy().starts_with("--release"))
         || env::var_os("TRUNK_BUILD_RELEASE").is_some()
         || settings.contains(" release: true")
 }
@@ -113,7 +117,8 @@ fn trunk_command(tools: &Toolbox, workspace: &Workspace, project: &Path) -> Resu
     let mut trunk = tools.command("trunk", "")?;
     workspace.prepare(&mut trunk);
     trunk.current_dir(project).env("TRUNK_SKIP_VERSION_CHECK", "true");
-    // Only the user may switch off the hook that starts the server.
+    // `prepare` has set this variable, which switches off the hook that starts the signalling server. `trunk serve`
+    // needs that hook, so the variable stays only if the user has set it.
     if env::var_os(APP_IS_BUILT).is_none() {
         trunk.env_remove(APP_IS_BUILT);
     }

@@ -1,8 +1,8 @@
 //! The hook of `Trunk.toml` that gives `trunk serve` a signalling server.
 //!
 //! Trunk runs the hook after every build and waits for it, but does not tell the hook which subcommand is running or
-//! when trunk exits. So the hook looks for `trunk serve` among its ancestors, and spawns a *guard*: a second process
-//! that runs the server for as long as that trunk lives.
+//! when trunk exits. So the hook looks for `trunk serve` among its ancestors, and spawns a *supervisor*: a second
+//! process that runs the server for as long as that trunk lives.
 
 use std::{
     env,
@@ -24,7 +24,7 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System,
 use crate::{
     arguments, poll,
     program::{self, Build, SERVER},
-    serve::{self, Foreground, Stopper},
+    serve::{self, ServerProcess, Stopper},
     workspace::Workspace,
 };
 
@@ -34,10 +34,10 @@ pub const PORT: u16 = 8080;
 /// How long another program on the port may take to say whether it is our server.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What the hook tells its guard.
+/// What the hook tells its supervisor.
 #[derive(Parser)]
 pub struct Options {
-    /// Run this server, as the guard
+    /// Run this server, as the supervisor
     #[arg(long, requires = "trunk")]
     server: Option<PathBuf>,
     /// The process with which the server ends
@@ -45,46 +45,49 @@ pub struct Options {
     trunk: Option<u32>,
 }
 
-/// Runs the hook, or its guard.
+/// As trunk's hook, makes sure that `trunk serve` has a signalling server. The hook must exit, so it runs this program
+/// again with both options set. That second process supervises the server until trunk exits.
 ///
 /// # Errors
 /// The server can't be built or started.
 pub fn run(options: &Options) -> Result<()> {
     if let (Some(server), Some(trunk)) = (&options.server, options.trunk) {
-        return run_guard(serve::command(server), Pid::from_u32(trunk));
+        return supervise_server(serve::command(server), Pid::from_u32(trunk));
     }
 
-    let Some((trunk, words)) = serving_trunk() else {
+    let Some((trunk, args)) = find_trunk_serve_ancestor() else {
         // `trunk build` and `trunk watch` need no server.
         return Ok(());
     };
-    if let Err(error) = check_port(&words) {
-        // Trunk goes on after a failed hook, and would pass each request on to itself.
+    if let Err(error) = check_port(&args) {
+        // Trunk was told to serve on the port to which it proxies, so it would forward requests to itself. A failed
+        // hook does not stop trunk, so terminate it.
         eprintln!("Error: {error}");
         serve::terminate(trunk.as_u32());
         process::exit(1);
     }
     // A server may already be running, from an earlier build or started by hand.
-    if is_served()? {
+    if is_our_server_listening()? {
         return Ok(());
     }
 
-    // Start the guard, and wait until its server responds.
+    // Start the supervisor, and wait until its server responds.
     let server = program::build(&Workspace::load()?, SERVER, Build::Played)?;
-    let mut guard = Command::new(env::current_exe()?);
-    guard.args(["--trunk", &trunk.to_string(), "--server"]).arg(server);
-    let mut guard = guard.stdin(Stdio::null()).spawn().context("can't start the server")?;
-    poll::until(|| match guard.try_wait()? {
+    let mut supervisor = Command::new(env::current_exe()?);
+    supervisor.args(["--trunk", &trunk.to_string(), "--server"]).arg(server);
+    let mut supervisor =
+        supervisor.stdin(Stdio::null()).spawn().context("can't start the server")?;
+    poll::until(|| match supervisor.try_wait()? {
         Some(status) => bail!("the server failed ({status}); its last messages are above"),
-        None => Ok(is_served()?.then_some(())),
+        None => Ok(is_our_server_listening()?.then_some(())),
     })
 }
 
 /// Refuses a command line with which trunk would take the server's port.
-pub(crate) fn check_port(words: &[OsString]) -> Result<()> {
-    let port = arguments::value(words, &["--port", "-p"], "TRUNK_SERVE_PORT");
+pub(crate) fn check_port(args: &[OsString]) -> Result<()> {
+    let port = arguments::option_value(args, &["--port", "-p"], "TRUNK_SERVE_PORT");
     ensure!(
-        !is_serve(words) || port != Some(PORT.to_string()),
+        !is_serve_command(args) || port != Some(PORT.to_string()),
         "trunk can't serve on port {PORT}, because the signalling server needs that port: give trunk another \
          `--port`, or none. The server shows the game at http://localhost:{PORT} too."
     );
@@ -92,17 +95,18 @@ pub(crate) fn check_port(words: &[OsString]) -> Result<()> {
 }
 
 /// Runs the server until the process `trunk` exits or the user presses Ctrl-C.
-fn run_guard(mut server: Command, trunk: Pid) -> Result<()> {
+fn supervise_server(mut server: Command, trunk: Pid) -> Result<()> {
     server.args(["--port", &PORT.to_string()]);
-    // A development build serves `dist` by itself, and does not warn that trunk has not filled it yet.
-    let usual = Workspace::load()?.dist();
-    if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != usual) {
+    // Pass `--dist` only for another folder than the default. A development build of the server finds the default by
+    // itself, and then does not warn that trunk has not filled the folder yet.
+    let default_dist = Workspace::load()?.dist();
+    if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != default_dist) {
         server.arg("--dist").arg(dist);
     }
 
     println!("Friends in other networks need a tunnel to port {PORT}: see docs/PLAYING.md.");
-    let stopper = Stopper::at_ctrl_c()?;
-    let server = Foreground::start(server, &stopper)?;
+    let stopper = Stopper::on_ctrl_c()?;
+    let server = ServerProcess::start(server, &stopper)?;
     thread::spawn(move || {
         let mut system = System::new();
         poll::until(|| {
@@ -127,33 +131,34 @@ fn is_running(system: &mut System, id: Pid) -> bool {
 }
 
 /// The `trunk serve` that has started this process, if one has, with its command line.
-fn serving_trunk() -> Option<(Pid, Vec<OsString>)> {
+fn find_trunk_serve_ancestor() -> Option<(Pid, Vec<OsString>)> {
     let mut system = System::new();
     let commands = ProcessRefreshKind::nothing().with_cmd(UpdateKind::Always);
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, commands);
 
-    let own = system.process(sysinfo::get_current_pid().ok()?);
+    let this_process = system.process(sysinfo::get_current_pid().ok()?);
     // Skip this process, whose name begins with "trunk" too.
-    let mut ancestors = iter::successors(own, |process| system.process(process.parent()?)).skip(1);
+    let mut ancestors =
+        iter::successors(this_process, |process| system.process(process.parent()?)).skip(1);
     let trunk = ancestors.find(|process| process.name().to_string_lossy().starts_with("trunk"))?;
-    if !is_serve(trunk.cmd()) {
+    if !is_serve_command(trunk.cmd()) {
         return None;
     }
     Some((trunk.pid(), trunk.cmd().to_vec()))
 }
 
 /// Whether trunk's command line names the command `serve`.
-fn is_serve(words: &[OsString]) -> bool {
+fn is_serve_command(args: &[OsString]) -> bool {
     let is_command = |word: &&OsString| ["build", "watch", "serve"].iter().any(|name| word == name);
     // Only the first such word counts: in `build --dist serve`, the second one is a folder.
-    words.iter().find(is_command).is_some_and(|command| command == "serve")
+    args.iter().find(is_command).is_some_and(|command| command == "serve")
 }
 
-/// Whether our server listens on the port.
+/// Whether our server listens on [`PORT`].
 ///
 /// # Errors
-/// Another program does.
-fn is_served() -> Result<bool> {
+/// Another program listens on [`PORT`].
+fn is_our_server_listening() -> Result<bool> {
     let Ok(mut stream) = TcpStream::connect((Ipv4Addr::LOCALHOST, PORT)) else { return Ok(false) };
     stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
 
@@ -176,7 +181,7 @@ mod tests {
 
     #[test]
     fn only_the_command_serve_gets_a_server() {
-        let serves = |line: &str| is_serve(&words(line));
+        let serves = |line: &str| is_serve_command(&words(line));
         assert!(serves("trunk serve") && serves("/bin/trunk --config a.toml serve --dist build"));
         assert!(!serves("trunk build --dist serve") && !serves("trunk watch"));
     }

@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use super::{
     compile::{Profile, bindgen},
-    page::{Asset, Kind, Page, Piece},
+    page::{Asset, Kind, Page, Segment},
     shrink, split,
 };
 use crate::{
@@ -57,18 +57,18 @@ impl Bundle<'_> {
         self.run_hooks()?;
         let mut html = String::new();
         let mut preload = String::new();
-        for piece in &page.pieces {
-            match piece {
-                Piece::Html(text) => html += text,
-                Piece::Asset(asset) => html += &self.add(asset, &mut preload)?,
+        for segment in &page.segments {
+            match segment {
+                Segment::Html(text) => html += text,
+                Segment::Asset(asset) => html += &self.add_asset(asset, &mut preload)?,
             }
         }
 
         // Over HTTP/1.1 only the first request after the page reuses an open connection. Give that connection to the
         // WebAssembly, which takes longest to load.
-        let first_request = html.find("<style>").or(html.find("</head>"));
-        html.insert_str(first_request.context("the page has no head")?, &preload);
-        Ok(fs::write(self.folder.join("index.html"), shrink::compact(&html))?)
+        let preload_position = html.find("<style>").or(html.find("</head>"));
+        html.insert_str(preload_position.context("the page has no head")?, &preload);
+        Ok(fs::write(self.folder.join("index.html"), shrink::compact_html(&html))?)
     }
 
     /// Runs the commands that `Trunk.toml` runs before a build. They join the style sheets.
@@ -87,8 +87,9 @@ impl Bundle<'_> {
         Ok(())
     }
 
-    /// Writes the files of an asset, and returns the HTML that takes the place of its element.
-    fn add(&self, asset: &Asset, preload: &mut String) -> Result<String> {
+    /// Writes the files of an asset, and returns the HTML that replaces its element. For the app's WebAssembly, also
+    /// sets `preload` to the HTML that fetches it early.
+    fn add_asset(&self, asset: &Asset, preload: &mut String) -> Result<String> {
         let attributes = asset.output_attributes();
         let copy_hashed = || rename_with_hash(&self.copy(asset)?);
         Ok(match asset.kind {
@@ -133,9 +134,9 @@ impl Bundle<'_> {
     /// Writes a WebAssembly module and its JavaScript. The app loads them by name, so their names get no hash.
     fn add_module(&self, name: &str) -> Result<()> {
         self.step.note(&format!("bundling {name}"));
-        bindgen(&self.profile.module(self.workspace, name), name).generate(self.folder)?;
-        let (wasm, script) = self.files_of(name);
-        shrink::module(self.step, self.tools, &wasm)?;
+        bindgen(&self.profile.wasm_path(self.workspace, name), name).generate(self.folder)?;
+        let (wasm, script) = self.bindgen_outputs(name);
+        shrink::optimise_wasm(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)
     }
 
@@ -143,22 +144,22 @@ impl Bundle<'_> {
     /// starts the app, and sets `preload` to the HTML that fetches it early.
     fn add_app(&self, name: &str, preload: &mut String) -> Result<String> {
         self.step.note(&format!("bundling {name}"));
-        let compiled = self.profile.module(self.workspace, name);
-        let (wasm, script) = self.files_of(name);
+        let compiled = self.profile.wasm_path(self.workspace, name);
+        let (wasm, script) = self.bindgen_outputs(name);
         let mut html = String::new();
         if split::is_possible(self.tools) {
-            let second = split::split(self.step, self.tools, &compiled, name, self.folder)?;
-            shrink::module(self.step, self.tools, &second)?;
+            let second_part = split::split(self.step, self.tools, &compiled, name, self.folder)?;
+            shrink::optimise_wasm(self.step, self.tools, &second_part)?;
             // The loader and the service worker find the file by this element, which a browser does not load.
             html = format!(
                 "<script type=\"text/plain\" id=\"second-part\" src=\"./{}\"></script>\n",
-                rename_with_hash(&second)?
+                rename_with_hash(&second_part)?
             );
         } else {
             bindgen(&compiled, name).omit_default_module_path(true).generate(self.folder)?;
         }
 
-        shrink::module(self.step, self.tools, &wasm)?;
+        shrink::optimise_wasm(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)?;
         let wasm_name = rename_with_hash(&wasm)?;
         let script_name = rename_with_hash(&script)?;
@@ -179,7 +180,7 @@ impl Bundle<'_> {
     }
 
     /// The WebAssembly and the JavaScript that wasm-bindgen writes under a name.
-    fn files_of(&self, name: &str) -> (PathBuf, PathBuf) {
+    fn bindgen_outputs(&self, name: &str) -> (PathBuf, PathBuf) {
         (self.folder.join(format!("{name}_bg.wasm")), self.folder.join(format!("{name}.js")))
     }
 }

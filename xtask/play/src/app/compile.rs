@@ -21,12 +21,13 @@ const WITHOUT_REFERENCE_TYPES: [&str; 3] = [
     "-Clink-arg=--features=bulk-memory,multivalue,mutable-globals,nontrapping-fptoint,sign-ext",
 ];
 
-/// The compiler's flags for the plain app, which phones must run smoothly. A cargo profile would have its own target
-/// folder, for which all macros would be compiled again.
-const PLAIN: [&str; 3] = ["-Copt-level=z", "-Cdebug-assertions=off", "-Cstrip=debuginfo"];
+/// The compiler's flags for [`Profile::Plain`], which builds quickly but must still run smoothly on phones. A cargo
+/// profile would have its own target folder, for which all macros would be compiled again.
+const QUICK_BUILD_FLAGS: [&str; 3] =
+    ["-Copt-level=z", "-Cdebug-assertions=off", "-Cstrip=debuginfo"];
 
 /// Cargo's variable for flags that are meant for the browser's target.
-const USERS_FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
+const USER_FLAGS_VARIABLE: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
 /// How much work goes into the size of the app.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,7 +41,7 @@ pub enum Profile {
 impl Profile {
     /// Cargo for the browser in this profile, with a `command` such as `build`.
     pub fn cargo(self, workspace: &Workspace, command: &str) -> Command {
-        let user_flags = env::var(USERS_FLAGS).unwrap_or_default();
+        let user_flags = env::var(USER_FLAGS_VARIABLE).unwrap_or_default();
         let mut flags: Vec<_> = user_flags
             .split_whitespace()
             .chain(WITHOUT_REFERENCE_TYPES)
@@ -48,11 +49,11 @@ impl Profile {
             .collect();
         let profile = match self {
             Self::Plain => {
-                flags.extend(PLAIN.map(str::to_owned));
+                flags.extend(QUICK_BUILD_FLAGS.map(str::to_owned));
                 "dev"
             }
             Self::Released => {
-                flags.extend(without_local_paths());
+                flags.extend(path_remapping_flags());
                 "wasm"
             }
         };
@@ -66,7 +67,7 @@ impl Profile {
     }
 
     /// The module that cargo writes for a program.
-    pub(super) fn module(self, workspace: &Workspace, program: &str) -> PathBuf {
+    pub(super) fn wasm_path(self, workspace: &Workspace, program: &str) -> PathBuf {
         let folder = match self {
             Self::Plain => "debug",
             Self::Released => "wasm",
@@ -90,7 +91,7 @@ pub(super) fn modules(
     let mut modules = Vec::new();
     for asset in page.assets().filter(|asset| matches!(asset.kind, Kind::App | Kind::Module)) {
         cargo.args(["--bin", asset.program()?]);
-        modules.push(profile.module(workspace, asset.program()?));
+        modules.push(profile.wasm_path(workspace, asset.program()?));
     }
     if will_be_split {
         cargo.args(["--features", "seesaw/split"]);
@@ -110,7 +111,7 @@ pub fn bindgen(wasm: &Path, name: &str) -> Bindgen {
 
 /// The compiler's flags that keep the path of cargo's registry on this machine out of the app's panic messages.
 /// Cargo's own `trim-paths` is not stable yet.
-fn without_local_paths() -> impl Iterator<Item = String> {
+fn path_remapping_flags() -> impl Iterator<Item = String> {
     let cargo_home = match env::var_os("CARGO_HOME") {
         Some(folder) => PathBuf::from(folder),
         None => env::home_dir().map(|home| home.join(".cargo")).unwrap_or_default(),

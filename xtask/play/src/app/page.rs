@@ -9,12 +9,12 @@ use fs_err as fs;
 
 /// The page, without its comments.
 pub(super) struct Page {
-    pub(super) pieces: Vec<Piece>,
+    pub(super) segments: Vec<Segment>,
 }
 
-/// A piece of the page.
+/// A segment of the page.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Piece {
+pub(super) enum Segment {
     Html(String),
     Asset(Asset),
 }
@@ -53,26 +53,26 @@ impl Page {
     }
 
     pub(super) fn assets(&self) -> impl Iterator<Item = &Asset> {
-        self.pieces.iter().filter_map(|piece| match piece {
-            Piece::Asset(asset) => Some(asset),
-            Piece::Html(_) => None,
+        self.segments.iter().filter_map(|segment| match segment {
+            Segment::Asset(asset) => Some(asset),
+            Segment::Html(_) => None,
         })
     }
 
     /// Splits the page into its `data-trunk` tags and the HTML between them.
     fn parse(html: &str) -> Result<Self> {
         let html = without_comments(html);
-        let mut pieces = Vec::new();
+        let mut segments = Vec::new();
         let mut rest = html.as_str();
         while let Some(mark) = rest.find("data-trunk") {
             let start = rest[..mark].rfind('<').context("data-trunk stands outside a tag")?;
             let (tag, after) = rest[start + 1..].split_once('>').context("a tag does not end")?;
-            pieces.push(Piece::Html(rest[..start].to_owned()));
-            pieces.push(Piece::Asset(Asset::parse(tag.trim_end_matches('/'))?));
+            segments.push(Segment::Html(rest[..start].to_owned()));
+            segments.push(Segment::Asset(Asset::parse(tag.trim_end_matches('/'))?));
             rest = after;
         }
-        pieces.push(Piece::Html(rest.to_owned()));
-        Ok(Self { pieces })
+        segments.push(Segment::Html(rest.to_owned()));
+        Ok(Self { segments })
     }
 }
 
@@ -166,8 +166,8 @@ mod tests {
             (Kind::Script, Path::new("b.js"), " defer=\"\"".to_owned()),
         ];
         assert_eq!(assets.collect::<Vec<_>>(), expected);
-        assert_eq!(page.pieces[0], Piece::Html("<p>".to_owned()));
-        assert_eq!(page.pieces[4], Piece::Html("</script>".to_owned()));
+        assert_eq!(page.segments[0], Segment::Html("<p>".to_owned()));
+        assert_eq!(page.segments[4], Segment::Html("</script>".to_owned()));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::{ffi::OsStr, path::Path};
 use anyhow::Result;
 use fs_err as fs;
 
-use super::floor;
+use super::browserslist;
 use crate::{
     process::run_quietly,
     progress::Step,
@@ -26,7 +26,7 @@ const WASM_FEATURES: [&str; 5] = [
 ///
 /// # Errors
 /// wasm-opt fails.
-pub(super) fn module(step: &Step, tools: &Toolbox, wasm: &Path) -> Result<()> {
+pub(super) fn optimise_wasm(step: &Step, tools: &Toolbox, wasm: &Path) -> Result<()> {
     if !tools.has(&BINARYEN) {
         return Ok(());
     }
@@ -44,17 +44,17 @@ pub(super) fn minify(step: &Step, tools: &Toolbox, file: &Path) -> Result<()> {
         Some("js" | "css") if tools.has(&ESBUILD) => {
             let mut esbuild =
                 tools.command("esbuild", "--minify --allow-overwrite --format=esm")?;
-            esbuild.arg(floor::esbuild_target()).arg(file);
+            esbuild.arg(browserslist::esbuild_target()).arg(file);
             esbuild.arg(format!("--outfile={}", file.display()));
             run_quietly(step, esbuild).map(drop)
         }
-        Some("html") => Ok(fs::write(file, compact(&fs::read_to_string(file)?))?),
+        Some("html") => Ok(fs::write(file, compact_html(&fs::read_to_string(file)?))?),
         _ => Ok(()),
     }
 }
 
 /// Strips a page of indentation, empty lines, and whole-line comments in its scripts.
-pub(super) fn compact(html: &str) -> String {
+pub(super) fn compact_html(html: &str) -> String {
     let is_comment =
         |line: &str| line.starts_with("//") || (line.starts_with("/**") && line.ends_with("*/"));
     let lines = html.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line));
@@ -68,6 +68,6 @@ mod tests {
     #[test]
     fn a_page_keeps_all_but_comments_and_indentation() {
         let html = "<!doctype html>\n\n  <script>\n// d\n/** e */\n    c();\n  </script>\n";
-        assert_eq!(compact(html), "<!doctype html>\n<script>\nc();\n</script>\n");
+        assert_eq!(compact_html(html), "<!doctype html>\n<script>\nc();\n</script>\n");
     }
 }

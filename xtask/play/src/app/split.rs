@@ -40,15 +40,19 @@ pub(super) fn split(
     folder: &Path,
 ) -> Result<PathBuf> {
     let scratch = tempfile::tempdir()?;
-    let mut cut = tools.command("wasm-split-cli", &format!("--target web --out-name {name}"))?;
-    cut.arg(wasm).arg(scratch.path());
-    run_quietly(step, cut)?;
+    let mut wasm_split =
+        tools.command("wasm-split-cli", &format!("--target web --out-name {name}"))?;
+    wasm_split.arg(wasm).arg(scratch.path());
+    run_quietly(step, wasm_split)?;
     let mut parts = files_below(scratch.path())?;
     parts.retain(|file| has_extension(file, &["wasm"]));
     ensure!(parts.len() == 2, "the app was not cut into two parts: {parts:?}");
 
-    let first = scratch.path().join(format!("{name}.wasm"));
-    bindgen(&first, name).keep_lld_exports(true).omit_default_module_path(true).generate(folder)?;
+    let first_part = scratch.path().join(format!("{name}.wasm"));
+    bindgen(&first_part, name)
+        .keep_lld_exports(true)
+        .omit_default_module_path(true)
+        .generate(folder)?;
 
     // Bundle the loader into the script. As a separate file, it would cost the first page a round trip.
     fs::write(folder.join(LOADER_NAME), LOADER)?;
@@ -58,7 +62,7 @@ pub(super) fn split(
     run_quietly(step, esbuild)?;
     fs::remove_file(folder.join(LOADER_NAME))?;
 
-    let second = folder.join("game.wasm");
-    fs::copy(scratch.path().join("split_game.wasm"), &second)?;
-    Ok(second)
+    let second_part = folder.join("game.wasm");
+    fs::copy(scratch.path().join("split_game.wasm"), &second_part)?;
+    Ok(second_part)
 }
