@@ -119,7 +119,7 @@ fn monitor(tunnel: &mut Tunnel, should_stop: impl Fn() -> bool) -> Result<()> {
         }
         match (was_connected, is_connected) {
             (true, false) => {
-                println!("{}", tunnel.message_with_log("is interrupted, and tries again"))
+                println!("{}", tunnel.message_with_log("is interrupted, and tries again"));
             }
             (false, true) => println!("The tunnel is connected again."),
             _ => {}

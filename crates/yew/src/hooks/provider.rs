@@ -172,7 +172,7 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
                 match Destination::from_address(new_key) {
                     Some(from_address) => switch_room(from_address),
                     None => {
-                        switch_room(Destination::write_to_address(last.unwrap_or_else(new_key)))
+                        switch_room(Destination::write_to_address(last.unwrap_or_else(new_key)));
                     }
                 }
             });

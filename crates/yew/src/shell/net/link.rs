@@ -110,7 +110,7 @@ impl Link {
     /// Makes an answer to an offer, and reports it.
     pub(super) fn make_answer(&self, offer: &Description) {
         self.set_remote_description(DescriptionKind::Offer, &offer.sdp, |shared| {
-            shared.configure_and_describe(DescriptionKind::Answer)
+            shared.configure_and_describe(DescriptionKind::Answer);
         });
     }
 
