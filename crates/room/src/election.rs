@@ -167,7 +167,7 @@ impl Election {
                 }
             }
             (Input::Met { link, is_chosen_link, is_known }, _) => {
-                self.handle_new_peer(link, is_chosen_link, is_known, context)
+                self.handle_new_peer(link, is_chosen_link, is_known, context);
             }
             (Input::MetStranger(link), _) => {
                 self.end_dial(link, DialEnd::Refused(Ending::Uninvited));
@@ -191,7 +191,7 @@ impl Election {
             (Input::Echo, State::Guest(_, suspicion, _)) => suspicion.record_echo(context.now),
             // Rule 6: a host hands over by asking a guest to claim the next term.
             (Input::HandOver(player), State::Host(hosting)) => {
-                hosting.ask_to_host(player, context, out)
+                hosting.ask_to_host(player, context, out);
             }
             (Input::AskedToHost, _) => self.take_over(context),
             // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.

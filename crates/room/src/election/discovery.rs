@@ -243,7 +243,7 @@ impl Discovery {
                 self.had_open_channels = true;
             }
             DialEnd::MetGuest | DialEnd::Gone(Failure::OfferLost) => {
-                self.may_have_missed_host = true
+                self.may_have_missed_host = true;
             }
             DialEnd::Refused(ending) => self.refusal = Some(ending),
             DialEnd::MetRemoved | DialEnd::Gone(Failure::NotOpened { answered: false }) => {}

@@ -109,7 +109,7 @@ impl Room {
                 }
             }
             Ok(Some(Read::Data(data))) => {
-                self.pass_to_application(app, link, Received::Data(channel, data))
+                self.pass_to_application(app, link, Received::Data(channel, data));
             }
             // The message has to wait, or was dropped.
             Ok(None) => {}
