@@ -22,30 +22,30 @@ use protocol::id::PlayerId;
 use protocol::stage::{StageRecord, Term};
 use protocol::time::{GameTime, Instant};
 
-use crate::match_numbers::MatchNumbers;
+use crate::match_numbers::MatchRateLimit;
 use crate::state::GameState;
 use crate::{pace, plausible};
 
 /// What a guest needs to know to check its host's deltas.
-pub(crate) struct Belief<'a> {
+pub(crate) struct HostDeltaFilter<'a> {
     /// The state before the delta.
-    pub(crate) held: &'a GameState,
+    pub(crate) state: &'a GameState,
     /// The game's time, if this guest has compared its clock with anybody's.
     pub(crate) game_time: Option<GameTime>,
     /// The time on this guest's own clock.
     pub(crate) now: Instant,
 }
 
-impl Belief<'_> {
+impl HostDeltaFilter<'_> {
     /// Removes the game's entries that can't be true from a delta that the room has
     /// [screened](room::Room::screen_from_host). Returns whether the host is to blame; entries that merely arrived too
     /// early are removed without blame.
-    pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut MatchNumbers) -> bool {
+    pub(crate) fn screen(&self, delta: &mut Delta, match_rate_limit: &mut MatchRateLimit) -> bool {
         let mut has_lied = false;
         let Delta { claim, stage, members, rounds, .. } = delta;
-        let highest_term = self.held.host_term().max(claim.map(|claim| claim.term));
+        let highest_term = self.state.host_term().max(claim.map(|claim| claim.term));
         if let Some(record) = stage {
-            let is_accepted = self.accept_stage(record, highest_term, numbers);
+            let is_accepted = self.try_accept_stage(record, highest_term, match_rate_limit);
             if !is_accepted {
                 *stage = None;
                 has_lied = true;
@@ -53,10 +53,10 @@ impl Belief<'_> {
         }
 
         // The rounds are checked against the members and the stage that the state will have after the merge.
-        let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
-        let current = stage.as_ref().max(self.held.stage());
+        let is_member = |player: PlayerId| self.state.room().remembers_with(members, player);
+        let merged_stage = stage.as_ref().max(self.state.stage());
         for round in rounds {
-            let had_impossible_count = self.admit_round(round, current, &is_member);
+            let had_impossible_count = self.screen_round(round, merged_stage, &is_member);
             if had_impossible_count {
                 has_lied = true;
             }
@@ -66,15 +66,15 @@ impl Belief<'_> {
     }
 
     /// Returns whether a stage can be true: it is plausible, it was called in a known term, and its match is not too
-    /// far ahead. A rise of the match number is charged to `numbers`.
-    fn accept_stage(
+    /// far ahead. A rise of the match number is charged to `match_rate_limit`.
+    fn try_accept_stage(
         &self,
         record: &StageRecord,
         highest_term: Option<Term>,
-        numbers: &mut MatchNumbers,
+        match_rate_limit: &mut MatchRateLimit,
     ) -> bool {
-        let known = self.held.stage();
-        if known >= Some(record) {
+        let known_stage = self.state.stage();
+        if known_stage >= Some(record) {
             // The merge will ignore this stage, so it needs no check.
             return true;
         }
@@ -82,13 +82,14 @@ impl Belief<'_> {
         if !plausible::is_stage_possible(record, self.game_time) || !is_term_known {
             return false;
         }
-        let known_match = known.map(|known| known.round.match_no);
-        numbers.take(self.now, known_match, record.round.match_no)
+        let known_match = known_stage.map(|stage| stage.round.match_no);
+        match_rate_limit.try_raise(self.now, known_match, record.round.match_no)
     }
 
-    /// Keeps the humanly possible counts of members, and their commitments and seals. Returns whether a count was
-    /// impossible.
-    fn admit_round(
+    /// Drops the entries of non-members, and the counts that are higher than a person can press. Drops all entries if
+    /// the round has not been called yet. Returns whether a count was impossible, which an honest host would not have
+    /// forwarded.
+    fn screen_round(
         &self,
         delta: &mut RoundDelta,
         stage: Option<&StageRecord>,
@@ -97,24 +98,26 @@ impl Belief<'_> {
         let round = delta.round;
         // A guest that does not know the time assumes that the round has been played to its end.
         let now = self.game_time.unwrap_or(GameTime::from_micros(u64::MAX));
-        let time = stage.and_then(|stage| {
-            // A guest does not know who has played with another group, so it allows everybody one extra round length.
+        let playing_time = stage.and_then(|stage| {
+            // A player may also have played this round in a partitioned group. A guest can't tell who has, so it allows
+            // every player the presses of one extra round length.
             let length = stage.settings.round_length();
             pace::playing_time(stage, round, now).map(|time| time + length)
         });
-        let Some(max_presses) = time.map(pace::max_presses) else {
+        let Some(max_presses) = playing_time.map(pace::max_presses) else {
             // The entries have arrived before the stage of their round, which is no sign of a lie.
             *delta = RoundDelta::new(round);
             return false;
         };
 
         delta.retain_members(is_member);
-        let received = delta.counts.len();
-        pace::retain_counts(delta, &mut |count, kept| {
-            let presses = pace::presses_with(self.held, round, count, kept);
+        let counts_before = delta.counts.len();
+        pace::retain_counts(delta, &mut |count, accepted_counts| {
+            let presses =
+                pace::player_presses_after_merge(self.state, round, count, accepted_counts);
             presses.is_some_and(|presses| presses <= max_presses)
         });
-        delta.counts.len() < received
+        delta.counts.len() < counts_before
     }
 }
 
@@ -149,16 +152,20 @@ mod tests {
     /// The part of a delta that a guest believes, and whether it blames the host. The guest knows players 1
     /// and 2 and the result of the first round.
     fn believed(mut delta: Delta) -> (Delta, bool) {
-        let mut held = GameState::default();
+        let mut state = GameState::default();
         let members = [1, 2]
             .map(|bits| Member { player: replica(bits).player, seat: 0, request: None })
             .to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
-        let _ =
-            held.merge(&Delta { claim: claim(5), stage: Some(stage), members, ..Delta::default() });
+        let _ = state.merge(&Delta {
+            claim: claim(5),
+            stage: Some(stage),
+            members,
+            ..Delta::default()
+        });
         let now = Instant::from_micros(0);
-        let belief = Belief { held: &held, game_time: None, now };
-        let refused = belief.admit(&mut delta, &mut MatchNumbers::new(now));
+        let filter = HostDeltaFilter { state: &state, game_time: None, now };
+        let refused = filter.screen(&mut delta, &mut MatchRateLimit::new(now));
         (delta, refused)
     }
 

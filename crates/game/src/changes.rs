@@ -49,7 +49,8 @@ impl Changes {
         self.is_urgent() || !self.commitments.is_empty()
     }
 
-    /// Whether anything changed that must be sent at once.
+    /// Whether anything changed that must be sent at once, without waiting for the link's send interval. That applies
+    /// to everything but counts and commitments.
     #[must_use]
     pub fn is_urgent(&self) -> bool {
         self.stage
@@ -93,8 +94,9 @@ impl Changes {
 
     /// Removes and returns everything that must be sent on the control channel. Only counts remain.
     ///
-    /// A player's counts go with its seal, so that no replica holds a seal without the final count. They also go with
-    /// its commitment, because they could not be sent before it. If the stage changed, as for a result, all counts go.
+    /// Some counts are returned too. A player's counts accompany that player's seal, so that no replica holds a seal
+    /// without the final count. They also accompany the player's commitment, because a peer ignores counts whose
+    /// commitment it lacks. If the stage changed, as for a result, all counts are returned.
     #[must_use]
     pub fn take_control(&mut self) -> Self {
         let counts = core::mem::take(&mut self.counts);

@@ -28,6 +28,7 @@ impl Fouls {
 impl Session {
     /// Handles an input that happened at `now`. `now` must not decrease from one call to the next.
     pub fn handle_input(&mut self, now: Instant, input: Input) {
+        // The conversion hands the input back as its error if it is a player's action.
         match room::Input::try_from(input) {
             Ok(input) => Driven::handle_input(self, now, input),
             Err(Input::Press { direction, at }) => self.act(now, Action::Press { direction, at }),

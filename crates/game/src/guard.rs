@@ -73,8 +73,8 @@ pub enum Delivery {
 }
 
 impl Delivery {
-    /// Whether the host has asked for what arrives.
-    pub(crate) const fn is_asked(self) -> bool {
+    /// Whether the delta answers a pull.
+    pub(crate) const fn answers_pull(self) -> bool {
         matches!(self, Self::Answer | Self::CatchUp)
     }
 }
@@ -91,8 +91,8 @@ pub struct Guard<'a> {
     pub guest: Replica,
     /// Whether another guest is connected.
     pub has_others: bool,
-    /// For how long a player was away before the round that runs began here. Meanwhile it may have
-    /// played the same round with another group.
+    /// Returns how long a player was disconnected before this host's group began the running round. In that time the
+    /// player may have played the same round in a partitioned group, and so may have more presses.
     pub away: &'a dyn Fn(PlayerId) -> Duration,
 }
 
@@ -111,26 +111,26 @@ impl Guard<'_> {
         if has_host_only_entries && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
-        // A profile is signed by its player, so any guest may pass it on if it is asked.
+        // A profile is signed by its player, so a guest may include other players' profiles in the answer to a pull.
         let is_foreign = |(player, _): &(PlayerId, _)| *player != self.guest.player;
-        if !delivery.is_asked() && delta.profiles.iter().any(is_foreign) {
+        if !delivery.answers_pull() && delta.profiles.iter().any(is_foreign) {
             return Err(RefusalReason::ForeignProfile);
         }
 
         self.held.room().screen_from_guest(delta, self.term, self.guest.player);
         let Delta { stage, members, rounds, .. } = delta;
-        if stage.as_ref().is_some_and(|record| !self.is_credible(record)) {
+        if stage.as_ref().is_some_and(|record| !self.is_stage_credible(record)) {
             *stage = None;
         }
 
         // The rounds are checked against the members and the stage that the state will have after the merge.
         let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
-        let Some(current) = stage.as_ref().max(self.held.stage()) else {
+        let Some(merged_stage) = stage.as_ref().max(self.held.stage()) else {
             rounds.clear();
             return Ok(());
         };
         for round in rounds.iter_mut() {
-            self.admit_round(current, round, delivery, &is_member)?;
+            self.screen_round(merged_stage, round, delivery, &is_member)?;
         }
         delta.drop_empty_rounds();
         Ok(())
@@ -138,7 +138,7 @@ impl Guard<'_> {
 
     /// Checks the entries of one round. Drops those of a future round, those of non-members, and impossible counts.
     /// Returns an error if the guest itself is to blame.
-    fn admit_round(
+    fn screen_round(
         &self,
         stage: &StageRecord,
         delta: &mut RoundDelta,
@@ -146,50 +146,54 @@ impl Guard<'_> {
         is_member: &dyn Fn(PlayerId) -> bool,
     ) -> Result<(), RefusalReason> {
         let round = delta.round;
-        let is_asked = delivery.is_asked();
+        let answers_pull = delivery.answers_pull();
         if round > stage.round {
             *delta = RoundDelta::new(round);
-            return if is_asked { Ok(()) } else { Err(RefusalReason::ClosedRound) };
+            // An answer may hold a later round that the guest played in a partitioned group, so that is no offence.
+            return if answers_pull { Ok(()) } else { Err(RefusalReason::ClosedRound) };
         }
 
         // A guest may forward the entries of other players only if the host has asked for them.
         let is_own = |replica| self.is_guests_own(replica);
-        let are_own = delta.commitments.iter().all(|commitment| is_own(commitment.replica))
+        let are_all_own = delta.commitments.iter().all(|commitment| is_own(commitment.replica))
             && delta.counts.iter().all(|count| is_own(count.replica))
             && delta.seals.iter().all(|seal| is_own(seal.replica));
-        if !is_asked && !are_own {
+        if !answers_pull && !are_all_own {
             return Err(RefusalReason::ForeignCount);
         }
 
         delta.retain_members(is_member);
         let mut verdict = Ok(());
-        pace::retain_counts(delta, &mut |count, kept| {
-            let checked = self.check_pace(stage, round, count, kept);
-            // The guest is not to blame for a count that it only forwards. Nor is it to blame for its own count in a
-            // catch-up: this host may have slept, which stops its clock.
+        pace::retain_counts(delta, &mut |count, accepted_counts| {
+            let pace_check = self.check_pace(stage, round, count, accepted_counts);
+            // A count that is too high is always dropped, but the guest is blamed only for its own counts, and not in a
+            // catch-up. This host's clock stops while its machine sleeps, so a returning guest may have played for
+            // longer than that clock shows.
             let is_responsible = is_own(count.replica) && delivery != Delivery::CatchUp;
             if is_responsible && verdict.is_ok() {
-                verdict = checked;
+                verdict = pace_check;
             }
-            checked.is_ok()
+            pace_check.is_ok()
         });
         verdict
     }
 
     /// Whether an earlier host could have called a stage that a guest reports.
-    fn is_credible(&self, record: &StageRecord) -> bool {
+    fn is_stage_credible(&self, record: &StageRecord) -> bool {
         let match_no = self.held.stage().map_or(0, |held| held.round.match_no);
-        let is_near = record.round.match_no <= match_no.saturating_add(limits::CATCH_UP_MATCHES);
+        let is_match_near =
+            record.round.match_no <= match_no.saturating_add(limits::CATCH_UP_MATCHES);
         // A host without other guests may have slept through several matches while its clock stood still. Such a host
         // trusts neither its match number nor its time.
         let trusted_time = self.has_others.then_some(self.now);
+        // This host knows all stages of its own term, so a guest can only add a stage of an earlier term.
         record.term < self.term
-            && (is_near || !self.has_others)
+            && (is_match_near || !self.has_others)
             && plausible::is_stage_possible(record, trusted_time)
     }
 
-    /// Whether a count is the guest's own: of its present incarnation, or of an earlier one, which it
-    /// may report when it leaves before it was asked.
+    /// Whether `replica` is the guest's present incarnation or an earlier one. Earlier ones are included because a
+    /// guest that leaves sends all its counts of the running round unasked, also those from before a reload.
     fn is_guests_own(&self, replica: Replica) -> bool {
         replica.player == self.guest.player && replica.incarnation <= self.guest.incarnation
     }
@@ -202,18 +206,18 @@ impl Guard<'_> {
         stage: &StageRecord,
         round: RoundId,
         count: Count,
-        others: &[Count],
+        accepted_counts: &[Count],
     ) -> Result<(), RefusalReason> {
-        let presses = pace::presses_with(self.held, round, count, others);
+        let presses = pace::player_presses_after_merge(self.held, round, count, accepted_counts);
         let presses = presses.ok_or(RefusalReason::OverBound)?;
 
-        let mut time = pace::playing_time(stage, round, self.now).unwrap_or_default();
+        let mut playing_time = pace::playing_time(stage, round, self.now).unwrap_or_default();
         if round == stage.round {
             // While the player was away, it may have played this round with another group.
             let away = (self.away)(count.replica.player);
-            time += away.min(stage.settings.round_length());
+            playing_time += away.min(stage.settings.round_length());
         }
-        if presses > pace::max_presses(time) {
+        if presses > pace::max_presses(playing_time) {
             return Err(RefusalReason::TooFast);
         }
         Ok(())

@@ -41,11 +41,11 @@ pub const LAST_ENTRY: Duration = Duration::from_secs(1);
 /// How long a meeting of two partitioned groups lasts, from the arrival of the other group's host. Members who arrive
 /// in that time get a countdown for the running round. They only have to connect, which takes at most [`LINK_TIMEOUT`].
 /// Later arrivals wait for the next round.
-pub(crate) const MEETING: Duration = Duration::from_secs(10);
+pub(crate) const MEETING_DURATION: Duration = Duration::from_secs(10);
 
 /// A page counts only as many presses as its host would have accepted this long ago, because the page's clock may be
-/// ahead of the host's. So a count also never uses up its hash chain, of which its seal needs one element. The other
-/// half of [`PRESS_BURST`](protocol::limits::PRESS_BURST) is left for an uneven pace.
+/// ahead of the host's. The margin also leaves at least one press unused, which a seal needs. It takes up half of
+/// [`PRESS_BURST`](protocol::limits::PRESS_BURST), and the other half allows for an uneven pace.
 pub(crate) const PACE_MARGIN: Duration = Duration::from_millis(500);
 
 /// A player closes its count this long after the round's end. A key event with a time stamp before

@@ -34,17 +34,18 @@ pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: GameTime) -
     }
 }
 
-/// A player's presses in a round, summed over its incarnations, after merging `others` and `count` from one delta.
+/// The total presses that the player of `count` would have in `round`, over all its incarnations, if `count` were
+/// merged into `state`. `accepted_counts` are the earlier counts of the same delta, which will be merged too. Returns
 /// `None` if the player would then have more than [`INCARNATIONS`] incarnations in the round.
-pub(crate) fn presses_with(
+pub(crate) fn player_presses_after_merge(
     state: &GameState,
     round: RoundId,
     count: Count,
-    others: &[Count],
+    accepted_counts: &[Count],
 ) -> Option<u64> {
     // One slot for each incarnation: its number, its highest P and its highest N. The array avoids an allocation.
     let mut slots = [(None, 0, 0); INCARNATIONS];
-    let incoming = others
+    let incoming = accepted_counts
         .iter()
         .chain([&count])
         .map(|other| (other.replica, (other.positive, other.negative)));
@@ -54,9 +55,11 @@ pub(crate) fn presses_with(
         }
         // Use this incarnation's slot, or else the first free one. Without either, there are too many incarnations.
         let incarnation = Some(replica.incarnation);
-        let (owner, max_positive, max_negative) =
-            slots.iter_mut().find(|(owner, ..)| *owner == incarnation || owner.is_none())?;
-        *owner = incarnation;
+        let (slot_incarnation, max_positive, max_negative) =
+            slots.iter_mut().find(|(slot_incarnation, ..)| {
+                *slot_incarnation == incarnation || slot_incarnation.is_none()
+            })?;
+        *slot_incarnation = incarnation;
         *max_positive = positive.max(*max_positive);
         *max_negative = negative.max(*max_negative);
     }
@@ -75,16 +78,16 @@ pub(crate) fn retain_counts(
     RoundDelta { counts, seals, .. }: &mut RoundDelta,
     is_kept: &mut dyn FnMut(Count, &[Count]) -> bool,
 ) {
-    let mut kept = 0;
+    let mut kept_len = 0;
     for index in 0..counts.len() {
-        if is_kept(counts[index], &counts[..kept]) {
-            counts[kept] = counts[index];
-            kept += 1;
+        if is_kept(counts[index], &counts[..kept_len]) {
+            counts[kept_len] = counts[index];
+            kept_len += 1;
         } else {
             seals.retain(|seal| seal.replica != counts[index].replica);
         }
     }
-    counts.truncate(kept);
+    counts.truncate(kept_len);
 }
 
 #[cfg(test)]
@@ -119,7 +122,8 @@ mod tests {
             Count { replica, positive, negative, elements }
         };
         let round = RoundId { match_no: 1, round_no: 1 };
-        let both = |one, other| presses_with(&GameState::default(), round, one, &[other]);
+        let both =
+            |one, other| player_presses_after_merge(&GameState::default(), round, one, &[other]);
         assert_eq!(both(count(7, 2), count(3, 5)), Some(12));
         assert_eq!(both(count(3, 5), count(7, 2)), Some(12));
     }

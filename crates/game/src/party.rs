@@ -109,7 +109,7 @@ pub fn pot(kind: RoundKind, balanced: u64, largest: u64) -> u64 {
 /// point for every player behind it. The shares then add up to more than the pot.
 #[must_use]
 pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
-    let mut shares = halves(tallies, pot);
+    let mut shares = halving_shares(tallies, pot);
     let ranks = rules::ranks(tallies);
     let pressed = tallies.iter().zip(&ranks).filter(|&(&tally, _)| tally != Tally::default());
     let pressed_ranks: Vec<u32> = pressed.map(|(_, &rank)| rank).collect();
@@ -123,28 +123,28 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
 }
 
 /// A rule by which tallies share a pot.
-type Sharing = fn(&[Tally], u64) -> Vec<u64>;
+type SharingRule = fn(&[Tally], u64) -> Vec<u64>;
 
 /// The sharing rule of a match: [`shares`] if its settings are [graded](Settings::graded). Otherwise plain halving,
 /// which every peer that knows the Party rules supports.
-pub(crate) fn sharing(settings: Settings) -> Sharing {
-    if settings.graded() { shares } else { halves }
+pub(crate) fn sharing(settings: Settings) -> SharingRule {
+    if settings.graded() { shares } else { halving_shares }
 }
 
 /// Shares the pot so that each place gets half as much as the one before. Unlike [`shares`], this gives no further
 /// points in a crowd.
-fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
+fn halving_shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
     /// The places' weights sum to at most 2 to this power, so their product with any possible pot is below 2⁶⁴.
     const WEIGHT_BITS: usize = 40;
 
-    let pressed: Vec<Tally> =
+    let active_tallies: Vec<Tally> =
         tallies.iter().copied().filter(|&tally| tally != Tally::default()).collect();
-    let ranks = rules::ranks(&pressed);
+    let ranks = rules::ranks(&active_tallies);
 
     // The total weight of `place` (counted from 0) and all later places.
     let weight_from = |place: usize| 1_u64 << WEIGHT_BITS.saturating_sub(place);
-    let total_weight = weight_from(0) - weight_from(pressed.len());
-    let mut pressed_shares = ranks.iter().map(|&rank| {
+    let total_weight = weight_from(0) - weight_from(active_tallies.len());
+    let mut active_shares = ranks.iter().map(|&rank| {
         // Tied players occupy consecutive places, and split the weight of those places evenly.
         let first_place = rank as usize - 1;
         let tied = ranks.iter().filter(|&&other| other == rank).count();
@@ -156,7 +156,7 @@ fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
 
     // Fill in a zero for each player who has not pressed, so that the shares line up with `tallies`.
     let share =
-        |&tally| if tally == Tally::default() { 0 } else { pressed_shares.next().unwrap_or(0) };
+        |&tally| if tally == Tally::default() { 0 } else { active_shares.next().unwrap_or(0) };
     tallies.iter().map(share).collect()
 }
 
@@ -172,14 +172,14 @@ pub fn score(
 
 /// As [`score`], by the given rule for shares.
 pub(crate) fn score_with(
-    sharing: Sharing,
+    sharing: SharingRule,
     standings: &mut LiteMap<PlayerId, Standing>,
     tallies: &LiteMap<PlayerId, Tally>,
     kind: RoundKind,
-    largest: u64,
+    largest_pot: u64,
 ) -> Outcome {
     let mut outcome = rules::outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
-    outcome.pot = pot(kind, outcome.pot, largest);
+    outcome.pot = pot(kind, outcome.pot, largest_pot);
     let shares = sharing(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
     for ((&player, &tally), share) in tallies.iter().zip(shares) {
         standings.entry(player).or_default().add(tally, share);

@@ -208,11 +208,11 @@ pub fn teams_won(per_head: [u64; 2]) -> [bool; 2] {
 #[must_use]
 pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> {
     // Each team's size and total strength. Comparing these pairs compares the sizes first.
-    let mut sides = [(0, 0_u64); 2];
+    let mut team_totals = [(0, 0_u64); 2];
     let mut dealt = Vec::new();
     let mut undecided = Vec::new();
-    let mut join = |player, team: Team, strength, sides: &mut [(u32, u64); 2]| {
-        let (heads, total_strength) = &mut sides[team as usize];
+    let mut join = |player, team: Team, strength, team_totals: &mut [(u32, u64); 2]| {
+        let (heads, total_strength) = &mut team_totals[team as usize];
         *heads += 1;
         *total_strength = total_strength.saturating_add(strength);
         dealt.push((player, team));
@@ -220,7 +220,7 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
 
     for &(player, team, strength) in players {
         if let Some(team) = team {
-            join(player, team, strength, &mut sides);
+            join(player, team, strength, &mut team_totals);
         } else {
             undecided.push((player, strength));
         }
@@ -228,8 +228,8 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
 
     undecided.sort_by_key(|&(_, strength)| Reverse(strength));
     for (player, strength) in undecided {
-        let team = if sides[1] < sides[0] { Team::Right } else { Team::Left };
-        join(player, team, strength, &mut sides);
+        let team = if team_totals[1] < team_totals[0] { Team::Right } else { Team::Left };
+        join(player, team, strength, &mut team_totals);
     }
     dealt
 }

@@ -120,8 +120,8 @@ impl Session {
         self.game.rounds.writer(round)
     }
 
-    /// The times at which this player plays the round that runs; `None` if it does not play. They differ from those of
-    /// the stage only if its group has met a partitioned group that began the same round at another time.
+    /// The start and end of the running round for this player; `None` if the player only watches. They differ from the
+    /// stage's times only after two partitioned groups have met that began the same round at different times.
     #[must_use]
     pub fn playing_time(&self) -> Option<core::ops::Range<GameTime>> {
         self.game.replication.own_span().map(|span| span.starts_at..span.ends_at)

@@ -185,7 +185,7 @@ pub struct PlayerSnapshot {
     /// Whether the counts of this round are proved. In a round of many players, the counts of others are shown
     /// some seconds before their proofs arrive.
     pub is_proved: bool,
-    /// Whether the player's own page found the presses of this round as regular as those of a program.
+    /// Whether the player's own page found the presses of this round as regular as an auto-clicker's.
     pub is_mechanical: bool,
     /// The value of the counter, `P − N`.
     pub value: i64,

@@ -180,9 +180,9 @@ impl GameState {
         self.rounds.get(&round).map_or(&[], |round| round.commitments(replica))
     }
 
-    /// How many presses a replica has declared that it will not make in a round.
-    pub(crate) fn unused(&self, round: RoundId, replica: Replica) -> u32 {
-        self.rounds.get(&round).map_or(0, |round| round.unused(replica))
+    /// How many of the presses that its commitment allows a replica has given up with its seal. 0 without a seal.
+    pub(crate) fn unused_presses(&self, round: RoundId, replica: Replica) -> u32 {
+        self.rounds.get(&round).map_or(0, |round| round.unused_presses(replica))
     }
 
     /// The hash of a replica's count and its seal, if it has a seal.
@@ -239,17 +239,22 @@ impl GameState {
 impl GameState {
     /// Merges a delta into the state.
     pub fn merge(&mut self, delta: &Delta) -> MergeOutcome {
-        self.merge_after(Changes::default(), delta)
+        self.merge_with_changes(Changes::default(), delta)
     }
 
     /// Merges a delta into the state, and adds the keys of what it raises to `changes`.
-    pub(crate) fn merge_after(&mut self, mut changes: Changes, delta: &Delta) -> MergeOutcome {
-        let raised = self.room.merge(delta);
-        if raised.claim {
+    pub(crate) fn merge_with_changes(
+        &mut self,
+        mut changes: Changes,
+        delta: &Delta,
+    ) -> MergeOutcome {
+        let room_changes = self.room.merge(delta);
+        // The host's claim has no key of its own, and is sent together with the stage.
+        if room_changes.claim {
             changes.stage = true;
         }
-        changes.members.extend(&raised.members);
-        changes.profiles.extend(&raised.profiles);
+        changes.members.extend(&room_changes.members);
+        changes.profiles.extend(&room_changes.profiles);
 
         // The stage is merged before the rounds, because it decides which rounds are too old to keep.
         if self.stage.value() < &delta.stage {
@@ -257,7 +262,7 @@ impl GameState {
             if has_risen {
                 changes.stage = true;
             }
-            self.prune();
+            self.drop_earlier_matches();
         }
 
         let mut refuted = 0;
@@ -279,7 +284,8 @@ impl GameState {
             if merged == Merged::Changed {
                 let replica = commitment.replica;
                 changes.commitments.insert((id, replica));
-                // A count that was made before the signature can be sent now.
+                // This player's count is withheld from peers until its commitment is signed. If this is the signed
+                // commitment, the presses made so far must be sent now.
                 if round.count(replica) != (0, 0) {
                     changes.counts.insert((id, replica));
                 }
@@ -315,7 +321,7 @@ impl GameState {
     /// Returns `None` for an invalid round number, for a round of an earlier match, and for a round that is older than
     /// all rounds of a full state.
     fn round_mut(&mut self, id: RoundId) -> Option<&mut Round> {
-        if !(1..=ROUNDS).contains(&id.round_no) || self.is_past(id) {
+        if !(1..=ROUNDS).contains(&id.round_no) || self.is_of_earlier_match(id) {
             return None;
         }
         if !self.rounds.contains_key(&id) && self.rounds.len() >= limits::ROUNDS_HELD {
@@ -330,12 +336,12 @@ impl GameState {
 
     /// Whether the round belongs to an earlier match. Such rounds are dropped. The stage only ever
     /// moves to later matches, so every replica drops the same ones.
-    fn is_past(&self, round: RoundId) -> bool {
+    fn is_of_earlier_match(&self, round: RoundId) -> bool {
         self.stage().is_some_and(|stage| round.match_no < stage.round.match_no)
     }
 
     /// Drops the rounds of earlier matches.
-    fn prune(&mut self) {
+    fn drop_earlier_matches(&mut self) {
         if let Some(match_no) = self.stage().map(|stage| stage.round.match_no) {
             self.rounds.retain(|id, _| id.match_no >= match_no);
         }

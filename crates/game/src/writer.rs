@@ -29,7 +29,7 @@ pub struct Writer {
     /// The increments and the decrements.
     presses: [u32; 2],
     /// The increments and the decrements that are in the entries. The rest are hidden.
-    shown: [u32; 2],
+    revealed_presses: [u32; 2],
     progress: Progress,
 }
 
@@ -55,7 +55,14 @@ impl Writer {
             ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, max_presses));
         let roots = chains.each_ref().map(Chain::root);
         let commitment = Commitment { replica, most_presses: max_presses, roots, signed_by: None };
-        Self { round, chains, commitment, presses: [0; 2], shown: [0; 2], progress: Progress::Open }
+        Self {
+            round,
+            chains,
+            commitment,
+            presses: [0; 2],
+            revealed_presses: [0; 2],
+            progress: Progress::Open,
+        }
     }
 
     /// The round.
@@ -93,7 +100,7 @@ impl Writer {
     ) -> bool {
         let me = self.commitment.replica;
         let (mut positive, mut negative) = self.presses();
-        let on_this_page = u64::from(positive + negative);
+        let page_presses = u64::from(positive + negative);
 
         // The limit applies to the player, so the presses of its other incarnations count too.
         for (replica, (other_positive, other_negative)) in state.counts(self.round) {
@@ -107,17 +114,20 @@ impl Writer {
             Direction::Right => positive < negative,
             Direction::Left => negative < positive,
         };
-        // The last free press is kept for the side that is behind. Otherwise one of two alternating keys could get
-        // every press.
-        let needed = if raises_score { 1 } else { 2 };
+        // A press that does not raise the score must leave capacity for one that does. Otherwise, when a player
+        // alternates keys faster than the limit, the same key could get every accepted press, and the score would
+        // stall.
+        let needed_capacity = if raises_score { 1 } else { 2 };
 
-        let in_all = u64::from(positive) + u64::from(negative);
-        if in_all + needed > pace::max_presses(played.saturating_sub(PACE_MARGIN)) {
+        let player_presses = u64::from(positive) + u64::from(negative);
+        if player_presses + needed_capacity > pace::max_presses(played.saturating_sub(PACE_MARGIN))
+        {
             return false;
         }
-        // After a crash, the state may lack presses of the player's earlier page. That page can have used up its own
-        // time, so this page has only the time since it was loaded, and the margin that the earlier page has left.
-        on_this_page + needed <= pace::steady_presses(page_age + PACE_MARGIN)
+        // After a crash, the host may know presses of the player's earlier page that this state lacks. That page may
+        // have pressed at the limit, burst included. So this page allows itself only the steady rate for the time since
+        // it was loaded, plus the `PACE_MARGIN` that the earlier page left unused.
+        page_presses + needed_capacity <= pace::steady_presses(page_age + PACE_MARGIN)
     }
 
     /// Counts one press, unless the count is final or has reached the most that a person can press.
@@ -135,7 +145,7 @@ impl Writer {
             Direction::Right => positive += 1,
             Direction::Left => negative += 1,
         }
-        if !self.is_closed() && self.unused(positive, negative).is_some() {
+        if !self.is_closed() && self.unused_presses(positive, negative).is_some() {
             self.presses = [positive, negative];
         }
     }
@@ -155,8 +165,8 @@ impl Writer {
 
     /// Puts all presses into the entries, and the seal if the count is final. Returns whether anything was hidden.
     pub fn reveal(&mut self) -> bool {
-        let was_hidden = self.shown != self.presses || self.progress == Progress::Closed;
-        self.shown = self.presses;
+        let was_hidden = self.revealed_presses != self.presses || self.progress == Progress::Closed;
+        self.revealed_presses = self.presses;
         if self.is_closed() {
             self.progress = Progress::Sealed;
         }
@@ -182,7 +192,7 @@ impl Writer {
     pub fn is_known_to(&self, state: &GameState) -> bool {
         let replica = self.commitment.replica;
         state.commitments(self.round, replica).contains(&self.commitment)
-            && <[u32; 2]>::from(state.count(self.round, replica)) == self.shown
+            && <[u32; 2]>::from(state.count(self.round, replica)) == self.revealed_presses
             && (self.progress != Progress::Sealed || state.is_sealed(self.round, replica.player))
     }
 
@@ -196,7 +206,7 @@ impl Writer {
 
     /// Appends the commitment, the revealed count and, if revealed, the seal to `entries`.
     pub(crate) fn write(&self, entries: &mut RoundDelta) {
-        let [positive, negative] = self.shown;
+        let [positive, negative] = self.revealed_presses;
         entries.commitments.push(self.commitment);
         if let Some(count) = self.count(positive, negative) {
             entries.counts.push(count);
@@ -212,7 +222,7 @@ impl Writer {
     /// person can press.
     #[must_use]
     pub fn count(&self, positive: u32, negative: u32) -> Option<Count> {
-        let is_within_limit = self.unused(positive, negative).is_some();
+        let is_within_limit = self.unused_presses(positive, negative).is_some();
         if !is_within_limit {
             return None;
         }
@@ -224,14 +234,14 @@ impl Writer {
     /// The proof that the replica makes no further presses. `None` if the count is more than a person can press.
     #[must_use]
     pub fn seal(&self, positive: u32, negative: u32) -> Option<Seal> {
-        let unused = self.unused(positive, negative)?;
+        let unused = self.unused_presses(positive, negative)?;
         let [_, _, seals] = &self.chains;
         let element = seals.proof(unused)?.element;
         Some(Seal { replica: self.commitment.replica, unused, element })
     }
 
     /// How many more presses the commitment allows after these. `None` if these already exceed it.
-    fn unused(&self, positive: u32, negative: u32) -> Option<u32> {
+    fn unused_presses(&self, positive: u32, negative: u32) -> Option<u32> {
         self.commitment.most_presses.checked_sub(positive.checked_add(negative)?)
     }
 }

@@ -10,8 +10,8 @@ use super::{Light, Lights};
 pub struct Fouls {
     presses: u32,
     cost: Duration,
-    /// The penalty interval after the last stop with a foul. No press counts during it.
-    hold: Range<Duration>,
+    /// The penalty that follows the last red light at which the player pressed. No press counts during it.
+    penalty: Range<Duration>,
 }
 
 impl Fouls {
@@ -29,14 +29,14 @@ impl Fouls {
             return self.held_for(since_start).is_none();
         }
 
-        let green = since_start + signal.left;
-        if self.hold.start != green {
-            // This is the first foul of this stop.
-            self.hold = green..green;
+        let green_at = since_start + signal.left;
+        if self.penalty.start != green_at {
+            // This is the first press during this red light, so a new penalty begins.
+            self.penalty = green_at..green_at;
         }
-        let end = (self.hold.end + Self::COST).min(green + Self::MAX_COST);
-        self.cost += end - self.hold.end;
-        self.hold.end = end;
+        let end = (self.penalty.end + Self::COST).min(green_at + Self::MAX_COST);
+        self.cost += end - self.penalty.end;
+        self.penalty.end = end;
         self.presses = self.presses.saturating_add(1);
         false
     }
@@ -56,7 +56,7 @@ impl Fouls {
     /// The remaining penalty time after the light has turned green; `None` if no penalty is running.
     #[must_use]
     pub fn held_for(&self, since_start: Duration) -> Option<Duration> {
-        self.hold.contains(&since_start).then(|| self.hold.end - since_start)
+        self.penalty.contains(&since_start).then(|| self.penalty.end - since_start)
     }
 }
 

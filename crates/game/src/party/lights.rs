@@ -41,7 +41,7 @@ pub struct Signal {
     pub left: Duration,
 }
 
-/// One stop, in times since the start of the round.
+/// One amber and red phase of the light, in times since the start of the round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stop {
     /// When the light turns amber.
@@ -70,13 +70,14 @@ impl Lights {
 
     /// The stops, in order. Even the shortest round has one.
     pub fn stops(self) -> impl Iterator<Item = Stop> {
-        let last_green = self.length.saturating_sub(SPRINT);
+        let sprint_start = self.length.saturating_sub(SPRINT);
         let mut random = self.seed;
+        // When the light last turned green.
         let mut green = Duration::ZERO;
         core::iter::from_fn(move || {
-            let green_length = draw(&mut random, GREEN_MS);
-            let red_length = draw(&mut random, RED_MS);
-            let latest_amber = last_green.saturating_sub(AMBER + red_length);
+            let green_length = random_duration(&mut random, GREEN_MS);
+            let red_length = random_duration(&mut random, RED_MS);
+            let latest_amber = sprint_start.saturating_sub(AMBER + red_length);
             // The first stop is moved forward if necessary, so that it fits into a short round.
             let amber =
                 if green.is_zero() { green_length.min(latest_amber) } else { green + green_length };
@@ -100,7 +101,7 @@ impl Lights {
 
 /// Advances the generator `random`, and returns a duration from `min_ms` to `max_ms`. The generator is linear
 /// congruential, with the constants of Knuth's MMIX.
-fn draw(random: &mut u64, (min_ms, max_ms): (u64, u64)) -> Duration {
+fn random_duration(random: &mut u64, (min_ms, max_ms): (u64, u64)) -> Duration {
     *random =
         random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
     // The low bits of such a generator are the least random.

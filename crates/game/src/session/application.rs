@@ -24,6 +24,8 @@ impl Application for Game {
         self.replication.state().room()
     }
 
+    /// Tells the room what the current stage requires of it. During a round the game is urgent, which means that a lost
+    /// host must be replaced quickly.
     fn conditions(&self) -> Conditions {
         let Some(record) = self.replication.state().stage() else { return Conditions::default() };
         Conditions {
@@ -43,8 +45,8 @@ impl Application for Game {
         from: Option<LinkId>,
     ) -> Result<(), RefusalReason> {
         let (view, out) = room.split();
-        let is_refuted = self.replication.merge(delta, from, &view, out);
-        if is_refuted { Err(RefusalReason::FalseProof) } else { Ok(()) }
+        let has_false_proof = self.replication.merge(delta, from, &view, out);
+        if has_false_proof { Err(RefusalReason::FalseProof) } else { Ok(()) }
     }
 
     fn receive(
@@ -59,25 +61,28 @@ impl Application for Game {
                 self.route_notice(room, link, notice);
                 Ok(())
             }
-            // Everything that the game sends has a message of its own.
+            // The game has a `Message` variant for all that it sends, so no honest peer sends opaque data.
             Received::Data(..) => Err(DecodeError::Malformed.into()),
         }
     }
 
+    /// Passes a change in the room, such as a new link or a new role, to the owner that it concerns.
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
         let (view, out) = room.split();
         let replication = &mut self.replication;
         match change {
-            Change::Linked(link) => replication.add(link, &view),
-            Change::Unlinked(link) => replication.remove(link),
+            Change::Linked(link) => replication.add_link(link, &view),
+            Change::Unlinked(link) => replication.remove_link(link),
             Change::Congestion { link, is_congested } => {
                 replication.set_congested(link, is_congested);
             }
             Change::BecameHost(term) => self.begin_hosting(room, term),
-            Change::BecameGuest(link) => replication.follow(view.now, link, out),
+            Change::BecameGuest(link) => replication.follow_host(view.now, link, out),
             Change::SteppedDown => replication.end_hosting(view.role, out),
-            Change::Enrolled(link) => replication.welcome(link, &view),
-            Change::GuestArrived { link, was_member } => self.admit(room, link, was_member),
+            Change::Enrolled(link) => replication.welcome_member(link, &view),
+            Change::GuestArrived { link, was_member } => {
+                self.handle_guest_arrival(room, link, was_member);
+            }
             Change::GuestInherited { link, was_member } => {
                 replication.set_catching_up(link, was_member);
                 replication.send_digest(view.now, link, out);
@@ -86,7 +91,8 @@ impl Application for Game {
             Change::Presence { came, left } => {
                 replication.record_presence(came, left, &view);
                 if view.role.is_host() {
-                    // The profiles of those who came must arrive before the report that names them.
+                    // The room is about to report who is connected. The guests must have the profiles of the new
+                    // arrivals before that report names them.
                     replication.flush_at_once(&view, out);
                 }
             }
@@ -96,13 +102,14 @@ impl Application for Game {
                 });
             }
             Change::Signed(statement, signed_by) => {
-                self.run_rounds(room, |rounds, _, _| rounds.sign(statement, signed_by));
+                self.run_rounds(room, |rounds, _, _| rounds.attach_signature(statement, signed_by));
             }
-            Change::Stopping => self.reveal(room, None),
+            Change::Stopping => self.reveal_hidden_presses(room, None),
             Change::Leaving(link) => replication.flush_reliably(link, view.role, out),
         }
     }
 
+    /// Does the game's part of one of the steps that the room runs after an input.
     fn advance(&mut self, room: &mut Room, step: Step) {
         match step {
             Step::Link(link) => self.compare_if_due(room, link),
@@ -115,19 +122,20 @@ impl Application for Game {
         }
     }
 
+    /// The whole state fits into a delta, so the game saves no bytes of its own.
     fn save(&mut self) -> (Delta, Vec<u8>) {
         (self.replication.state().whole(), Vec::new())
     }
 
-    /// Lists the signatures of a delta's new commitments for the room to verify, and adds the cost of checking its
-    /// seals.
+    /// Lists the signatures of a delta's new commitments for the room to verify. Also reports the work of checking the
+    /// delta's seals, in units of one signature check.
     fn add_checks(&self, delta: &Delta, checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
-        let held = self.replication.state();
-        let mut hashes = 0_u32;
+        let state = self.replication.state();
+        let mut hash_count = 0_u32;
         for entries in &delta.rounds {
             let round = entries.round;
             for commitment in &entries.commitments {
-                if !held.commitments(round, commitment.replica).contains(commitment) {
+                if !state.commitments(round, commitment.replica).contains(commitment) {
                     checks.add(
                         commitment.replica.player,
                         commitment.statement(round),
@@ -137,13 +145,14 @@ impl Application for Game {
             }
             for seal in &entries.seals {
                 // Checking a seal takes one hash for each press that it newly declares unused.
-                let newly_unused = seal.unused.saturating_sub(held.unused(round, seal.replica));
-                hashes = hashes.saturating_add(newly_unused);
+                let newly_unused =
+                    seal.unused.saturating_sub(state.unused_presses(round, seal.replica));
+                hash_count = hash_count.saturating_add(newly_unused);
             }
         }
 
         let cost_in_signatures =
-            usize::try_from(hashes).unwrap_or(usize::MAX) / limits::HASHES_PER_SIGNATURE;
+            usize::try_from(hash_count).unwrap_or(usize::MAX) / limits::HASHES_PER_SIGNATURE;
         checks.add_work(cost_in_signatures);
         Ok(())
     }
@@ -156,7 +165,7 @@ impl Application for Game {
         }
         let pause = state.stage().and_then(StageRecord::pause_id);
         room.outbox().send(link, Message::Presence { pause, players });
-        self.send_declaration(room, link);
+        self.send_final_scores(room, link);
     }
 
     /// The player's highest incarnation that has a count in the running round, or 0 if there is none.
@@ -171,6 +180,7 @@ impl Application for Game {
             .unwrap_or(0)
     }
 
+    /// Whether the room may postpone its steps after a live message until the next wake.
     fn can_wait(&self, room: &Room) -> bool {
         self.replication.awaits_broadcast(&room.view(), room.requested_wake())
     }
@@ -190,35 +200,39 @@ impl Game {
         }
     }
 
-    /// As the host: compares states with a guest that has arrived. If a newcomer makes the game crowded, closes the
-    /// door. That keeps places free for the players who get a new invitation.
-    fn admit(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
-        self.with_rounds(room, |rounds, context, _| rounds.record_arrival(link, context));
+    /// As the host: starts to compare states with a guest that has arrived.
+    ///
+    /// If the guest is a newcomer that makes the game crowded, this also closes the door. A game remembers a limited
+    /// number of players, and somebody with the invitation could otherwise use them all up by joining repeatedly.
+    fn handle_guest_arrival(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
+        self.with_rounds(room, |rounds, context, _| {
+            rounds.begin_meeting_if_former_host(link, context);
+        });
         let (view, out) = room.split();
-        let holds_pause = self.rounds.holds_pause(self.replication.state());
-        self.replication.expect_news(link, was_member, holds_pause, &view);
+        let is_pause_on_hold = self.rounds.is_pause_on_hold(self.replication.state());
+        self.replication.allow_catch_up(link, was_member, is_pause_on_hold, &view);
         self.replication.send_digest(view.now, link, out);
 
         // The thresholds are `CROWDED` players, and each further `PLAYERS` in case the host reopens the door.
         let excess = self.state().remembered().checked_sub(limits::CROWDED);
         let is_at_threshold = excess.is_some_and(|excess| excess % PLAYERS == 0);
         if !was_member && is_at_threshold && !self.state().is_full() {
-            self.report(room, GameEvent::Crowded);
+            self.queue_event(room, GameEvent::Crowded);
             self.handle_control(room, Control::CloseDoor(true));
         }
     }
 
-    /// Sends a checksum or a digest on a link, if one is due. A host repeats its presence report with it, except during
-    /// a round: only the round-trip times would be new, and they can wait.
+    /// Sends a checksum or a digest on a link, if one is due. A host first repeats its presence report, except during a
+    /// round, when the report would only update the round-trip times.
     fn compare_if_due(&mut self, room: &mut Room, link: LinkId) {
         let (view, out) = room.split();
-        if !self.replication.is_comparison_due(link, &view, out) {
+        if !self.replication.poll_comparison_due(link, &view, out) {
             return;
         }
         let now = view.now;
         if view.role.is_host() && !self.replication.state().is_in_round() {
             room.send_presence(self, link);
         }
-        self.replication.compare(now, link, room.outbox());
+        self.replication.send_summary(now, link, room.outbox());
     }
 }

@@ -56,13 +56,13 @@ impl Game {
     }
 
     /// Queues an event for the shell. The event is dropped if [`limits::EVENTS`] events are waiting already.
-    pub(super) fn report(&mut self, room: &mut Room, event: GameEvent) {
+    pub(super) fn queue_event(&mut self, room: &mut Room, event: GameEvent) {
         // The room's pending outputs go first, so that the shell sees everything in the order in which it happened.
         while let Some(task) = poll_room(room) {
             self.tasks.push_back(task);
         }
-        let waiting = self.tasks.iter().filter(|task| matches!(task, Task::Event(_)));
-        if waiting.count() < limits::EVENTS {
+        let queued_events = self.tasks.iter().filter(|task| matches!(task, Task::Event(_)));
+        if queued_events.count() < limits::EVENTS {
             self.tasks.push_back(Task::Event(event));
         }
     }
@@ -78,7 +78,8 @@ impl Game {
             }
             Control::Remove(player) => room.remove(self, player),
             Control::Profile(chosen) => {
-                // A player can't choose whether it is suspected of using a program.
+                // `mechanical_in` names the round in which the player's presses looked like an auto-clicker's. Editing
+                // the profile must not clear that mark.
                 let mechanical_in = room.view().membership.profile().mechanical_in;
                 room.set_profile(self, Profile { mechanical_in, ..chosen });
             }
@@ -103,7 +104,7 @@ impl Game {
 
 /// The rounds.
 impl Game {
-    /// Calls the rounds with the context that they may read, and with the outbox.
+    /// Runs `act` on [`Rounds`], with the context that it may read and the outbox.
     pub(super) fn with_rounds<T>(
         &mut self,
         room: &mut Room,
@@ -113,7 +114,7 @@ impl Game {
         act(&mut self.rounds, &context, out)
     }
 
-    /// Lets the rounds act, and routes their events.
+    /// As [`with_rounds`](Self::with_rounds), and then carries out the events that `act` returns.
     pub(super) fn run_rounds<E: IntoIterator<Item = rounds::Event>>(
         &mut self,
         room: &mut Room,
@@ -125,16 +126,16 @@ impl Game {
         }
     }
 
-    /// Lets the rounds do all that is due.
+    /// Polls [`Rounds`] and carries out its events until nothing more is due.
     pub(super) fn advance_rounds(&mut self, room: &mut Room) {
-        self.with_rounds(room, |rounds, context, _| rounds.expire(context));
+        self.with_rounds(room, |rounds, context, _| rounds.expire_writers(context));
         while let Some(event) = self.with_rounds(room, Rounds::poll) {
             self.route_rounds(room, event);
         }
     }
 
     /// Reveals and merges this player's hidden presses of every round other than `except`.
-    pub(super) fn reveal(&mut self, room: &mut Room, except: Option<RoundId>) {
+    pub(super) fn reveal_hidden_presses(&mut self, room: &mut Room, except: Option<RoundId>) {
         while let Some(event) =
             self.with_rounds(room, |rounds, context, _| rounds.reveal(except, context))
         {
@@ -148,7 +149,7 @@ impl Game {
     }
 
     /// As the host: tells a guest that the scores are final, if they are.
-    pub(super) fn send_declaration(&self, room: &mut Room, link: LinkId) {
+    pub(super) fn send_final_scores(&self, room: &mut Room, link: LinkId) {
         let (view, out) = room.split();
         for declaration in self.rounds.finality().declaration() {
             view.peers.notify(link, &declaration, out);
@@ -165,21 +166,21 @@ impl Game {
             rounds::Event::Revealed(round) => {
                 self.merge_own(room, round);
                 let (view, out) = room.split();
-                self.replication.repeat_own(round, &view, out);
+                self.replication.resend_own_counts(round, &view, out);
             }
-            rounds::Event::Mechanical(round) => {
+            rounds::Event::AutoClickerSuspected(round) => {
                 let profile = room.view().membership.profile().clone();
                 room.set_profile(self, Profile { mechanical_in: Some(round), ..profile });
             }
             rounds::Event::Declared => {
                 for link in room.view().peers.links() {
-                    self.send_declaration(room, link);
+                    self.send_final_scores(room, link);
                 }
             }
             rounds::Event::VotedInCrowd => self.replication.compare_soon(),
             rounds::Event::Voted => room.send_presence_to_all(self),
             rounds::Event::Reacted(player, reaction) => {
-                self.report(room, GameEvent::Reacted { player, reaction });
+                self.queue_event(room, GameEvent::Reacted { player, reaction });
             }
         }
     }

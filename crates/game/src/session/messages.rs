@@ -37,14 +37,14 @@ impl Game {
             }
             Message::Checksum(checksum) => {
                 let started_over = self.replication.receive_checksum(link, *checksum, &view, out);
-                self.start_over_if(room, link, started_over);
+                self.resync_if_started_over(room, link, started_over);
             }
             Message::Digest(digest) => {
                 let started_over = self.replication.receive_digest(link, digest, &view, out);
-                self.start_over_if(room, link, started_over);
+                self.resync_if_started_over(room, link, started_over);
             }
             Message::Pull { sections, everything } => {
-                self.answer(room, link, sections, *everything)?;
+                self.answer_pull(room, link, sections, *everything)?;
             }
             Message::Push { delta, last } => {
                 let is_incumbent = room.is_incumbent_against(self, link);
@@ -81,8 +81,9 @@ impl Game {
             (Notice::Understands(feature), relation) => {
                 self.replication.record_feature(link, feature);
                 if relation == Relation::Guest {
-                    // A notice is sent only to peers that understand it, so the guest may have missed the declaration.
-                    self.send_declaration(room, link);
+                    // Notices are sent only to peers that are known to understand them. If the scores became final
+                    // before this guest announced its features, the guest has not been told yet.
+                    self.send_final_scores(room, link);
                 }
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
@@ -102,23 +103,28 @@ impl Game {
     }
 
     /// If a comparison has discarded this guest's state, pulls the host's state and merges this player's profile again.
-    fn start_over_if(&mut self, room: &mut Room, host: LinkId, started_over: Option<StartedOver>) {
+    fn resync_if_started_over(
+        &mut self,
+        room: &mut Room,
+        host_link: LinkId,
+        started_over: Option<StartedOver>,
+    ) {
         if let Some(started_over) = started_over {
-            self.report(room, GameEvent::StartedOver);
-            room.outbox().send(host, started_over.pull());
+            self.queue_event(room, GameEvent::StartedOver);
+            room.outbox().send(host_link, started_over.pull());
             room.restore_profile(self);
         }
     }
 
     /// Answers a pull, or closes the link if the peer may not read the state.
-    fn answer(
+    fn answer_pull(
         &mut self,
         room: &mut Room,
         link: LinkId,
         sections: &[Section],
         everything: bool,
     ) -> Routed {
-        match self.replication.answer(link, sections, everything, &room.view()) {
+        match self.replication.answer_pull(link, sections, everything, &room.view()) {
             Some(parts) => room.send_answer(link, parts)?,
             None => room.close(self, link),
         }
@@ -136,22 +142,23 @@ impl Game {
     ) -> Routed {
         let delta = self.replication.receive_counts(stage, proved, unproved, &room.view())?;
         let Some(mut delta) = delta else { return Ok(()) };
-        let routed = self.receive_delta(room, Origin::unasked(link, Delivery::Live), &mut delta);
+        let result = self.receive_delta(room, Origin::unasked(link, Delivery::Live), &mut delta);
         // The buffer is reused, even if the delta was refused.
-        self.replication.give_back(delta);
-        routed
+        self.replication.give_back_delta(delta);
+        result
     }
 
     /// Checks and merges a peer's delta, according to the peer's role. False proofs are charged to the peer.
     fn receive_delta(&mut self, room: &mut Room, origin: Origin, delta: &mut Delta) -> Routed {
-        let is_refuted = match room.role().relation_to(origin.link) {
+        let has_false_proof = match room.role().relation_to(origin.link) {
             Relation::Host => self.merge_from_host(room, origin.link, delta),
             Relation::Guest => self.merge_from_guest(room, origin, delta)?,
-            // This is a standby link, or the host is changing. Anti-entropy with the host brings the entries.
+            // The peer is neither this player's host nor its guest: this is a standby link to or from the successor, or
+            // the host is changing. The delta is ignored, and anti-entropy repairs the loss.
             Relation::Other => false,
         };
-        if is_refuted {
-            room.charge_false_proofs(origin.link, origin.delivery.is_asked())?;
+        if has_false_proof {
+            room.charge_false_proofs(origin.link, origin.delivery.answers_pull())?;
         }
         Ok(())
     }
@@ -168,28 +175,29 @@ impl Game {
         let must_call_again =
             self.replication.screen_from_guest(origin, delta, is_waking, &view, out)?;
 
-        // A catch-up may come from a partitioned group. The merge keeps only the greater of the two groups' stages, so
-        // the lesser one is saved first: its players may have to be added to the round.
+        // A returning guest may report the stage of a partitioned group. The merge keeps only the greater of the two
+        // groups' stages. The other one is saved first, because its players may have to be added to the round.
         let is_catch_up = origin.delivery == Delivery::CatchUp;
-        let lesser_stage = if is_catch_up {
+        let losing_stage = if is_catch_up {
             delta.stage.as_ref().min(self.replication.state().stage()).cloned()
         } else {
             None
         };
-        let is_refuted = room.merge_received(self, origin.link, delta).is_err();
+        let has_false_proof = room.merge_received(self, origin.link, delta).is_err();
 
         if is_catch_up {
             self.run_rounds(room, |rounds, context, _| {
-                rounds.join_groups(lesser_stage.as_ref(), context)
+                rounds.join_groups(losing_stage.as_ref(), context)
             });
         }
         if must_call_again {
             self.call_again(room);
         }
-        Ok(is_refuted)
+        Ok(has_false_proof)
     }
 
-    /// As a guest: merges every entry of the host that can be true. Returns whether any had a false proof.
+    /// As a guest: merges every entry of the host that can be true. Impossible entries are dropped and reported to the
+    /// shell, but the link stays open. Returns whether any entry had a false proof.
     fn merge_from_host(&mut self, room: &mut Room, link: LinkId, delta: &mut Delta) -> bool {
         let has_lied_about_room = room.screen_from_host(self.state(), delta);
         let (view, out) = room.split();
@@ -198,13 +206,14 @@ impl Game {
             view.peers.report(link, RefusalReason::Impossible, out);
         }
 
-        let is_refuted = room.merge_received(self, link, delta).is_err();
+        let has_false_proof = room.merge_received(self, link, delta).is_err();
         if delta.stage.is_some() {
-            // The stage may have ended a round, so reveal its hidden presses at once. A digest may follow within this
-            // input, and the host would take an answer without those presses as complete.
-            let running = self.replication.state().round_span().map(|span| span.round);
-            self.reveal(room, running);
+            // The new stage may have ended a round in which this player still hides its last presses, so they are
+            // revealed at once. If this guest compared states with the host first, the host would see equal states, and
+            // would take the count without those presses as complete.
+            let running_round = self.replication.state().round_span().map(|span| span.round);
+            self.reveal_hidden_presses(room, running_round);
         }
-        is_refuted
+        has_false_proof
     }
 }

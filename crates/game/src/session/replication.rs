@@ -26,7 +26,7 @@ use protocol::time::Instant;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
-use crate::match_numbers::MatchNumbers;
+use crate::match_numbers::MatchRateLimit;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
 use absences::Absences;
@@ -49,9 +49,10 @@ use room::{Relation, Role};
 pub(super) struct Replication {
     me: PlayerId,
     replicated: Replicated,
+    /// See [`version`](Self::version).
     version: u32,
     remotes: LiteMap<LinkId, Remote>,
-    numbers: MatchNumbers,
+    match_rate_limit: MatchRateLimit,
     absences: Absences,
     first_call: Option<FirstCall>,
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
@@ -61,7 +62,7 @@ pub(super) struct Replication {
     buffers: Buffers,
 }
 
-/// The replica at the other end of an established link.
+/// What this page tracks about the peer of an established link.
 #[derive(Clone, Debug)]
 struct Remote {
     player: PlayerId,
@@ -79,11 +80,11 @@ impl Replication {
         }
         Self {
             me,
-            first_call: FirstCall::after(None, replicated.state(), me),
+            first_call: FirstCall::updated(None, replicated.state(), me),
             replicated,
             version: 0,
             remotes: LiteMap::new(),
-            numbers: MatchNumbers::new(now),
+            match_rate_limit: MatchRateLimit::new(now),
             absences: Absences::new(),
             lone_terms: Vec::new(),
             broadcast: Broadcast::default(),
@@ -96,8 +97,8 @@ impl Replication {
         self.replicated.state()
     }
 
-    /// The times at which this player plays the round that runs; `None` if it does not play. They are those of the
-    /// stage, unless its group has met one that [plays the round at other times](first_call).
+    /// The start and end of the running round for this player; `None` if the player only watches. They are the stage's
+    /// times, unless two partitioned groups have met that [began the round at different times](first_call).
     pub(super) fn own_span(&self) -> Option<Span> {
         self.first_call?.own_span(self.state().round_span()?)
     }
@@ -119,15 +120,15 @@ impl Replication {
         let buffer = self.buffers.take_changes();
         let MergeOutcome { changes, refuted } = self.replicated.merge(buffer, delta);
         if changes.stage {
-            self.first_call = FirstCall::after(self.first_call, self.state(), self.me);
+            self.first_call = FirstCall::updated(self.first_call, self.state(), self.me);
         }
-        let changes = self.queue(changes, from, view, out);
+        let changes = self.queue_for_peers(changes, from, view, out);
         self.buffers.give_back_changes(changes);
         refuted > 0
     }
 
-    /// Merges this replica's own entries of a round, unless the state has them. All entries are written each time,
-    /// because a state that has started over lacks the earlier ones too.
+    /// Merges this replica's commitment, count and seal of a round, unless the state has them. All of them are merged
+    /// each time, because a guest that has [discarded its state](StartedOver) has lost the earlier ones too.
     pub(super) fn merge_own(&mut self, writer: &Writer, view: &View, out: &mut Outbox) {
         if !writer.is_known_to(self.state()) {
             let delta = self.buffers.take_delta(writer.round(), |entries| writer.write(entries));
@@ -137,14 +138,15 @@ impl Replication {
     }
 
     /// Queues this player's counts of a round again, in case a live message was lost.
-    pub(super) fn repeat_own(&mut self, round: RoundId, view: &View, out: &mut Outbox) {
+    pub(super) fn resend_own_counts(&mut self, round: RoundId, view: &View, out: &mut Outbox) {
         let own_counts = self.state().section(Section::Counts(round)).of(self.me);
-        self.queue(own_counts, None, view, out);
+        self.queue_for_peers(own_counts, None, view, out);
     }
 
-    /// Queues changes for every guest if this player hosts, and otherwise for the host. Skips the link `from`, whose
-    /// peer knows them already. Returns the remaining changes so that their allocation can be reused.
-    fn queue(
+    /// Records that the state has changed, and queues the changes for every guest if this player hosts, or for the host
+    /// if it is a guest. Skips the link `from`, on which the changes arrived. Returns what is left of `changes`, only
+    /// so that the caller can reuse the allocation.
+    fn queue_for_peers(
         &mut self,
         mut changes: Changes,
         from: Option<LinkId>,
@@ -167,14 +169,14 @@ impl Replication {
                 host.deltas.extend(&changes);
             }
         } else if view.role.is_host() {
-            if has_many(view.presence()) {
+            if is_large_game(view.presence()) {
                 // In a large game, the running round's counts are broadcast and skip the guests' queues.
-                self.broadcast.take_counts(self.replicated.state(), &mut changes);
+                self.broadcast.take_running_counts(self.replicated.state(), &mut changes);
             }
             if changes.is_empty() {
                 return changes;
             }
-            self.replicated.state().complete(&mut changes);
+            self.replicated.state().add_accompanying_counts(&mut changes);
             for (_, guest) in self.remotes.iter_mut().filter(|&(&link, _)| from != Some(link)) {
                 guest.deltas.extend(&changes);
             }
@@ -191,7 +193,7 @@ impl Replication {
 
         for (&link, remote) in self.remotes.iter_mut() {
             let due = remote.deltas.take_due(view.now, interval);
-            if let Some(at) = due.rest_at {
+            if let Some(at) = due.next_due_at {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
@@ -210,7 +212,7 @@ impl Replication {
     /// As [`flush`](Self::flush), but reliable changes ignore their rate limit.
     pub(super) fn flush_at_once(&mut self, view: &View, out: &mut Outbox) {
         for (_, remote) in self.remotes.iter_mut() {
-            remote.deltas.hurry();
+            remote.deltas.make_control_due();
         }
         self.flush(view, out);
     }
@@ -224,19 +226,19 @@ impl Replication {
             return;
         }
 
-        let mut keys = remote.deltas.take_all();
+        let mut changes = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
-            keys.extend(&counts.written_by(&|player| role.is_host() || player == self.me));
+            changes.extend(&counts.written_by(&|player| role.is_host() || player == self.me));
         }
-        out.send_delta(link, remote.features.readable(state.delta(&keys)));
+        out.send_delta(link, remote.features.readable(state.delta(&changes)));
     }
 }
 
 /// Links.
 impl Replication {
     /// Starts to track what the peer of a newly established link lacks.
-    pub(super) fn add(&mut self, link: LinkId, view: &View) {
+    pub(super) fn add_link(&mut self, link: LinkId, view: &View) {
         let Some(peer) = view.peers.get(link) else { return };
         let remote = Remote {
             player: peer.player(),
@@ -254,7 +256,7 @@ impl Replication {
         }
     }
 
-    pub(super) fn remove(&mut self, link: LinkId) {
+    pub(super) fn remove_link(&mut self, link: LinkId) {
         self.remotes.remove(&link);
     }
 
@@ -263,24 +265,25 @@ impl Replication {
         self.broadcast = Broadcast::default();
     }
 
-    /// Called when this player has stepped down, before it tells its guests. Guests accept counts only from their host,
-    /// so the counts are flushed now. A last delta then tells the guests the new term.
-    pub(super) fn end_hosting(&mut self, role: Role, out: &mut Outbox) {
-        // `role` is the new role. Every link but the one to the new host leads to a former guest.
-        let guests = self.remotes.keys().copied().filter(|&link| role != Role::Guest(link));
+    /// Called when this player has stepped down as the host, before its guests know that. Guests accept counts only
+    /// from their host, so the pending counts are sent first. Then the stage is queued, whose delta carries the new
+    /// host's claim.
+    pub(super) fn end_hosting(&mut self, new_role: Role, out: &mut Outbox) {
+        // Every link but the one to the new host leads to a former guest.
+        let guests = self.remotes.keys().copied().filter(|&link| new_role != Role::Guest(link));
         for link in guests.collect::<Vec<_>>() {
             self.flush_reliably(link, Role::Host, out);
         }
 
         let mut changes = Changes { stage: true, ..Changes::default() };
-        self.state().complete(&mut changes);
+        self.state().add_accompanying_counts(&mut changes);
         for (_, guest) in self.remotes.iter_mut() {
             guest.deltas.extend(&changes);
         }
     }
 
     /// Called when this player becomes a guest of the host on `link`. Starts a comparison of their states.
-    pub(super) fn follow(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
+    pub(super) fn follow_host(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
         if let Some(host) = self.remotes.get_mut(&link) {
             // If this player has hosted until now, the queue may hold others' entries, which a guest must not forward.
             host.deltas.retain_written_by(self.me);
@@ -290,28 +293,30 @@ impl Replication {
     }
 
     /// As the host: queues the stage, the members and the profiles for a new member, which may have to take over as the
-    /// host at any moment.
-    pub(super) fn welcome(&mut self, link: LinkId, view: &View) {
+    /// host at any moment. Also records that the member has had no absence, unless it comes from another group.
+    pub(super) fn welcome_member(&mut self, link: LinkId, view: &View) {
         let Some(guest) = self.remotes.get_mut(&link) else { return };
         let Some(peer) = view.peers.get(link) else { return };
         for section in [Section::Stage, Section::Members, Section::Profiles] {
             guest.deltas.extend(&self.replicated.state().section(section));
         }
 
-        // A peer that knows a host may bring presses from another group, so it still counts as having been away.
+        // A peer that already knows a host's claim may bring presses from a partitioned group. Recording it as a
+        // newcomer would make the pace check reject those presses.
         let has_played_elsewhere = peer.claim().is_some();
         if !has_played_elsewhere {
             self.absences.record_newcomer(peer.player());
         }
     }
 
-    /// Records who has come and who has left. A guest assumes that a player whom it meets for the first time is a
-    /// newcomer.
+    /// Records who has connected and who has left, because the pace check allows extra presses for an
+    /// [absence](absences). A guest tracks this too, as it may become the host. It assumes that a player whom it sees
+    /// for the first time is a newcomer.
     pub(super) fn record_presence(&mut self, came: &[PlayerId], left: &[PlayerId], view: &View) {
         let now = view.clock.shared(view.now);
         let state = self.replicated.state();
         // An absence counts up to the start of the running round. In a pause it counts up to now, for the next round.
-        let (round, until) = match state.round_span() {
+        let (round, absence_end) = match state.round_span() {
             Some(span) => (Some(span.round), span.starts_at),
             None => (state.stage().map(following_round), now),
         };
@@ -323,7 +328,7 @@ impl Replication {
             if !view.role.is_host() && !self.absences.knows(player) {
                 self.absences.record_newcomer(player);
             }
-            self.absences.record_arrival(player, round, until);
+            self.absences.record_arrival(player, round, absence_end);
         }
     }
 
@@ -339,7 +344,7 @@ impl Replication {
 }
 
 /// Whether so many players are connected that forwarding everybody's counts to everybody is most of the host's traffic.
-fn has_many(presence: &Presence) -> bool {
+fn is_large_game(presence: &Presence) -> bool {
     presence.players().len() > limits::FEW_PLAYERS
 }
 

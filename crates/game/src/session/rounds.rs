@@ -107,8 +107,8 @@ pub(super) enum Event {
     Wrote(RoundId),
     /// As `Wrote`, including the hidden presses. Also resend the counts, since a live message may have been lost.
     Revealed(RoundId),
-    /// This player's presses of a round were as regular as a program's.
-    Mechanical(RoundId),
+    /// This player's presses of a round were as regular as an auto-clicker's.
+    AutoClickerSuspected(RoundId),
     /// The set of ready players has changed.
     Voted,
     /// As `Voted`, in a game too large for a report after each vote. The report goes with the next checksum.
@@ -135,7 +135,7 @@ pub(super) struct Rounds {
     step: u32,
     /// The round whose entries were offered for merging since [`poll`](Self::poll) last returned `None`. A full state
     /// refuses them, so they are offered only once.
-    offered: Option<RoundId>,
+    offered_round: Option<RoundId>,
 }
 
 impl Rounds {
@@ -149,7 +149,7 @@ impl Rounds {
             gestures: Gestures::new(now),
             meeting: None,
             step: 0,
-            offered: None,
+            offered_round: None,
         }
     }
 
@@ -172,7 +172,7 @@ impl Rounds {
         // A player who only watches this round has no span.
         let span = context.replication.own_span()?;
 
-        // A time stamp from the future is a bug in the shell, and gains nothing.
+        // A time stamp from the future can only be a bug in the shell, so it is clamped to the present.
         let pressed_at = at.min(context.now);
         let game_time = context.clock.shared(pressed_at);
         let since_start = game_time.saturating_since(span.starts_at);
@@ -213,7 +213,7 @@ impl Rounds {
     pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let event = self.next_event(context, out);
         if event.is_none() {
-            self.offered = None;
+            self.offered_round = None;
         }
         event
     }
@@ -225,7 +225,7 @@ impl Rounds {
         if let Some(event) = self.reveal(span.map(|span| span.round), context) {
             return Some(event);
         }
-        if let Some(event) = self.amend_rules(context) {
+        if let Some(event) = self.drop_unsupported_grading(context) {
             return Some(event);
         }
         if let Some(event) = self.finality.poll(context, out) {
@@ -243,22 +243,25 @@ impl Rounds {
         if let Some(event) = self.amend_round(span, context) {
             return Some(event);
         }
-        if let Some(event) = self.commit(span, context, out) {
+        if let Some(event) = self.poll_commitment(span, context, out) {
             return Some(event);
         }
 
         // Wake whenever the page must show something else, and when the count must be closed.
-        let own = context.replication.own_span().unwrap_or(span);
+        let own_span = context.replication.own_span().unwrap_or(span);
         let closes_at = span.ends_at + limits::SEAL_GRACE;
-        let party_change = self.next_party_change(own, context);
-        for game_time in [own.starts_at, own.ends_at, closes_at].into_iter().chain(party_change) {
+        let party_change = self.next_party_change(own_span, context);
+        for game_time in
+            [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(party_change)
+        {
             let at = context.clock.local(game_time);
             if at > context.now {
                 out.wake_at(at);
             }
         }
 
-        // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
+        // Until a guest has sampled its host's clock, its game time may be ahead. Closing the count by that time could
+        // cut the player's round short.
         let knows_time = context.role.host_link().is_none() || context.clock.samples() > 0;
         if !knows_time || context.game_time() < closes_at {
             return None;
@@ -268,28 +271,34 @@ impl Rounds {
         if let Some(event) = self.poll_sealing(span, context, out) {
             return Some(event);
         }
-        self.close_round(span, context, out)
+        self.call_result_if_due(span, context, out)
     }
 
     /// Commits this replica to the hash chains with which it proves its count of a round.
     ///
     /// The first call creates the round's writer, and asks the shell to sign its commitment. Returns [`Event::Wrote`]
     /// if the state lacks any of the writer's entries.
-    fn commit(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
+    fn poll_commitment(
+        &mut self,
+        span: Span,
+        context: &Context,
+        out: &mut Outbox,
+    ) -> Option<Event> {
         if !context.state().roster().contains(&context.me()) {
             return None;
         }
-        if self.offered == Some(span.round) {
-            // A full state refuses the entries, and offering them again would keep the session polling forever.
+        if self.offered_round == Some(span.round) {
+            // The entries were already returned for merging in this polling loop. A state at its size limit drops them,
+            // and returning them again would keep the loop from ending.
             return None;
         }
 
         if self.writers.get(span.round).is_none() {
             let length = span.ends_at.saturating_since(span.starts_at);
-            let make =
+            let new_writer =
                 || Writer::new(span.round, context.identity.me, &context.identity.secret, length);
             // A page that has no space for another writer has no count in this round.
-            let writer = self.writers.insert_with(context.now, make)?;
+            let writer = self.writers.insert_with(context.now, new_writer)?;
             let statement = writer.unsigned()?;
             out.command(Command::Sign { statement });
         }
@@ -299,11 +308,13 @@ impl Rounds {
             // The state already has this replica's entries, so there is nothing to merge.
             return None;
         }
-        self.offered = Some(span.round);
+        self.offered_round = Some(span.round);
         Some(Event::Wrote(span.round))
     }
 
-    /// When the Party rules next change whose presses count. The page shows that at once.
+    /// The next time at which the leader's late start ends, the traffic light changes or this player's penalty ends.
+    /// The session wakes then, so that the page shows the change at once. `None` in a classic match, or if no change is
+    /// left.
     fn next_party_change(&self, span: Span, context: &Context) -> Option<GameTime> {
         let settings = context.state().stage()?.settings;
         if !settings.party() {
@@ -332,12 +343,16 @@ impl Rounds {
     }
 
     /// Attaches a signature to the commitment that waits for it. The returned event merges the signed commitment.
-    pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) -> Option<Event> {
+    pub(super) fn attach_signature(
+        &mut self,
+        statement: Statement,
+        signed_by: SignedBy,
+    ) -> Option<Event> {
         self.writers.sign(statement, signed_by).map(Event::Wrote)
     }
 
     /// Forgets this replica's own entries of rounds that have long been missing from the state.
-    pub(super) fn expire(&mut self, context: &Context) {
+    pub(super) fn expire_writers(&mut self, context: &Context) {
         self.writers.expire(context.now, context.state(), context.identity.me);
     }
 

@@ -49,11 +49,11 @@ impl View<'_> {
             match_no: record.map_or(0, |record| record.round.match_no),
             round: record.map_or(0, |record| record.round.round_no),
             pot: record.map_or(0, |record| scores.pot(record, rules::outcome_of(tallies).pot)),
-            contradicted: self.contradicted(&phase),
-            late: record.map_or(0, |record| self.late(record, &scores)),
-            pressed: self.pressed(&phase, &scores),
+            contradicted: self.contradicted_players(&phase),
+            late: record.map_or(0, |record| self.late_presses(record, &scores)),
+            pressed: self.own_match_presses(&phase, &scores),
             start: stages::start_gate(self.state(), self.presence(), self.room.role.is_host()),
-            next_in: record.and_then(|record| self.next_in(record)),
+            next_in: record.and_then(|record| self.pause_time_left(record)),
             starts_late: record.is_some_and(|record| self.starts_late(record, &scores, &phase)),
             wins: record.map(|record| stages::wins(record, &scores)).unwrap_or_default(),
             door_closed: record.is_some_and(|record| record.door_closed),
@@ -78,12 +78,13 @@ impl View<'_> {
         self.room.presence()
     }
 
-    /// The players who have contradicted themselves in the round that is shown, or in the match if it is over.
-    fn contradicted(&self, phase: &Phase) -> Vec<PlayerId> {
+    /// The players whose presses are excluded because their proofs contradict each other: those of the round that is
+    /// shown, or on the podium those of the whole match.
+    fn contradicted_players(&self, phase: &Phase) -> Vec<PlayerId> {
         let state = self.state();
-        let shown = state.stage().map(|record| record.round);
+        let shown_round = state.stage().map(|record| record.round);
         let is_shown =
-            |round: &RoundId| Some(*round) == shown || matches!(phase, Phase::Podium { .. });
+            |round: &RoundId| Some(*round) == shown_round || matches!(phase, Phase::Podium { .. });
         let mut players = Vec::new();
         for replica in state.rounds().filter(is_shown).flat_map(|round| state.contradicted(round)) {
             if !players.contains(&replica.player) {
@@ -94,12 +95,13 @@ impl View<'_> {
     }
 
     /// The number of late presses: those that the scores have beyond the total which the host announced with the stage.
-    fn late(&self, record: &StageRecord, scores: &Scores) -> u64 {
+    fn late_presses(&self, record: &StageRecord, scores: &Scores) -> u64 {
         let late_by_host = scores.presses().saturating_sub(record.presses);
         if !record.has_result(record.round) {
             return late_by_host;
         }
-        // A host could conceal its own late presses, so this page's own check is a lower bound.
+        // A dishonest host could include its own late presses in the total that it announces. So this page also checks
+        // the host's count against the hash that the host sent before the reveal.
         late_by_host.max(self.rounds.late_presses(self.state(), record.round, self.me()))
     }
 
@@ -113,11 +115,11 @@ impl View<'_> {
             .rounds
             .writer(record.round)
             .map(|writer| (self.room.identity.me, writer.presses()));
-        self.replication.tallies(record.round, own)
+        self.replication.tallies_with_unproved(record.round, own)
     }
 
     /// This player's presses in all rounds of the match, if it is over.
-    fn pressed(&self, phase: &Phase, scores: &Scores) -> Tally {
+    fn own_match_presses(&self, phase: &Phase, scores: &Scores) -> Tally {
         let mut pressed = Tally::default();
         if matches!(phase, Phase::Podium { .. }) {
             for (round, _) in &scores.outcomes {
@@ -133,7 +135,7 @@ impl View<'_> {
     /// The time until a pause ends by itself, rounded up to whole seconds, so that a page is drawn once
     /// a second. `None` while there is nobody to play the next round with, and if the host has missed the
     /// deadline.
-    fn next_in(&self, record: &StageRecord) -> Option<Duration> {
+    fn pause_time_left(&self, record: &StageRecord) -> Option<Duration> {
         let deadline = record.next_at?;
         let is_last_result =
             record.stage == Stage::Result && record.round.round_no >= record.settings.rounds();
@@ -167,7 +169,7 @@ impl View<'_> {
         match record.stage {
             Stage::Lobby => {
                 let players = stages::present_players(self.state(), self.presence());
-                stages::teams(self.state(), record, &players)
+                stages::assign_teams(self.state(), record, &players)
             }
             _ => {
                 let teams = record.teams.iter().copied();
@@ -224,23 +226,25 @@ impl View<'_> {
                 } else if now < ends_at {
                     Phase::Playing { left: ends_at.saturating_since(now) }
                 } else {
-                    Phase::Tally { waiting_for: stages::unsealed(self.state(), self.presence()) }
+                    Phase::Tally {
+                        waiting_for: stages::unsealed_players(self.state(), self.presence()),
+                    }
                 }
             }
             Stage::Result => {
                 let outcome = scores.outcomes.iter().find(|(round, _)| *round == record.round);
                 let winners = outcome.map(|(_, outcome)| outcome.winners.as_slice());
                 let last = record.round.round_no >= record.settings.rounds();
-                Phase::Result { winners: self.by_seat(winners.unwrap_or_default()), last }
+                Phase::Result { winners: self.sorted_by_seat(winners.unwrap_or_default()), last }
             }
             Stage::Podium { .. } => {
-                Phase::Podium { winners: self.by_seat(&rules::leaders(&scores.standings)) }
+                Phase::Podium { winners: self.sorted_by_seat(&rules::leaders(&scores.standings)) }
             }
         }
     }
 
     /// These members in order of arrival.
-    fn by_seat(&self, players: &[PlayerId]) -> Vec<PlayerId> {
+    fn sorted_by_seat(&self, players: &[PlayerId]) -> Vec<PlayerId> {
         let mut members = self.state().members();
         members.retain(|player| players.contains(player));
         members
@@ -256,9 +260,10 @@ impl View<'_> {
         standings: &LiteMap<PlayerId, Standing>,
         teams: &[(PlayerId, Team)],
     ) -> Vec<PlayerSnapshot> {
-        let plays = self.playing(phase, tallies, standings);
+        let participants = self.participants(phase, tallies, standings);
         let record = self.state().stage();
-        let proved = record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
+        let proved_tallies =
+            record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
         let is_shown = |player: &PlayerId| {
             let takes_part = self.presence().contains(*player)
                 || *player == self.me()
@@ -281,7 +286,7 @@ impl View<'_> {
                 connected: self.presence().contains(id),
                 round_trip: self.room.round_trip(id),
                 participation: profile.participation,
-                plays: plays.contains(&id),
+                plays: participants.contains(&id),
                 team: teams.iter().find(|&&(player, _)| player == id).map(|&(_, team)| team),
                 chosen_team: profile.team,
                 ready: self.rounds.is_ready(id, self.state()),
@@ -289,7 +294,7 @@ impl View<'_> {
                 positive: tally.positive,
                 negative: tally.negative,
                 balanced: tally.balanced(),
-                is_proved: id == self.me() || proved.get(&id) == tallies.get(&id),
+                is_proved: id == self.me() || proved_tallies.get(&id) == tallies.get(&id),
                 is_mechanical: profile.mechanical_in.is_some()
                     && profile.mechanical_in == record.map(|record| record.round),
                 value: positive - negative,
@@ -308,7 +313,7 @@ impl View<'_> {
     /// The players of the round that is shown: in the lobby those of the first round, and on the podium those of the
     /// match. At a result, a player is included if it has a count or a seal in the round. A player can appear more than
     /// once.
-    fn playing(
+    fn participants(
         &self,
         phase: &Phase,
         tallies: &LiteMap<PlayerId, Tally>,

@@ -44,7 +44,7 @@ impl GameState {
     /// Adds the counts that must arrive together with these changes, since their live messages may have been lost.
     /// These are the counts of players with a new commitment or seal and, with a round's result, the counts of players
     /// who have not sealed.
-    pub(crate) fn complete(&self, changes: &mut Changes) {
+    pub(crate) fn add_accompanying_counts(&self, changes: &mut Changes) {
         let mut counts = Changes::default();
         for (round, replica) in changes.commitments.iter().chain(&changes.sealed) {
             counts.extend(&self.section(Section::Counts(*round)).of(replica.player));
@@ -54,8 +54,8 @@ impl GameState {
             && let Some(record) = self.stage()
             && record.stage.is_pause()
         {
-            let is_open = |player| !self.is_sealed(record.round, player);
-            counts.extend(&self.section(Section::Counts(record.round)).written_by(&is_open));
+            let is_unsealed = |player| !self.is_sealed(record.round, player);
+            counts.extend(&self.section(Section::Counts(record.round)).written_by(&is_unsealed));
         }
         changes.extend(&counts);
     }
@@ -121,23 +121,25 @@ impl GameState {
     /// is this replica's digest, which the caller caches so that it is not computed each time.
     #[must_use]
     pub fn differing(&self, own: &Digest, theirs: &Digest) -> Vec<Section> {
-        let own_hash = |section| match own.sections.iter().find(|(held, _)| *held == section) {
+        let own_hash = |section| match own.sections.iter().find(|(other, _)| *other == section) {
             Some(&(_, hash)) => hash,
             None => self.hash(section),
         };
         let differs = |&&(section, their_hash): &&(Section, u64)| {
-            let is_past = match section {
-                Section::Commitments(round) | Section::Counts(round) => self.is_past(round),
+            let is_of_earlier_match = match section {
+                Section::Commitments(round) | Section::Counts(round) => {
+                    self.is_of_earlier_match(round)
+                }
                 _ => false,
             };
             // A merge would drop the rounds of an earlier match, so they are not worth asking for.
-            !is_past && own_hash(section) != their_hash
+            !is_of_earlier_match && own_hash(section) != their_hash
         };
         theirs.sections.iter().filter(differs).map(|&(section, _)| section).collect()
     }
 
-    /// FNV-1a over the section's encoding. It need not resist forgery: a player that makes two
-    /// states collide only keeps itself from getting changes.
+    /// FNV-1a over the section's encoding. The hash need not be cryptographic: a player that forges a collision makes
+    /// its state look up to date, and only misses changes itself.
     fn hash(&self, section: Section) -> u64 {
         let bytes = protocol::peer::plain_bytes(&self.delta(&self.section(section)));
         let mut hasher = fnv::FnvHasher::default();
@@ -148,7 +150,7 @@ impl GameState {
 
 /// The part of a delta that belongs to a round; it is added if the delta has none.
 fn round_delta(delta: &mut Delta, round: RoundId) -> &mut RoundDelta {
-    let index = match delta.rounds.iter().position(|held| held.round == round) {
+    let index = match delta.rounds.iter().position(|other| other.round == round) {
         Some(index) => index,
         None => {
             delta.rounds.push(RoundDelta::new(round));

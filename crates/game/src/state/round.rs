@@ -36,7 +36,7 @@ struct Proofs {
     commitments: Vec<Commitment>,
     /// The elements that prove the present increments and decrements.
     elements: [Element; 2],
-    /// The presses that the replica will not make.
+    /// The seal: how many of the presses that the commitment allows the replica has given up. 0 until it seals.
     unused: Proof,
 }
 
@@ -55,8 +55,11 @@ impl Proofs {
         self.unused.count > 0
     }
 
-    /// Whether `new` follows from `known`, or from the commitment. A chain's owner that finds a hash collision can show
-    /// two elements for one count. A replica that knows one must still accept what follows from the other.
+    /// Whether hashing the element of `new` leads to `known`, the last verified proof of the chain, or else to the
+    /// chain's root in the commitment.
+    ///
+    /// The first check is the cheap one. The second matters if a player has found a hash collision, and has shown
+    /// different elements for one count to different pages. All pages must still accept the same later proofs.
     fn proves(&self, kind: ChainKind, chain: ChainId, known: Proof, new: Proof) -> bool {
         let root = Proof::of_zero(self.commitments[0].roots[kind as usize]);
         new.follows(chain, known) || new.follows(chain, root)
@@ -94,7 +97,7 @@ impl Round {
         self.counts.iter().map(|(&replica, p, n)| (replica, (p, n)))
     }
 
-    /// The replicas that have made a commitment.
+    /// The replicas that have made a commitment, in ascending order.
     pub(super) fn committed(&self) -> impl Iterator<Item = Replica> {
         self.proofs.keys().copied()
     }
@@ -105,8 +108,8 @@ impl Round {
         sealed.map(|(&replica, _)| replica)
     }
 
-    /// How many presses a replica has declared that it will not make.
-    pub(super) fn unused(&self, replica: Replica) -> u32 {
+    /// How many of the presses that its commitment allows a replica has given up with its seal. 0 without a seal.
+    pub(super) fn unused_presses(&self, replica: Replica) -> u32 {
         self.proofs.get(&replica).map_or(0, |proofs| proofs.unused.count)
     }
 
@@ -115,7 +118,8 @@ impl Round {
         self.committed().filter(|&replica| self.is_contradicted(replica))
     }
 
-    /// Whether a replica has contradicted itself.
+    /// Whether a replica has signed two different commitments, or has proved more presses than its commitment and its
+    /// seal allow.
     pub(super) fn is_contradicted(&self, replica: Replica) -> bool {
         let (positive, negative) = self.count(replica);
         let presses = u64::from(positive) + u64::from(negative);
@@ -136,43 +140,46 @@ impl Round {
     pub(super) fn commit(&mut self, commitment: &Commitment) -> Merged {
         let replica = commitment.replica;
         let new = *commitment;
-        let Some(held) = self.proofs.get_mut(&replica) else {
+        let Some(proofs) = self.proofs.get_mut(&replica) else {
             self.proofs.insert(replica, Proofs::new(Vec::from([new])));
             self.drop_excess(replica.player);
             let is_kept = self.proofs.contains_key(&replica);
             return if is_kept { Merged::Changed } else { Merged::Unchanged };
         };
-        if held.commitments.contains(&new) {
+        if proofs.commitments.contains(&new) {
             return Merged::Unchanged;
         }
 
-        let mut commitments = held.commitments.clone();
+        let mut commitments = proofs.commitments.clone();
         // A player merges its own commitment before it is signed, and the signed one replaces it.
-        commitments.retain(|held| *held != Commitment { signed_by: None, ..new });
-        commitments.insert(commitments.partition_point(|held| *held < new), new);
+        commitments.retain(|other| *other != Commitment { signed_by: None, ..new });
+        commitments.insert(commitments.partition_point(|other| *other < new), new);
         if commitments.len() > 2 {
             // Keeping the least and the greatest gives the same pair in any order of arrival.
             commitments.remove(1);
         }
-        if commitments == held.commitments {
+        if commitments == proofs.commitments {
             return Merged::Unchanged;
         }
 
         if commitments.len() > 1 {
-            *held = Proofs::new(commitments);
+            // Pages may have verified counts against either commitment. Erasing the count and the seal makes them agree
+            // again.
+            *proofs = Proofs::new(commitments);
             self.retain_counts(|counted| counted != replica);
         } else {
-            held.commitments = commitments;
+            proofs.commitments = commitments;
         }
         Merged::Changed
     }
 
-    /// Raises a replica's count to this one, if it is proved. The check costs a hash for each press, and
-    /// one for each press of the whole count if the proof is false.
+    /// Raises a replica's count to `count`, if its proofs hold. The count is ignored unless the replica has exactly one
+    /// commitment. The check costs one hash for each new press, and one for each press of the whole count if the proof
+    /// is false.
     pub(super) fn raise(&mut self, count: &Count) -> Merged {
         let Count { replica, positive, negative, elements } = *count;
-        let Some(held) = self.proofs.get_mut(&replica) else { return Merged::Unchanged };
-        if held.has_two_commitments() {
+        let Some(proofs) = self.proofs.get_mut(&replica) else { return Merged::Unchanged };
+        if proofs.has_two_commitments() {
             return Merged::Unchanged;
         }
 
@@ -182,57 +189,61 @@ impl Round {
             (ChainKind::Positive, held_positive, positive),
             (ChainKind::Negative, held_negative, negative),
         ];
-        let mut raised = held.elements;
+        let mut raised_elements = proofs.elements;
         for (side, (kind, held_count, new_count)) in sides.into_iter().enumerate() {
-            let known = Proof { count: held_count, element: held.elements[side] };
+            let known = Proof { count: held_count, element: proofs.elements[side] };
             let new = Proof { count: new_count, element: elements[side] };
             if new <= known {
                 continue;
             }
-            if !held.proves(kind, kind.id(self.id, replica), known, new) {
+            if !proofs.proves(kind, kind.id(self.id, replica), known, new) {
                 return Merged::Refuted;
             }
-            raised[side] = new.element;
+            raised_elements[side] = new.element;
         }
-        if raised == held.elements {
+        if raised_elements == proofs.elements {
             return Merged::Unchanged;
         }
 
-        held.elements = raised;
+        proofs.elements = raised_elements;
         self.counts.raise(replica, positive, negative);
         Merged::Changed
     }
 
-    /// Merges a seal if its proof holds. A seal lowers the bound on the replica's total presses.
+    /// Merges a seal if its proof holds. A seal gives up the presses that the replica has not used, which makes its
+    /// total final. It is ignored unless the replica has exactly one commitment.
     pub(super) fn seal(&mut self, seal: &Seal) -> Merged {
-        let Some(held) = self.proofs.get_mut(&seal.replica) else { return Merged::Unchanged };
-        if held.has_two_commitments() {
+        let Some(proofs) = self.proofs.get_mut(&seal.replica) else { return Merged::Unchanged };
+        if proofs.has_two_commitments() {
             return Merged::Unchanged;
         }
 
         let unused = Proof { count: seal.unused, element: seal.element };
-        if unused <= held.unused {
+        if unused <= proofs.unused {
             return Merged::Unchanged;
         }
         let chain = ChainKind::Seal.id(self.id, seal.replica);
-        if !held.proves(ChainKind::Seal, chain, held.unused, unused) {
+        if !proofs.proves(ChainKind::Seal, chain, proofs.unused, unused) {
             return Merged::Refuted;
         }
-        held.unused = unused;
+        proofs.unused = unused;
         Merged::Changed
     }
 
     /// Enforces the size limits after a new commitment of `player`. Drops that player's highest incarnation if it has
     /// too many, or else the player with the highest id if there are too many players.
+    ///
+    /// Choosing by key, and not by time of arrival, makes all pages keep the same entries in any order of merging.
     fn drop_excess(&mut self, player: PlayerId) {
         let incarnations: Vec<Replica> =
-            self.committed().filter(|held| held.player == player).collect();
-        let mut players: Vec<PlayerId> = self.committed().map(|held| held.player).collect();
+            self.committed().filter(|replica| replica.player == player).collect();
+        let mut players: Vec<PlayerId> = self.committed().map(|replica| replica.player).collect();
+        // The replicas are sorted by player and then by incarnation, so both lists ascend and duplicates are adjacent.
         players.dedup();
         if let Some(&excess) = incarnations.get(INCARNATIONS) {
-            self.retain(|held| held != excess);
+            self.retain(|replica| replica != excess);
         } else if let Some(&excess) = players.get(limits::MEMBERS) {
-            self.retain(|held| held.player != excess);
+            self.retain(|replica| replica.player != excess);
         }
     }
 
@@ -269,7 +280,7 @@ impl Round {
     /// The count of a replica with its proofs, if it has one.
     pub(super) fn proved_count(&self, replica: Replica) -> Option<Count> {
         let (positive, negative) = self.counts.counts(&replica);
-        let elements = self.published(replica)?.elements;
+        let elements = self.signed_proofs(replica)?.elements;
         let has_pressed = (positive, negative) != (0, 0);
         has_pressed.then_some(Count { replica, positive, negative, elements })
     }
@@ -283,13 +294,13 @@ impl Round {
 
     /// The seal of a replica, if it has one.
     pub(super) fn proved_seal(&self, replica: Replica) -> Option<Seal> {
-        let sealed = self.published(replica).filter(|proofs| proofs.is_sealed())?;
+        let sealed = self.signed_proofs(replica).filter(|proofs| proofs.is_sealed())?;
         let Proof { count, element } = sealed.unused;
         Some(Seal { replica, unused: count, element })
     }
 
     /// The proofs of a replica, if its commitment is signed and so may be sent to peers.
-    fn published(&self, replica: Replica) -> Option<&Proofs> {
+    fn signed_proofs(&self, replica: Replica) -> Option<&Proofs> {
         self.proofs.get(&replica).filter(|proofs| proofs.commitments[0].signed_by.is_some())
     }
 }

@@ -1,9 +1,9 @@
-//! Since when players are away, and for how long they were.
+//! Tracks how long each player was disconnected.
 //!
-//! A player that was away may have played with another group, even the same round. Those presses come on top of the
-//! presses that it can make here. So the pace check allows extra presses for the time that the player was seen to be
-//! away before the round began here, never for a time that it only claims. A player that returns during a pause may
-//! bring presses of the next round.
+//! A disconnected player may have played the same round in a partitioned group, and those presses add to the ones that
+//! it makes in this group. So the pace check allows extra presses for the time that the player was away before this
+//! group began the round. Only absences that this page has observed count, never ones that the player claims. A player
+//! that returns during a pause may bring presses of the next round.
 
 use core::time::Duration;
 
@@ -19,8 +19,8 @@ use crate::state::Span;
 #[derive(Clone, Copy, Debug)]
 enum Attendance {
     /// The player is connected. Holds a round, and how long the player was away before that round.
-    Here(Option<(RoundId, Duration)>),
-    /// It has been away since then.
+    Connected(Option<(RoundId, Duration)>),
+    /// The player has been disconnected since this time.
     AwaySince(GameTime),
 }
 
@@ -38,7 +38,7 @@ impl Absences {
         self.0.contains_key(&player)
     }
 
-    /// Sets the attendance of a player, unless that of [`limits::MEMBERS`] others is known already.
+    /// Sets the attendance of a player. A new player is ignored if [`limits::MEMBERS`] players are tracked already.
     fn set(&mut self, player: PlayerId, attendance: Attendance) {
         if self.0.len() < limits::MEMBERS || self.knows(player) {
             self.0.insert(player, attendance);
@@ -47,24 +47,24 @@ impl Absences {
 
     /// Records that a player has joined for the first time, and so has never been away.
     pub(super) fn record_newcomer(&mut self, player: PlayerId) {
-        self.set(player, Attendance::Here(None));
+        self.set(player, Attendance::Connected(None));
     }
 
-    /// Records that a player is connected, and how long it was away before `round`. The absence ends at `until`, which
-    /// is the round's start, or the present time if the round has not been called yet.
+    /// Records that a player is connected, and how long it was away before `round`. `absence_end` is the round's start,
+    /// or the present time if the round has not been called yet.
     pub(super) fn record_arrival(
         &mut self,
         player: PlayerId,
         round: Option<RoundId>,
-        until: GameTime,
+        absence_end: GameTime,
     ) {
         let away = match self.0.get(&player) {
-            Some(Attendance::Here(_)) => return,
-            Some(&Attendance::AwaySince(since)) => until.saturating_since(since),
+            Some(Attendance::Connected(_)) => return,
+            Some(&Attendance::AwaySince(since)) => absence_end.saturating_since(since),
             // An unknown player counts as having always been away.
             None => Duration::MAX,
         };
-        self.set(player, Attendance::Here(round.map(|round| (round, away))));
+        self.set(player, Attendance::Connected(round.map(|round| (round, away))));
     }
 
     /// Records that a player is away from `now` on.
@@ -72,11 +72,12 @@ impl Absences {
         self.set(player, Attendance::AwaySince(now));
     }
 
-    /// How long a player was away before a round began here. An unknown player counts as having always been away.
-    pub(super) fn away(&self, player: PlayerId, span: Span) -> Duration {
+    /// How long a player was disconnected before this page's group began the round `span`. An unknown player counts as
+    /// having always been away.
+    pub(super) fn time_away_before(&self, player: PlayerId, span: Span) -> Duration {
         match self.0.get(&player) {
-            Some(&Attendance::Here(Some((round, away)))) if round == span.round => away,
-            Some(Attendance::Here(_)) => Duration::ZERO,
+            Some(&Attendance::Connected(Some((round, away)))) if round == span.round => away,
+            Some(Attendance::Connected(_)) => Duration::ZERO,
             Some(&Attendance::AwaySince(since)) => span.starts_at.saturating_since(since),
             None => Duration::MAX,
         }
@@ -99,17 +100,17 @@ mod tests {
         let next = span(2, 60);
         let [known, stranger] = [1, 2].map(PlayerId::from_random);
         let mut absences = Absences::new();
-        assert_eq!(absences.away(stranger, first), Duration::MAX);
+        assert_eq!(absences.time_away_before(stranger, first), Duration::MAX);
         absences.record_newcomer(known);
         assert!(absences.knows(known) && !absences.knows(stranger));
-        assert_eq!(absences.away(known, first), Duration::ZERO);
+        assert_eq!(absences.time_away_before(known, first), Duration::ZERO);
         absences.record_departure(known, second(14));
-        assert_eq!(absences.away(known, first), Duration::from_secs(6));
+        assert_eq!(absences.time_away_before(known, first), Duration::from_secs(6));
         // It comes back while the round runs, and nobody notices that twice.
         absences.record_arrival(known, Some(first.round), first.starts_at);
         absences.record_arrival(known, Some(next.round), next.starts_at);
-        assert_eq!(absences.away(known, first), Duration::from_secs(6));
-        assert_eq!(absences.away(known, next), Duration::ZERO);
+        assert_eq!(absences.time_away_before(known, first), Duration::from_secs(6));
+        assert_eq!(absences.time_away_before(known, next), Duration::ZERO);
     }
 
     #[test]

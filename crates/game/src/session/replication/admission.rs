@@ -1,4 +1,4 @@
-//! Filters a peer's delta before it is merged. A host asks the [`Guard`], and a guest its [`Belief`].
+//! Filters a peer's delta before it is merged. A host asks the [`Guard`], and a guest its [`HostDeltaFilter`].
 
 use core::time::Duration;
 
@@ -6,7 +6,7 @@ use protocol::delta::Delta;
 use protocol::stage::{Claim, StageRecord, Term};
 
 use super::Replication;
-use crate::belief::Belief;
+use crate::belief::HostDeltaFilter;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
 use room::LinkId;
@@ -20,18 +20,20 @@ pub(crate) struct Origin {
     pub(crate) link: LinkId,
     pub(crate) delivery: Delivery,
     /// Whether this is a catch-up and this player is the incumbent, which stays the host whatever the sender says.
-    meets_incumbent: bool,
+    is_catch_up_to_incumbent: bool,
 }
 
 impl Origin {
     /// A delta that this player has not asked for.
     pub(crate) const fn unasked(link: LinkId, delivery: Delivery) -> Self {
-        Self { link, delivery, meets_incumbent: false }
+        Self { link, delivery, is_catch_up_to_incumbent: false }
     }
 }
 
 impl Replication {
-    /// Records a push, which is one part of the answer to a pull. Returns its origin, or refuses an unrequested push.
+    /// Records a push, which is one part of the answer to a pull, and returns its origin. Returns an error if no pull
+    /// is pending, or if a peer other than the host answers in too many parts. `is_incumbent` says whether this player
+    /// stays the host whatever term the peer claims.
     pub(crate) fn receive_push(
         &mut self,
         link: LinkId,
@@ -47,7 +49,7 @@ impl Replication {
         Ok(Origin {
             link,
             delivery,
-            meets_incumbent: is_incumbent && delivery == Delivery::CatchUp,
+            is_catch_up_to_incumbent: is_incumbent && delivery == Delivery::CatchUp,
         })
     }
 
@@ -56,51 +58,54 @@ impl Replication {
     pub(crate) fn screen_from_host(&mut self, delta: &mut Delta, view: &View) -> bool {
         let knows_time = view.clock.samples() > 0;
         let game_time = knows_time.then(|| view.clock.shared(view.now));
-        let belief = Belief { held: self.replicated.state(), game_time, now: view.now };
-        belief.admit(delta, &mut self.numbers)
+        let filter = HostDeltaFilter { state: self.replicated.state(), game_time, now: view.now };
+        filter.screen(delta, &mut self.match_rate_limit)
     }
 
     /// As the host: drops everything that must not be merged from a guest's delta. Returns whether this host must call
     /// its stage again after the merge. An error says why the guest is to blame.
     pub(crate) fn screen_from_guest(
         &mut self,
-        Origin { link, delivery, meets_incumbent }: Origin,
+        Origin { link, delivery, is_catch_up_to_incumbent }: Origin,
         delta: &mut Delta,
         is_waking: bool,
         view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
         // A catch-up may report what a partitioned group did.
-        let mut has_lone_stage = false;
+        let mut lone_stage_would_have_won = false;
         if delivery == Delivery::CatchUp
             && let Some(guest) = view.peers.get(link)
         {
             let has_other_guests = view.peers.has_any_besides(guest.player());
-            has_lone_stage = self.leave_out_lone_stage(delta, has_other_guests);
-            if meets_incumbent {
-                // Nobody else may remove the players who are connected to the incumbent.
+            lone_stage_would_have_won = self.drop_lone_stage(delta, has_other_guests);
+            if is_catch_up_to_incumbent {
+                // This host keeps its place, so the other group's host must not remove players who are connected here.
                 delta.removals.retain(|removal| !view.presence().contains(removal.player));
             }
         }
 
-        let may_merge = self.admit_from_guest(link, delta, delivery, is_waking, view, out)?;
+        let may_merge = self.apply_guard(link, delta, delivery, is_waking, view, out)?;
         if !may_merge {
             *delta = Delta::default();
         }
 
-        // A round that the guest reports is called again to give it a new tag. The guest could have chosen the tag of
-        // another roster, and guests that still hold that roster would then reject this host's live counts as false.
+        // Live counts name players by their place in the roster, and name the roster by the stage's short tag. A
+        // malicious guest could report a round that has the tag of an earlier stage, but another roster. Guests that
+        // still hold the earlier stage would attribute this host's counts to the wrong players, and find the proofs
+        // false. Calling the reported round again gives it a new tag.
         let is_new_round =
             |record: &StageRecord| !record.stage.is_pause() && Some(record) > self.state().stage();
-        let needs_new_tag = meets_incumbent && delta.stage.as_ref().is_some_and(is_new_round);
-        Ok(has_lone_stage || needs_new_tag)
+        let needs_new_tag =
+            is_catch_up_to_incumbent && delta.stage.as_ref().is_some_and(is_new_round);
+        Ok(lone_stage_would_have_won || needs_new_tag)
     }
 
     /// As the host: drops the entries that a guest may not write from its delta.
     ///
     /// Returns `Ok(true)` if the rest may be merged, and `Ok(false)` if the whole delta must be ignored although the
     /// guest may be honest. An error says why the guest is to blame.
-    pub(super) fn admit_from_guest(
+    pub(super) fn apply_guard(
         &mut self,
         link: LinkId,
         delta: &mut Delta,
@@ -109,27 +114,27 @@ impl Replication {
         view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
-        let held = self.replicated.state();
+        let state = self.replicated.state();
         let Some(peer) = view.peers.get(link) else { return Ok(false) };
-        let Some(term) = held.host_term() else { return Ok(false) };
+        let Some(term) = state.host_term() else { return Ok(false) };
         let now = view.clock.latest(view.now);
 
         // How much longer a player may have played the running round than this host's clock and stage suggest.
-        let away = |player| {
-            let Some(span) = held.round_span() else { return Duration::ZERO };
+        let extra_playing_time = |player| {
+            let Some(span) = state.round_span() else { return Duration::ZERO };
             let head_start = self.first_call.map(|first| first.head_start(span));
             // This host's clock may have stood still in its sleep, while its guests played the rest of the round.
             let overslept = is_waking.then(|| span.ends_at.saturating_since(now));
             let extra_for_everybody = head_start.max(overslept).unwrap_or_default();
-            self.absences.away(player, span).max(extra_for_everybody)
+            self.absences.time_away_before(player, span).max(extra_for_everybody)
         };
         let guard = Guard {
-            held,
+            held: state,
             term,
             now,
             guest: peer.replica(),
             has_others: view.peers.has_any_besides(peer.player()),
-            away: &away,
+            away: &extra_playing_time,
         };
 
         match guard.admit(delta, delivery) {
@@ -140,7 +145,8 @@ impl Replication {
             }
             // The peer hosts too, and forwards its guests' entries until it learns of this host's term.
             Err(_) if peer.claims_to_host() => return Ok(false),
-            // The peer may have become the host. Its claim comes on the control channel, which may be slower.
+            // The peer may have just become the host, and be forwarding other players' counts. Those can overtake its
+            // claim, which travels on the control channel. So they are logged, but not held against the peer.
             Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
                 view.peers.report(link, reason, out);
                 return Ok(false);
@@ -149,8 +155,9 @@ impl Replication {
         }
 
         if let Some(record) = &delta.stage {
-            let known_match = held.stage().map(|held| held.round.match_no);
-            let is_within_limit = self.numbers.take(view.now, known_match, record.round.match_no);
+            let known_match = state.stage().map(|stage| stage.round.match_no);
+            let is_within_limit =
+                self.match_rate_limit.try_raise(view.now, known_match, record.round.match_no);
             if !is_within_limit {
                 delta.stage = None;
                 // The rounds of the rejected match would displace the rounds being played.
@@ -160,28 +167,31 @@ impl Replication {
         Ok(true)
     }
 
-    /// As the host: prepares the catch-up of a guest that has just arrived.
-    pub(crate) fn expect_news(
+    /// As the host: allows a guest that has just arrived to *catch up*, which is to report what happened in its group
+    /// while it was disconnected. `is_pause_on_hold` says whether a player here has voted to keep the pause going.
+    pub(crate) fn allow_catch_up(
         &mut self,
         link: LinkId,
         was_member: bool,
-        holds_pause: bool,
+        is_pause_on_hold: bool,
         view: &View,
     ) {
         let Some(remote) = self.remotes.get_mut(&link) else { return };
         let Some(guest) = view.peers.get(link) else { return };
         // A guest that knows no term has not been in any group, so it has nothing to report.
         let Some(Claim { term, .. }) = guest.claim() else { return };
-        remote.anti_entropy.expect_news(was_member);
+        remote.anti_entropy.allow_catch_up(was_member);
 
-        // The stages that one player called alone must not override a group, or a pause that somebody holds.
-        if guest.hosted_alone() && (holds_pause || view.peers.has_any_besides(guest.player())) {
+        // The guest may have moved the match on while it hosted alone. Those stages must not pull this host's other
+        // guests along, or end a pause that is on hold.
+        if guest.hosted_alone() && (is_pause_on_hold || view.peers.has_any_besides(guest.player()))
+        {
             self.record_lone_term(term);
         }
     }
 
-    /// Remembers a *lone term*, in which somebody hosted alone while this host's group went on. A full list forgets its
-    /// oldest term.
+    /// Remembers a *lone term*, in which a disconnected player hosted without any guest. The stages of that term are
+    /// [dropped](Self::drop_lone_stage) from catch-ups. If the list is full, the oldest term is forgotten.
     pub(crate) fn record_lone_term(&mut self, term: Term) {
         if self.lone_terms.len() == limits::LONE_TERMS {
             self.lone_terms.remove(0);
@@ -189,25 +199,26 @@ impl Replication {
         self.lone_terms.push(term);
     }
 
-    /// As the host: drops the delta's stage if it was called in a [lone term](Self::record_lone_term).
+    /// As the host: drops the delta's stage if it was called in a [lone term](Self::record_lone_term), by a host
+    /// without guests. As an exception, a stage of a later round is kept if this host has no other guests.
     ///
     /// Returns whether the dropped stage would have won the merge. If so, the caller must call the present stage again,
     /// which then wins unless the dropped stage is of a later round.
-    pub(crate) fn leave_out_lone_stage(&self, delta: &mut Delta, has_other_guests: bool) -> bool {
+    pub(crate) fn drop_lone_stage(&self, delta: &mut Delta, has_other_guests: bool) -> bool {
         let Some(record) = &delta.stage else { return false };
         if !self.lone_terms.contains(&record.term) {
             return false;
         }
 
-        let held = self.state().stage();
-        let is_later_round =
-            record.round.round_no > 0 && Some(record.round) > held.map(|held| held.round);
+        let current_stage = self.state().stage();
+        let is_later_round = record.round.round_no > 0
+            && Some(record.round) > current_stage.map(|stage| stage.round);
         if is_later_round && !has_other_guests {
             // A round needs two players, so the host of that term was not alone all the time.
             return false;
         }
 
-        let would_have_won = Some(record) > held;
+        let would_have_won = Some(record) > current_stage;
         delta.stage = None;
         would_have_won
     }

@@ -8,18 +8,18 @@ use protocol::time::Instant;
 use crate::guard::Delivery;
 use crate::limits;
 
-/// The progress of the comparison with one peer.
+/// The progress of the comparison with one peer. A *summary* is a checksum or a digest.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AntiEntropy {
     /// When the peer was last sent a checksum or a digest, apart from answers.
-    compared_at: Option<Instant>,
+    summary_sent_at: Option<Instant>,
     /// Whether that checksum or digest described the present state.
-    has_told: bool,
+    has_sent_current_summary: bool,
     /// Whether the peer's last checksum or digest is that of the present state.
-    has_heard: bool,
+    peer_has_same_state: bool,
     /// Whether nothing but the counts of the round that runs differed at the last comparison. The next one
     /// then begins with a checksum.
-    is_near: bool,
+    matches_except_counts: bool,
     /// Whether both states were equal when [`Self::next_comparison`] was last called.
     was_settled: bool,
     /// Whether a pull waits for its last push.
@@ -29,97 +29,100 @@ pub(crate) struct AntiEntropy {
     is_catching_up: bool,
     /// Whether the pending pull is the peer's catch-up. It need not be: a new host may still be waiting for the answer
     /// to a pull that it sent as a guest.
-    pulls_news: bool,
+    is_pull_for_catch_up: bool,
     /// As the host: whether the peer may catch up once, as soon as nobody else is connected.
-    may_catch_up_alone: bool,
+    has_deferred_catch_up: bool,
     /// As a guest in a large game: when the counts of the running round were last pulled.
-    counts_at: Option<Instant>,
+    counts_pulled_at: Option<Instant>,
     /// How many parts of the answer to the present pull have arrived.
-    parts: u32,
+    parts_received: u32,
     /// How many digests in a row differed in a section that only hosts write. A pull repairs what this guest lacks, so
     /// a lasting difference means that the host lacks something.
-    ahead: u32,
+    digests_ahead: u32,
 }
 
 impl AntiEntropy {
     /// Returns when the next checksum or digest is due. The interval is longer while the link is *settled*, which means
-    /// that both sides have reported the same state.
+    /// that both sides have reported the same state. The first call after a settled link has seen a change restarts the
+    /// interval, shortened by `offset` so that the links of a large game are not all due at once.
     pub(crate) fn next_comparison(&mut self, now: Instant, offset: Duration) -> Instant {
-        let is_settled = self.has_told && self.has_heard;
+        let is_settled = self.has_sent_current_summary && self.peer_has_same_state;
         if self.was_settled && !is_settled {
-            // Something has just changed. Restart the interval, shortened by `offset`, so that the deltas arrive first.
-            self.compared_at = Some(now - offset);
+            // The change is still on its way as a delta. Comparing now would find a difference, and pull it needlessly.
+            self.summary_sent_at = Some(now - offset);
         }
         self.was_settled = is_settled;
 
         let interval =
             if is_settled { limits::SETTLED_DIGEST_INTERVAL } else { limits::DIGEST_INTERVAL };
-        self.compared_at.map_or(now, |at| at + interval)
+        self.summary_sent_at.map_or(now, |at| at + interval)
     }
 
     /// Records that the peer was sent a checksum or a digest of the present state.
     pub(crate) fn record_summary_sent(&mut self, now: Instant) {
-        self.compared_at = Some(now);
-        self.has_told = true;
+        self.summary_sent_at = Some(now);
+        self.has_sent_current_summary = true;
     }
 
     /// Records a checksum or a digest from the peer. `is_equal` says whether it matches this side's state, and
-    /// `is_near` whether it matches apart from the running round's counts.
-    pub(crate) fn record_summary_received(&mut self, is_equal: bool, is_near: bool) {
-        self.has_heard = is_equal;
-        let was_near = self.is_near;
-        self.is_near = is_near;
-        if was_near && !is_near {
-            // Until now the peer has had only checksums. It needs a digest to find out what it lacks.
+    /// `matches_except_counts` whether it matches apart from the running round's counts.
+    pub(crate) fn record_summary_received(&mut self, is_equal: bool, matches_except_counts: bool) {
+        self.peer_has_same_state = is_equal;
+        let matched_except_counts = self.matches_except_counts;
+        self.matches_except_counts = matches_except_counts;
+        if matched_except_counts && !matches_except_counts {
+            // While only counts differed, the peer was sent checksums, which don't say which sections differ. Make the
+            // next comparison due at once, so that the peer gets a digest and can pull what it lacks.
             self.was_settled = false;
-            self.compared_at = None;
+            self.summary_sent_at = None;
         }
     }
 
     /// Whether the peer's last checksum or digest matches the present state.
-    pub(crate) const fn has_heard(&self) -> bool {
-        self.has_heard
+    pub(crate) const fn peer_has_same_state(&self) -> bool {
+        self.peer_has_same_state
     }
 
-    /// Whether to send a checksum in place of a digest.
-    pub(crate) fn is_near(&self) -> bool {
-        self.is_near
+    /// Whether the states last matched apart from the running round's counts. If so, a checksum is sent in place of a
+    /// digest.
+    pub(crate) fn matches_except_counts(&self) -> bool {
+        self.matches_except_counts
     }
 
     /// Records that the peer's state differs in more than the running round's counts, so the next comparison needs a
     /// digest.
-    pub(crate) fn record_peers_change(&mut self) {
-        self.has_heard = false;
-        self.is_near = false;
+    pub(crate) fn record_mismatch(&mut self) {
+        self.peer_has_same_state = false;
+        self.matches_except_counts = false;
     }
 
     /// Records a local change, which makes the checksums and digests exchanged so far out of date.
     pub(crate) fn record_change(&mut self) {
-        self.has_told = false;
-        self.has_heard = false;
+        self.has_sent_current_summary = false;
+        self.peer_has_same_state = false;
     }
 
     /// Records whether a comparison found sections to pull. Returns `true` if the caller must now send a pull. Only one
     /// pull is pending at a time.
-    pub(crate) fn record_comparison(&mut self, differs: bool) -> bool {
+    pub(crate) fn record_comparison(&mut self, has_sections_to_pull: bool) -> bool {
         if self.is_pulling {
             return false;
         }
-        if differs {
+        if has_sections_to_pull {
             self.start_pull();
         } else {
             // The peer has nothing new, so its catch-up is complete.
             self.is_catching_up = false;
         }
-        differs
+        has_sections_to_pull
     }
 
     /// As a guest in a large game: whether to pull the running round's counts now. If so, restarts the interval.
     pub(crate) fn try_pull_counts(&mut self, now: Instant) -> bool {
-        let is_due =
-            !self.is_pulling && self.counts_at.is_none_or(|at| at + limits::COUNTS_INTERVAL <= now);
+        let is_due = !self.is_pulling
+            && self.counts_pulled_at.is_none_or(|at| at + limits::COUNTS_INTERVAL <= now);
         if is_due {
-            self.counts_at = Some(now);
+            self.counts_pulled_at = Some(now);
         }
         is_due
     }
@@ -127,38 +130,40 @@ impl AntiEntropy {
     /// Records that a pull is sent, and whether its answer will be the peer's catch-up.
     pub(crate) fn start_pull(&mut self) {
         self.is_pulling = true;
-        self.pulls_news = self.is_catching_up;
-        self.parts = 0;
+        self.is_pull_for_catch_up = self.is_catching_up;
+        self.parts_received = 0;
     }
 
     /// Records a push. Returns its kind of delivery, or `None` if no pull is pending or there are too many parts. The
     /// last part completes the pull, and with it a catch-up.
     pub(crate) fn record_push(&mut self, is_last: bool, max_parts: u32) -> Option<Delivery> {
-        self.parts += 1;
-        if !self.is_pulling || self.parts > max_parts {
+        self.parts_received += 1;
+        if !self.is_pulling || self.parts_received > max_parts {
             return None;
         }
         let delivery = if self.is_catching_up { Delivery::CatchUp } else { Delivery::Answer };
         if is_last {
             self.is_pulling = false;
-            // The answer to a pull from before the catch-up began does not complete it.
-            if self.pulls_news {
+            // A new host may still get the answer to a pull that it sent as a guest. That pull did not ask for the
+            // peer's catch-up, so its answer must not end the catch-up.
+            if self.is_pull_for_catch_up {
                 self.is_catching_up = false;
             }
         }
         Some(delivery)
     }
 
-    /// As a guest: records whether the host's digest differed in a section that only hosts write. Returns `true` once
-    /// that has lasted for too long.
-    pub(crate) fn record_lead(&mut self, is_ahead: bool) -> bool {
-        self.ahead = if is_ahead { self.ahead + 1 } else { 0 };
+    /// As a guest: records whether the host's digest differed in a section that only hosts write. Pulls repair what
+    /// this guest lacks, so a lasting difference means that the guest has entries which the host does not accept.
+    /// Returns `true` if the guest must discard its state, after [`limits::DIGESTS_AHEAD`] such digests in a row.
+    pub(crate) fn record_host_digest(&mut self, may_be_ahead: bool) -> bool {
+        self.digests_ahead = if may_be_ahead { self.digests_ahead + 1 } else { 0 };
         // The answer to a pull that is under way may bring what this guest lacks.
-        let is_too_long = self.ahead >= limits::DIGESTS_AHEAD && !self.is_pulling;
-        if is_too_long {
-            self.ahead = 0;
+        let must_start_over = self.digests_ahead >= limits::DIGESTS_AHEAD && !self.is_pulling;
+        if must_start_over {
+            self.digests_ahead = 0;
         }
-        is_too_long
+        must_start_over
     }
 
     /// As the host: whether the peer has yet to finish its catch-up, and so may know entries that this host lacks.
@@ -170,18 +175,19 @@ impl AntiEntropy {
         self.is_catching_up = is_catching_up;
     }
 
-    /// As the host: lets a peer that knows of a host catch up, since it may have news. Anybody can claim to know of a
-    /// host, so a peer that was no member here has to wait until nobody else is connected.
-    pub(crate) fn expect_news(&mut self, was_member: bool) {
+    /// As the host: allows a peer that comes from another group to report that group's stage and members. A returning
+    /// member may do so at once. Any newcomer could pretend to come from such a group, so a newcomer's catch-up is
+    /// deferred until no other peer is connected.
+    pub(crate) fn allow_catch_up(&mut self, was_member: bool) {
         self.is_catching_up = was_member;
-        self.may_catch_up_alone = !was_member;
+        self.has_deferred_catch_up = !was_member;
     }
 
-    /// As the host: starts the catch-up that [`expect_news`](Self::expect_news) has deferred, if there is one. Called
-    /// when no other peer is connected.
-    pub(crate) fn catch_up_alone(&mut self) {
-        if self.may_catch_up_alone {
-            self.may_catch_up_alone = false;
+    /// As the host: starts the catch-up that [`allow_catch_up`](Self::allow_catch_up) has deferred, if there is one.
+    /// Called when no other peer is connected.
+    pub(crate) fn start_deferred_catch_up(&mut self) {
+        if self.has_deferred_catch_up {
+            self.has_deferred_catch_up = false;
             self.is_catching_up = true;
         }
     }
@@ -251,12 +257,12 @@ mod tests {
     #[test]
     fn a_lead_counts_in_digests_in_a_row() {
         let mut peer = AntiEntropy::default();
-        let mut digests = |number: u32| (0..number).any(|_| peer.record_lead(true));
+        let mut digests = |number: u32| (0..number).any(|_| peer.record_host_digest(true));
         assert!(!digests(limits::DIGESTS_AHEAD - 1));
         assert!(digests(1));
         assert!(!digests(limits::DIGESTS_AHEAD - 1), "it begins again");
-        peer.record_lead(false);
-        assert!(!peer.record_lead(true));
+        peer.record_host_digest(false);
+        assert!(!peer.record_host_digest(true));
     }
 
     #[test]
@@ -266,8 +272,8 @@ mod tests {
         peer.record_summary_sent(START);
         peer.record_summary_received(true, true);
         peer.next_comparison(START, offset);
-        peer.record_peers_change();
-        assert!(!peer.is_near());
+        peer.record_mismatch();
+        assert!(!peer.matches_except_counts());
         assert_eq!(peer.next_comparison(START, offset), START + 3 * offset);
     }
 
@@ -291,9 +297,9 @@ mod tests {
     #[test]
     fn a_newcomer_that_is_alone_with_the_host_catches_up_only_once() {
         let mut peer = AntiEntropy::default();
-        peer.expect_news(false);
+        peer.allow_catch_up(false);
         for is_first in [true, false] {
-            peer.catch_up_alone();
+            peer.start_deferred_catch_up();
             assert_eq!(peer.is_catching_up(), is_first);
             peer.record_comparison(false);
         }

@@ -23,7 +23,7 @@ use room::Outbox;
 use room::View;
 
 /// Each message proves the counts of one in this many players.
-const TURNS: u8 = 10;
+const PROOF_TURNS: u8 = 10;
 
 /// The number of groups is the number of players divided by this, rounded up.
 const GROUP_SIZE: usize = 25;
@@ -33,49 +33,52 @@ const GROUP_SIZE: usize = 25;
 pub(super) struct Broadcast {
     groups: Vec<Group>,
     /// The index of the group that got the last message.
-    last: usize,
+    last_group: usize,
 }
 
 /// The counts that the next message to a group of guests brings.
 #[derive(Clone, Debug, Default)]
 struct Group {
-    risen: Keys<EntryKey>,
+    pending_counts: Keys<EntryKey>,
     sent_at: Option<Instant>,
-    /// A message proves the counts of the players whose place in the roster, modulo `TURNS`, equals this value.
-    turn: u8,
+    /// A message proves the counts of the players whose place in the roster, modulo `PROOF_TURNS`, equals this value.
+    proof_turn: u8,
 }
 
 impl Broadcast {
-    /// Moves the counts of the round that runs out of `changes` into the next messages.
-    pub(super) fn take_counts(&mut self, state: &GameState, changes: &mut Changes) {
+    /// Removes the running round's counts from `changes`, and queues them for every group of guests. Also adjusts the
+    /// number of groups to the size of the roster.
+    pub(super) fn take_running_counts(&mut self, state: &GameState, changes: &mut Changes) {
         let Some(span) = state.round_span() else { return };
         self.groups.resize_with(state.roster().len().div_ceil(GROUP_SIZE), Group::default);
         changes.counts.retain(&mut |&(round, replica)| {
             let is_running = round == span.round;
             if is_running {
                 for group in &mut self.groups {
-                    group.risen.insert((round, replica));
+                    group.pending_counts.insert((round, replica));
                 }
             }
             !is_running
         });
     }
 
-    /// The index of the group that gets the next message, and when that is due. `None` if no counts wait.
-    fn next(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
+    /// The index of the group whose turn is next, and when its message is due. `None` if that group has no pending
+    /// counts.
+    fn next_due_group(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
         if self.groups.is_empty() {
             return None;
         }
-        let index = (self.last + 1) % self.groups.len();
-        if self.groups[index].risen.is_empty() {
+        let index = (self.last_group + 1) % self.groups.len();
+        if self.groups[index].pending_counts.is_empty() {
             return None;
         }
 
-        // A group waits for `interval` after its own last message, and for `gap` after the previous group's. The gaps
-        // add up to half of the interval, so that late timers do not lengthen it.
+        // A group waits for `interval` after its own last message, and for `gap` after the previous group's. All gaps
+        // together take only half of the interval. That leaves slack, so that each group still gets one message per
+        // interval when timers fire late.
         let gap = interval / u32::try_from(2 * self.groups.len()).ok()?;
         let after_message_to = |group: usize, wait| Some(self.groups.get(group)?.sent_at? + wait);
-        let due = after_message_to(index, interval).max(after_message_to(self.last, gap));
+        let due = after_message_to(index, interval).max(after_message_to(self.last_group, gap));
         Some((index, due.unwrap_or(now)))
     }
 }
@@ -85,12 +88,14 @@ impl Group {
     /// over.
     fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Message> {
         self.sent_at = Some(now);
-        self.turn = (self.turn + 1) % TURNS;
+        self.proof_turn = (self.proof_turn + 1) % PROOF_TURNS;
 
         let mut proved = ProvedCounts::new();
         let mut unproved = Vec::new();
-        for (count, elements) in self.risen.drain().filter_map(|key| live_count(state, key)) {
-            if count.replica.place() % TURNS == self.turn {
+        for (count, elements) in
+            self.pending_counts.drain().filter_map(|key| live_count(state, key))
+        {
+            if count.replica.place() % PROOF_TURNS == self.proof_turn {
                 proved.push((count, elements));
             } else {
                 unproved.push(count);
@@ -107,25 +112,27 @@ impl Replication {
     /// Whether this player hosts a large game and will be woken in time for the next broadcast. If so, the work that a
     /// live message causes can wait until then. Such a host receives a thousand live messages a second, and checking
     /// all links after each would be most of its work.
-    pub(crate) fn awaits_broadcast(&self, view: &View, wake: Option<Instant>) -> bool {
+    pub(crate) fn awaits_broadcast(&self, view: &View, next_wake: Option<Instant>) -> bool {
         if !view.role.is_host() {
             return false;
         }
         let interval = live_interval(view.presence().players().len());
-        let Some((_, due)) = self.broadcast.next(view.now, interval) else { return false };
-        wake.is_some_and(|wake| view.now < wake && wake <= due)
+        let Some((_, due)) = self.broadcast.next_due_group(view.now, interval) else {
+            return false;
+        };
+        next_wake.is_some_and(|next_wake| view.now < next_wake && next_wake <= due)
     }
 
     /// As the host: sends the counts that rose to the next group of guests, if they are due.
     pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration, out: &mut Outbox) {
         let broadcast = &mut self.broadcast;
-        while let Some((index, due)) = broadcast.next(now, interval) {
+        while let Some((index, due)) = broadcast.next_due_group(now, interval) {
             if due > now {
                 out.wake_at(due);
                 return;
             }
 
-            broadcast.last = index;
+            broadcast.last_group = index;
             let message = broadcast.groups[index].take_message(now, self.replicated.state());
             let Some(message) = message else { continue };
             let Some(bytes) = out.encode(&message) else { continue };

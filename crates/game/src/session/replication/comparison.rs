@@ -10,7 +10,7 @@ use protocol::peer::Message;
 use protocol::time::Instant;
 
 use super::replicated::Replicated;
-use super::{Replication, has_many};
+use super::{Replication, is_large_game};
 use crate::changes::Changes;
 use crate::limits;
 use crate::state::GameState;
@@ -22,9 +22,9 @@ use room::View;
 /// A guest has discarded its state, which stayed ahead of its host's, and must [pull the host's state](Self::pull)
 /// instead.
 ///
-/// A host accepts nothing that can't be true, and little from a player that it has never met. A player with such
-/// entries would differ from everybody else for good. That happens to an honest player if it is the last one left of a
-/// partitioned group whose host is gone, or if it has believed a host that lied.
+/// A host rejects implausible entries, and most entries from a player that it has never met. A guest that kept such
+/// entries would differ from everybody else forever. An honest guest can have them if it is the last player of a
+/// partitioned group, or if an earlier host lied to it.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct StartedOver;
 
@@ -45,13 +45,13 @@ impl Replication {
     }
 
     /// Whether the peer of a link has said that it holds the present state.
-    pub(crate) fn is_equal_to(&self, link: LinkId) -> bool {
-        self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.has_heard())
+    pub(crate) fn peer_has_same_state(&self, link: LinkId) -> bool {
+        self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.peer_has_same_state())
     }
 
     /// Returns whether a checksum or a digest is due on a link, and schedules a wake for the next one. Only a host and
     /// its guest compare their states.
-    pub(crate) fn is_comparison_due(
+    pub(crate) fn poll_comparison_due(
         &mut self,
         link: LinkId,
         view: &View,
@@ -63,7 +63,8 @@ impl Replication {
         let Some(remote) = self.remotes.get_mut(&link) else { return false };
 
         let guest = if view.role.is_host() { remote.player } else { self.me };
-        let offset = if has_many(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
+        let offset =
+            if is_large_game(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
         let due = remote.anti_entropy.next_comparison(view.now, offset);
         let is_due = due <= view.now;
         let next_at = if is_due { view.now + limits::DIGEST_INTERVAL } else { due };
@@ -72,9 +73,9 @@ impl Replication {
     }
 
     /// Sends a checksum, or a digest if more than counts differed the last time.
-    pub(crate) fn compare(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
+    pub(crate) fn send_summary(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
         if let Some(remote) = self.remotes.get_mut(&link)
-            && remote.anti_entropy.is_near()
+            && remote.anti_entropy.matches_except_counts()
         {
             remote.anti_entropy.record_summary_sent(now);
             out.send(link, Message::Checksum(self.replicated.checksum()));
@@ -91,9 +92,11 @@ impl Replication {
         }
     }
 
-    /// Compares a peer's checksum with ours. If more than the running round's counts differ, sends our digest, from
-    /// which the peer learns what to pull. That does not postpone the next comparison. Otherwise continues with
-    /// [`pull`](Self::pull).
+    /// Compares a peer's checksum with ours.
+    ///
+    /// If more than the running round's counts differ, replies with our digest, from which the peer learns what to
+    /// pull. The reply does not postpone the next periodic comparison. Otherwise [pulls](Self::pull_differences) the
+    /// counts if they differ.
     pub(crate) fn receive_checksum(
         &mut self,
         link: LinkId,
@@ -102,10 +105,11 @@ impl Replication {
         out: &mut Outbox,
     ) -> Option<StartedOver> {
         let ours = self.replicated.checksum();
+        // `rest` is the hash of all sections but the running round's counts.
         if ours.rest != theirs.rest {
             out.send(link, Message::Digest(self.replicated.digest().clone()));
             if let Some(remote) = self.remotes.get_mut(&link) {
-                remote.anti_entropy.record_peers_change();
+                remote.anti_entropy.record_mismatch();
             }
             return None;
         }
@@ -116,10 +120,11 @@ impl Replication {
         {
             differing.push(Section::Counts(span.round));
         }
-        self.pull(link, [ours, theirs], differing, view, out)
+        self.pull_differences(link, [ours, theirs], differing, view, out)
     }
 
-    /// Compares a peer's digest with ours, and [pulls](Self::pull) the sections that differ.
+    /// Compares a peer's digest with ours, and [pulls](Self::pull_differences) the sections that differ. Returns `Some`
+    /// if this guest has discarded its state instead.
     pub(crate) fn receive_digest(
         &mut self,
         link: LinkId,
@@ -130,12 +135,15 @@ impl Replication {
         let ours = self.replicated.checksum();
         let theirs = self.replicated.checksum_of(digest);
         let differing = self.replicated.differing_from(digest);
-        self.pull(link, [ours, theirs], differing, view, out)
+        self.pull_differences(link, [ours, theirs], differing, view, out)
     }
 
-    /// Records a comparison with a host or a guest, and pulls the differing sections that this peer may write. A guest
-    /// that has been ahead of its host for too long discards its state instead, and only then is the result `Some`.
-    fn pull(
+    /// Records a comparison with this player's host or guest, and pulls those of the differing `sections` that the peer
+    /// may write. Other peers are ignored.
+    ///
+    /// Returns `Some` only if this player is a guest that has discarded its state, because it has for too long held
+    /// entries that its host lacks.
+    fn pull_differences(
         &mut self,
         link: LinkId,
         [ours, theirs]: [Checksum; 2],
@@ -150,21 +158,22 @@ impl Replication {
             return None;
         }
 
-        let peer = &mut self.remotes.get_mut(&link)?.anti_entropy;
-        peer.record_summary_received(ours == theirs, ours.rest == theirs.rest);
+        let anti_entropy = &mut self.remotes.get_mut(&link)?.anti_entropy;
+        anti_entropy.record_summary_received(ours == theirs, ours.rest == theirs.rest);
         if is_only_peer {
-            peer.catch_up_alone();
+            anti_entropy.start_deferred_catch_up();
         }
 
         let is_peer_host = relation == Relation::Host;
         if is_peer_host {
             let may_be_ahead =
                 sections.iter().any(|&section| is_written_by_hosts_only(state, section));
-            let must_start_over = peer.record_lead(may_be_ahead);
+            let must_start_over = anti_entropy.record_host_digest(may_be_ahead);
             if must_start_over {
                 self.replicated = Replicated::default();
                 self.first_call = None;
-                peer.start_pull();
+                // The caller sends this pull.
+                anti_entropy.start_pull();
                 return Some(StartedOver);
             }
         }
@@ -172,38 +181,42 @@ impl Replication {
         // In a large game the running round's counts differ all the time, so a guest pulls them less often.
         let running_counts = state.round_span().map(|span| Section::Counts(span.round));
         let counts_differ = running_counts.is_some_and(|counts| sections.contains(&counts));
-        if is_peer_host && has_many(view.presence()) && counts_differ {
-            let are_counts_due = peer.try_pull_counts(view.now);
+        if is_peer_host && is_large_game(view.presence()) && counts_differ {
+            let are_counts_due = anti_entropy.try_pull_counts(view.now);
             if !are_counts_due {
                 sections.retain(|&section| Some(section) != running_counts);
             }
         }
 
-        let is_trusted = is_peer_host || peer.is_catching_up();
-        let current = state.stage().map(|record| record.round);
+        let may_write_everything = is_peer_host || anti_entropy.is_catching_up();
+        let current_round = state.stage().map(|record| record.round);
         // Once a guest has caught up, it may write only profiles and the entries of rounds that have begun.
         sections.retain(|&section| match section {
-            Section::Stage | Section::Members => is_trusted,
+            Section::Stage | Section::Members => may_write_everything,
             Section::Profiles => true,
             Section::Commitments(round) | Section::Counts(round) => {
-                is_trusted || Some(round) <= current
+                may_write_everything || Some(round) <= current_round
             }
         });
         sections.truncate(SECTIONS_IN_PULL);
 
-        let should_pull = peer.record_comparison(!sections.is_empty());
+        let should_pull = anti_entropy.record_comparison(!sections.is_empty());
         if should_pull {
-            // During a round, each connected player sends its own entries. Between rounds there is time to ask
-            // everybody for everything: another player may know more of a reloaded player's earlier incarnation.
-            let everything = is_trusted || !state.is_in_round();
+            // Without `everything`, a guest omits the entries of the other connected players, who send their own. That
+            // saves traffic during a round. In a pause every guest is asked for all entries, because it may hold
+            // presses that another player has lost in a reload.
+            let everything = may_write_everything || !state.is_in_round();
             out.send(link, Message::Pull { sections, everything });
         }
         None
     }
 
-    /// The pushes that answer a pull. `None` unless the peer is the host or a member, because the state holds the
-    /// invite code. Any member is answered: a new host may pull before this player follows it, and won't ask again.
-    pub(crate) fn answer(
+    /// The pushes that answer a pull. Returns `None` unless the peer is this player's host or a member, because the
+    /// state holds the invite code.
+    ///
+    /// A member is answered even if it is neither this player's host nor its guest. A new host may pull before this
+    /// player has learned of the change, and does not pull again while it waits for the answer.
+    pub(crate) fn answer_pull(
         &self,
         link: LinkId,
         sections: &[Section],

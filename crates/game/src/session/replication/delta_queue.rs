@@ -20,11 +20,11 @@ pub(crate) struct DeltaQueue {
     /// Whether too much waits on the live channel of the link.
     is_congested: bool,
     /// When something was last sent on the control channel.
-    control_at: Option<Instant>,
+    control_sent_at: Option<Instant>,
     /// The rate limit on control messages that are sent before the interval is over.
-    urgent: TokenBucket,
+    urgent_rate_limit: TokenBucket,
     /// When the last live message was sent.
-    live_at: Option<Instant>,
+    live_sent_at: Option<Instant>,
 }
 
 /// The changes that are due, and when more will be.
@@ -34,8 +34,8 @@ pub(crate) struct Due<'a> {
     pub(crate) control: Option<Changes>,
     /// The counts to be sent now on the live channel.
     pub(crate) live: Option<Drain<'a, EntryKey>>,
-    /// When the rest is due.
-    pub(crate) rest_at: Option<Instant>,
+    /// When the changes that stay in the queue are due.
+    pub(crate) next_due_at: Option<Instant>,
 }
 
 impl DeltaQueue {
@@ -43,18 +43,18 @@ impl DeltaQueue {
         Self {
             keys: Changes::default(),
             is_congested: false,
-            control_at: None,
-            urgent: TokenBucket::new(limits::URGENT, now),
-            live_at: None,
+            control_sent_at: None,
+            urgent_rate_limit: TokenBucket::new(limits::URGENT, now),
+            live_sent_at: None,
         }
     }
 
-    /// Adds keys.
+    /// Queues these changes.
     pub(crate) fn extend(&mut self, changes: &Changes) {
         self.keys.extend(changes);
     }
 
-    /// Keeps only the entries that this player writes itself.
+    /// Keeps only the entries that `player` writes.
     pub(crate) fn retain_written_by(&mut self, player: PlayerId) {
         self.keys = self.take_all().of(player);
     }
@@ -68,40 +68,42 @@ impl DeltaQueue {
     }
 
     /// Makes the changes for the control channel due now, even if [`limits::URGENT`] is used up.
-    pub(crate) fn hurry(&mut self) {
-        self.control_at = None;
+    pub(crate) fn make_control_due(&mut self) {
+        self.control_sent_at = None;
     }
 
-    /// Takes the changes that are due. Urgent changes are due at once, within [`limits::URGENT`], and all others once
-    /// per interval. That includes commitments, because many arrive together before a round. Counts wait while the live
-    /// channel is congested.
+    /// Removes and returns the changes that are due.
+    ///
+    /// Each channel sends at most once per `interval`. Changes of the stage, members, profiles and seals skip that
+    /// wait, within the rate limit [`limits::URGENT`]. Commitments do not, so that the many which arrive before a round
+    /// are batched. Counts also wait while the live channel is congested.
     pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due<'_> {
         let mut due = Due::default();
         let next_after = |last: Option<Instant>| last.map_or(now, |at| at + interval);
 
         if self.keys.needs_control() {
-            let control_at = next_after(self.control_at);
-            let mut may_send = control_at <= now;
+            let control_due_at = next_after(self.control_sent_at);
+            let mut may_send = control_due_at <= now;
             if !may_send && self.keys.is_urgent() {
-                may_send = self.urgent.take(now, 1);
+                may_send = self.urgent_rate_limit.take(now, 1);
             }
             if may_send {
                 due.control = Some(self.keys.take_control());
-                self.control_at = Some(now);
+                self.control_sent_at = Some(now);
             } else {
-                due.rest_at = Some(control_at);
+                due.next_due_at = Some(control_due_at);
             }
         }
 
         if self.is_congested || self.keys.counts.is_empty() {
             return due;
         }
-        let live_at = next_after(self.live_at);
-        if live_at > now {
-            due.rest_at = Some(due.rest_at.map_or(live_at, |at| at.min(live_at)));
+        let live_due_at = next_after(self.live_sent_at);
+        if live_due_at > now {
+            due.next_due_at = Some(due.next_due_at.map_or(live_due_at, |at| at.min(live_due_at)));
             return due;
         }
-        self.live_at = Some(now);
+        self.live_sent_at = Some(now);
         due.live = Some(self.keys.counts.drain());
         due
     }
@@ -140,7 +142,7 @@ mod tests {
     fn due(queue: &mut DeltaQueue, ms: u64) -> ([usize; 2], Option<Instant>) {
         let due = queue.take_due(at(ms), INTERVAL);
         let control = due.control.map_or(0, |changes| changes.counts.len());
-        ([control, due.live.map_or(0, Iterator::count)], due.rest_at)
+        ([control, due.live.map_or(0, Iterator::count)], due.next_due_at)
     }
 
     #[test]
@@ -179,7 +181,7 @@ mod tests {
         };
         assert!((0..=limits::URGENT.burst).all(|_| is_sent(0)));
         assert!(!is_sent(0) && !is_sent(19) && is_sent(20) && !is_sent(21));
-        queue.hurry();
+        queue.make_control_due();
         assert!(queue.take_due(at(21), INTERVAL).control.is_some());
     }
 
@@ -192,7 +194,7 @@ mod tests {
         assert!(queue.take_due(at(0), INTERVAL).control.is_some());
         queue.extend(&commitment);
         let due = queue.take_due(at(19), INTERVAL);
-        assert!(due.control.is_none() && due.rest_at == Some(at(20)));
+        assert!(due.control.is_none() && due.next_due_at == Some(at(20)));
         drop(due);
         assert!(queue.take_due(at(20), INTERVAL).control.is_some());
     }

@@ -16,44 +16,45 @@ use crate::state::{GameState, Span};
 pub(super) struct FirstCall {
     round: RoundId,
     /// The earliest start of any stage of the round.
-    of_anybody: GameTime,
+    earliest_start: GameTime,
     /// The earliest start of a stage that had this player in its roster. A player who is called to an earlier start
     /// than its own joins in at once, because nobody will wait for a later end.
-    own: Option<GameTime>,
+    earliest_own_start: Option<GameTime>,
 }
 
 impl FirstCall {
-    /// Updates the earliest known starts, `before`, with the stage in `state`. A different round starts afresh.
-    pub(super) fn after(before: Option<Self>, state: &GameState, me: PlayerId) -> Option<Self> {
+    /// Updates the earliest known starts, `previous`, with the stage in `state`. A different round starts afresh.
+    pub(super) fn updated(previous: Option<Self>, state: &GameState, me: PlayerId) -> Option<Self> {
         let round = state.stage()?.round;
-        let before = before.filter(|first| first.round == round);
-        // The starts outlast the round's result, because the host calls the round again if another group still plays
-        // it.
-        let Some(Span { starts_at, .. }) = state.round_span() else { return before };
+        let previous = previous.filter(|first| first.round == round);
+        // In a pause the starts are kept. The host may go back from the result to the same round, if it meets a
+        // partitioned group that is still playing that round.
+        let Some(Span { starts_at, .. }) = state.round_span() else { return previous };
 
-        let own_before = before.and_then(|first| first.own);
-        let own = if state.roster().contains(&me) {
-            Some(own_before.map_or(starts_at, |own| own.min(starts_at)))
+        let previous_own_start = previous.and_then(|first| first.earliest_own_start);
+        let earliest_own_start = if state.roster().contains(&me) {
+            Some(previous_own_start.map_or(starts_at, |start| start.min(starts_at)))
         } else {
-            own_before
+            previous_own_start
         };
         Some(Self {
             round,
-            of_anybody: before.map_or(starts_at, |first| first.of_anybody.min(starts_at)),
-            own,
+            earliest_start: previous.map_or(starts_at, |first| first.earliest_start.min(starts_at)),
+            earliest_own_start,
         })
     }
 
-    /// The times at which this player plays the round of the present stage, `held`; `None` if it does not play.
-    pub(super) fn own_span(self, held: Span) -> Option<Span> {
-        let starts_at = self.own?;
-        let ends_at = starts_at + held.ends_at.saturating_since(held.starts_at);
-        Some(Span { starts_at, ends_at, ..held })
+    /// The stage's span, shifted to the earliest start for which this player was in the roster. `None` if the player
+    /// has never been in this round's roster.
+    pub(super) fn own_span(self, stage_span: Span) -> Option<Span> {
+        let starts_at = self.earliest_own_start?;
+        let ends_at = starts_at + stage_span.ends_at.saturating_since(stage_span.starts_at);
+        Some(Span { starts_at, ends_at, ..stage_span })
     }
 
-    /// How much earlier than the present stage, `held`, the first group started this round.
-    pub(super) fn head_start(self, held: Span) -> Duration {
-        held.starts_at.saturating_since(self.of_anybody)
+    /// How long before the current stage's start the earliest of the partitioned groups began this round.
+    pub(super) fn head_start(self, stage_span: Span) -> Duration {
+        stage_span.starts_at.saturating_since(self.earliest_start)
     }
 }
 
@@ -85,7 +86,7 @@ mod tests {
             let round = RoundId { match_no: 1, round_no: 1 };
             let stage = Some(StageRecord::new(round, term, step, Settings::default(), stage));
             let _ = state.merge(&Delta { stage, ..Delta::default() });
-            first = FirstCall::after(first, &state, ME);
+            first = FirstCall::updated(first, &state, ME);
         }
         Some(first?.own_span(state.round_span()?)?.starts_at.as_micros())
     }

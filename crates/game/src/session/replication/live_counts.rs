@@ -28,7 +28,7 @@ pub(super) struct UnprovedCounts {
 
 impl Replication {
     /// The tallies of a round, including the counts that are not proved yet and this replica's `own` count.
-    pub(crate) fn tallies(
+    pub(crate) fn tallies_with_unproved(
         &self,
         round: RoundId,
         own: Option<(Replica, (u32, u32))>,
@@ -101,9 +101,12 @@ pub(super) fn live_count(
 }
 
 impl Replication {
-    /// Handles counts from the live channel. Shows the unproved ones, and returns the proved ones as a delta, which
-    /// must be [given back](Self::give_back). If `stage` is not the tag of the running round, the roster may differ: a
-    /// guest then returns `None`, and a host refuses the counts.
+    /// Handles counts from the live channel. Stores the unproved ones for display. Returns the proved ones, if there
+    /// are any, as a delta that the caller must [give back](Self::give_back_delta).
+    ///
+    /// The counts name players by their place in the roster of the sender's stage, whose tag is `stage`. If that is not
+    /// this page's running stage, the places can't be resolved: a host returns an error, and a guest ignores the
+    /// counts.
     pub(crate) fn receive_counts(
         &mut self,
         stage: StageTag,
@@ -128,14 +131,14 @@ impl Replication {
         self.show_unproved(round, unproved, view);
 
         if delta.rounds.iter().all(RoundDelta::is_empty) {
-            self.give_back(delta);
+            self.give_back_delta(delta);
             return Ok(None);
         }
         Ok(Some(delta))
     }
 
     /// Takes back a delta from [`receive_counts`](Self::receive_counts), to reuse its allocation.
-    pub(crate) fn give_back(&mut self, delta: Delta) {
+    pub(crate) fn give_back_delta(&mut self, delta: Delta) {
         self.buffers.give_back_delta(delta);
     }
 
@@ -144,22 +147,23 @@ impl Replication {
     fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], view: &View) {
         let state = self.replicated.state();
         let stage = state.stage();
-        let time =
+        let playing_time =
             stage.and_then(|stage| pace::playing_time(stage, round, view.clock.shared(view.now)));
-        let max_presses = pace::max_presses(time.unwrap_or_default());
+        let max_presses = pace::max_presses(playing_time.unwrap_or_default());
         if self.unproved.round != Some(round) {
             self.unproved = UnprovedCounts { round: Some(round), ..UnprovedCounts::default() };
         }
 
-        let held = &mut self.unproved.counts;
+        let shown_counts = &mut self.unproved.counts;
         for &LiveCount { replica, positive, negative } in counts {
             let Some(replica) = replica.resolve(state.roster()) else { continue };
-            let has_space = held.len() < limits::UNPROVED_COUNTS || held.contains_key(&replica);
+            let has_space =
+                shown_counts.len() < limits::UNPROVED_COUNTS || shown_counts.contains_key(&replica);
             let is_possible = u64::from(positive) + u64::from(negative) <= max_presses;
             if replica.player != self.me && has_space && is_possible {
-                let (held_positive, held_negative) = held.entry(replica).or_default();
-                *held_positive = positive.max(*held_positive);
-                *held_negative = negative.max(*held_negative);
+                let (shown_positive, shown_negative) = shown_counts.entry(replica).or_default();
+                *shown_positive = positive.max(*shown_positive);
+                *shown_negative = negative.max(*shown_negative);
             }
         }
     }

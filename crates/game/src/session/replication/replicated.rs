@@ -14,7 +14,7 @@ pub(super) struct Replicated {
     state: GameState,
     digest: Option<Digest>,
     /// The hashes of the previous digest that still hold. Presses change only those of the counts.
-    hashes: Vec<(Section, u64)>,
+    valid_hashes: Vec<(Section, u64)>,
 }
 
 impl Replicated {
@@ -24,17 +24,18 @@ impl Replicated {
 
     /// Merges a delta into the state. The keys of what it raises are added to `changes`.
     pub(super) fn merge(&mut self, changes: Changes, delta: &Delta) -> MergeOutcome {
-        let outcome = self.state.merge_after(changes, delta);
+        let outcome = self.state.merge_with_changes(changes, delta);
         let changes = &outcome.changes;
         if !changes.is_empty() {
             // Invalidate the cached digest. If only counts have changed, the other sections' hashes stay valid.
             if let Some(digest) = self.digest.take() {
-                self.hashes = digest.sections;
+                self.valid_hashes = digest.sections;
             }
-            if changes.needs_control() {
-                self.hashes.clear();
+            let more_than_counts_changed = changes.needs_control();
+            if more_than_counts_changed {
+                self.valid_hashes.clear();
             }
-            self.hashes.retain(|(section, _)| !matches!(section, Section::Counts(_)));
+            self.valid_hashes.retain(|(section, _)| !matches!(section, Section::Counts(_)));
         }
         outcome
     }
@@ -42,7 +43,7 @@ impl Replicated {
     /// The digest of the state, which is cached until the state changes.
     pub(super) fn digest(&mut self) -> &Digest {
         self.digest.get_or_insert_with(|| {
-            let digest = self.state.digest_with(&self.hashes);
+            let digest = self.state.digest_with(&self.valid_hashes);
             debug_assert!(digest == self.state.digest(), "a hash is out of date");
             digest
         })
@@ -57,10 +58,10 @@ impl Replicated {
     /// Condenses a digest into two hashes: one of the running round's counts, which change with every press, and one of
     /// all other sections.
     pub(super) fn checksum_of(&self, digest: &Digest) -> Checksum {
-        let running = self.state.round_span().map(|span| Section::Counts(span.round));
+        let running_counts = self.state.round_span().map(|span| Section::Counts(span.round));
         let mut checksum = Checksum { counts: 0, rest: 0 };
         for &(section, hash) in &digest.sections {
-            if Some(section) == running {
+            if Some(section) == running_counts {
                 checksum.counts = hash;
             } else {
                 checksum.rest = checksum.rest.rotate_left(1) ^ hash;

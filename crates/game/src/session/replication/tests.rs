@@ -18,13 +18,13 @@ impl Replication {
     }
 
     /// A guest may say what this host does not know, and has been asked to.
-    pub(crate) fn ask_for_news(&mut self, id: LinkId) {
+    pub(crate) fn ask_for_catch_up(&mut self, id: LinkId) {
         self.set_catching_up(id, true);
         self.remotes.get_mut(&id).expect("it is linked").anti_entropy.start_pull();
     }
 
     pub(crate) fn away(&self, player: PlayerId, span: Span) -> Duration {
-        self.absences.away(player, span)
+        self.absences.time_away_before(player, span)
     }
 
     pub(crate) fn is_lone(&self, term: Term) -> bool {
@@ -56,14 +56,7 @@ fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
     let link = owners.room.link(1);
     let (replication, view) = owners.replication();
     let admit = |it: &mut Replication, mut delta| {
-        it.admit_from_guest(
-            link,
-            &mut delta,
-            Delivery::Control,
-            false,
-            &view,
-            &mut Outbox::default(),
-        )
+        it.apply_guard(link, &mut delta, Delivery::Control, false, &view, &mut Outbox::default())
     };
     assert_eq!(admit(replication, renaming(1)), Ok(true));
     assert_eq!(admit(replication, renaming(2)), Err(RefusalReason::ForeignProfile));
@@ -76,9 +69,9 @@ fn only_a_member_gets_the_state() {
     let mut owners = Owners::new(0, 2);
     let links = [owners.room.link(1), owners.room.connect(9, &hello(9, None), true)];
     let (replication, view) = owners.replication();
-    replication.add(links[1], &view);
+    replication.add_link(links[1], &view);
     assert_eq!(
-        links.map(|it| replication.answer(it, &[Section::Stage], true, &view).is_some()),
+        links.map(|it| replication.answer_pull(it, &[Section::Stage], true, &view).is_some()),
         [true, false]
     );
 }
@@ -108,7 +101,7 @@ fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
     writer.press(crate::Direction::Left);
     let (replication, view) = owners.replication();
     replication.merge(&writer.entries(), Some(host), &view, out);
-    replication.repeat_own(ROUND, &view, out);
+    replication.resend_own_counts(ROUND, &view, out);
     replication.flush(&view, out);
     assert_eq!(out.take_messages().len(), 1);
 }
@@ -117,7 +110,7 @@ fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
 fn a_guest_compares_its_state_with_a_new_host_at_once() {
     let mut owners = Owners::new(1, 2);
     let out = &mut Outbox::default();
-    owners.replication.follow(owners.room.now, owners.room.link(0), out);
+    owners.replication.follow_host(owners.room.now, owners.room.link(0), out);
     assert!(matches!(out.take_messages()[..], [(_, Message::Digest(_))]));
 }
 

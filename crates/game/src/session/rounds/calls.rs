@@ -38,13 +38,14 @@ impl Rounds {
         }
     }
 
-    /// Calls the stage that a control asks for, if any. A click that comes too late changes nothing.
+    /// As the host: calls the stage that a control asks for. Returns `None` if the control does not apply to the
+    /// current stage, such as a click on Start after the match has begun.
     pub(super) fn call_requested(&mut self, control: &Control, context: &Context) -> Option<Event> {
         let state = context.state();
         let presence = context.presence();
         let now = context.game_time();
-        let held = state.stage()?;
-        let record = match (control, &held.stage) {
+        let current = state.stage()?;
+        let record = match (control, &current.stage) {
             (Control::Start, Stage::Lobby) | (Control::Next, Stage::Result) => {
                 stages::after_pause(state, presence, now)
             }
@@ -56,8 +57,8 @@ impl Rounds {
             (Control::ToLobby, _) => stages::next_match(state),
             (Control::EndMatch, _) => stages::end_of_match(state),
             (&Control::Settings(settings), _) => stages::lobby_with(state, settings),
-            (&Control::CloseDoor(door_closed), _) if door_closed != held.door_closed => {
-                Some(StageRecord { door_closed, ..held.clone() })
+            (&Control::CloseDoor(door_closed), _) if door_closed != current.door_closed => {
+                Some(StageRecord { door_closed, ..current.clone() })
             }
             _ => None,
         };
@@ -69,11 +70,12 @@ impl Rounds {
         self.call(context.state().stage()?.clone(), context)
     }
 
-    /// Calls the present stage without graded shares, if a guest has come that does not know them. All pages then
-    /// score the whole match by the rule of that guest, and so show the same winner.
-    pub(super) fn amend_rules(&mut self, context: &Context) -> Option<Event> {
+    /// As the host: switches [graded shares](should_grade_shares) off if a guest has connected whose release lacks
+    /// them. Calling the stage again does that, because [`call`](Self::call) recomputes the setting. All pages then
+    /// score the whole match as that guest does, and so show the same winner.
+    pub(super) fn drop_unsupported_grading(&mut self, context: &Context) -> Option<Event> {
         let record = context.state().stage()?;
-        if record.settings.graded() && !is_graded(record, context) {
+        if record.settings.graded() && !should_grade_shares(record, context) {
             return self.call_again(context);
         }
         None
@@ -87,30 +89,33 @@ impl Rounds {
         }
         let now = context.game_time();
         let record = if span.starts_at > now + limits::START_AHEAD {
-            // An earlier host called this start, and this player accepted it before it could read the clock.
+            // An earlier host called this start, and this player, then a guest without the game's time, could not check
+            // it. Ending the match keeps the players from waiting for that start.
             stages::end_of_match(context.state())
         } else {
             stages::with_latecomers(context.state(), context.presence(), now)
-                .or_else(|| self.with_group_behind(context))
+                .or_else(|| self.round_with_lagging_group(context))
         };
         self.call(record?, context)
     }
 
     /// As the host: calls the result once every connected player has sealed its count, or [`limits::TALLY`] has passed.
-    pub(super) fn close_round(
+    pub(super) fn call_result_if_due(
         &mut self,
         span: Span,
         context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
-        if !may_call_by_itself(context, out) {
+        if !may_call_automatically(context, out) {
             return None;
         }
 
         let record = context.state().stage()?;
         let now = context.game_time();
         let deadline = self.sealing.deadline(span, limits::TALLY);
-        if now < deadline && !stages::unsealed(context.state(), context.presence()).is_empty() {
+        if now < deadline
+            && !stages::unsealed_players(context.state(), context.presence()).is_empty()
+        {
             out.wake_at(context.clock.local(deadline));
             return None;
         }
@@ -131,7 +136,7 @@ impl Rounds {
         self.step = self.step.saturating_add(1);
         record.step = self.step;
         record.invite_codes = *context.membership.codes();
-        record.settings = record.settings.with_graded(is_graded(&record, context));
+        record.settings = record.settings.with_graded(should_grade_shares(&record, context));
         record.presses = self.presses_in_time(&record, context);
 
         let wins_merge = Some(&record) > state.stage();
@@ -144,14 +149,15 @@ impl Rounds {
     /// The match's total of presses to announce with the new stage `record`. Pages show any further presses as late.
     fn presses_in_time(&self, record: &StageRecord, context: &Context) -> u64 {
         let state = context.state();
-        let Some(held) = state.stage() else { return 0 };
-        if held.round.match_no != record.round.match_no {
+        let Some(current) = state.stage() else { return 0 };
+        if current.round.match_no != record.round.match_no {
             return 0;
         }
 
-        // Some of the presses that were announced earlier may have been excluded since.
-        let scored_before = Scores::at(state, held).presses();
-        let announced = held.presses.min(scored_before);
+        // The scores can have fewer presses than the current stage announced, if a player has since been removed or has
+        // contradicted itself.
+        let scored_before = Scores::at(state, current).presses();
+        let announced = current.presses.min(scored_before);
 
         // Only a round that gets its result with this call adds presses. Late presses of earlier rounds stay late.
         let added = Scores::at(state, record).presses().saturating_sub(scored_before);
@@ -160,10 +166,10 @@ impl Rounds {
     }
 }
 
-/// Whether a stage of a Party match should have graded shares, which give [further points](party::shares) in a crowd.
-/// Every peer must understand them. They can be switched on only in the first round, so that the points don't change
-/// when a guest leaves.
-fn is_graded(record: &StageRecord, context: &Context) -> bool {
+/// Whether a stage of a Party match should have *graded shares*, which give [further points](party::shares) when there
+/// are many players. Every peer must support them. They can be switched on only in the first round. Otherwise the
+/// points of earlier rounds would change when the last guest without that support leaves.
+fn should_grade_shares(record: &StageRecord, context: &Context) -> bool {
     let is_wanted = match &record.stage {
         Stage::Lobby => false,
         Stage::Round { roster, .. } if record.round.round_no == 1 => roster.len() >= party::CROWD,
@@ -174,19 +180,20 @@ fn is_graded(record: &StageRecord, context: &Context) -> bool {
 
 /// Whether this player hosts, and may call a stage automatically now. If it is waiting for players, this schedules a
 /// wake for the end of that wait.
-pub(super) fn may_call_by_itself(context: &Context, out: &mut Outbox) -> bool {
+pub(super) fn may_call_automatically(context: &Context, out: &mut Outbox) -> bool {
     if !context.role.is_host() {
         return false;
     }
 
-    // A host that has just taken over or been alone waits for the players who may be about to find it. A player counts
-    // as missing until it has caught up, because it may know of a later stage.
-    let is_here = |player| {
+    // A host that has just taken over, or has been alone, gives the other players time to reconnect. A player counts as
+    // missing until its catch-up is complete, because it may report that the match is at a later stage.
+    let has_caught_up = |player| {
         let link = context.peers.with_player(player);
         context.presence().contains(player)
             && !link.is_some_and(|link| context.replication.is_catching_up(link))
     };
-    let is_missing = |&player: &PlayerId| context.state().is_member(player) && !is_here(player);
+    let is_missing =
+        |&player: &PlayerId| context.state().is_member(player) && !has_caught_up(player);
     if let Some((players, until)) = context.membership.awaited(context.now)
         && players.iter().any(is_missing)
     {

@@ -34,16 +34,16 @@ pub(crate) struct Finality {
     gaps: Gaps,
     corrections: Corrections,
     /// The hash of the scores that `corrections` has last seen.
-    recorded: Option<SealHash>,
+    corrections_hash: Option<SealHash>,
     /// `None` except at a result and on the podium.
-    shown: Option<Shown>,
+    shown: Option<ShownScores>,
     /// The hash of the scores that were last declared final.
-    declared: Option<SealHash>,
+    declared_hash: Option<SealHash>,
 }
 
 /// A summary of the scores that are shown, cached for one version of the state.
 #[derive(Clone, Debug)]
-struct Shown {
+struct ShownScores {
     version: u32,
     stage_round: RoundId,
     /// The last round with a result.
@@ -52,9 +52,9 @@ struct Shown {
     waiting_since: Instant,
     hash: SealHash,
     /// Whether the scores have exactly the presses that the host had when it called the stage.
-    is_as_called: bool,
+    has_announced_presses: bool,
     /// How many players the last round had.
-    players: usize,
+    player_count: usize,
     /// The other players of that round whose counts have no seal.
     unsealed: Vec<PlayerId>,
 }
@@ -74,12 +74,12 @@ impl Finality {
 
     /// As a guest: records that the host has declared the scores with this hash final.
     pub(crate) const fn record_declaration(&mut self, hash: SealHash) {
-        self.declared = Some(hash);
+        self.declared_hash = Some(hash);
     }
 
     /// Whether a result or the podium is shown, and its scores are not known to be final.
     pub(crate) fn is_provisional(&self) -> bool {
-        self.shown.as_ref().is_some_and(|shown| self.declared != Some(shown.hash))
+        self.shown.as_ref().is_some_and(|shown| self.declared_hash != Some(shown.hash))
     }
 
     /// As a guest: stores the host's list of the counts that are complete without a seal.
@@ -91,7 +91,7 @@ impl Finality {
     pub(crate) fn declaration(&self) -> impl Iterator<Item = Notice> {
         self.final_scores().into_iter().flat_map(|shown| {
             let scores = Notice::FinalScores { round: shown.stage_round, hash: shown.hash };
-            self.gaps.notice().into_iter().chain([scores])
+            self.gaps.complete_counts_notice().into_iter().chain([scores])
         })
     }
 
@@ -104,7 +104,7 @@ impl Finality {
         // A result lists only the gaps of its own round, and the podium those of the whole match.
         let missing = self
             .gaps
-            .missing()
+            .incomplete_counts()
             .filter(|&(round, _)| round == record.round || record.stage != Stage::Result);
         Caveats {
             missing: missing.map(|(_, player)| player).collect(),
@@ -113,8 +113,8 @@ impl Finality {
     }
 
     /// The shown scores, if they are the ones that were declared final.
-    fn final_scores(&self) -> Option<&Shown> {
-        self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))
+    fn final_scores(&self) -> Option<&ShownScores> {
+        self.shown.as_ref().filter(|shown| self.declared_hash == Some(shown.hash))
     }
 
     /// Updates the shown scores from the state, and declares them final as soon as this page may. Returns
@@ -135,31 +135,32 @@ impl Finality {
 
         let shown = self.shown.as_ref()?;
         let hash = shown.hash;
-        let was_provisional = self.declared != Some(hash);
+        let was_provisional = self.declared_hash != Some(hash);
         if was_provisional {
             if !shown.may_be_declared(context, out) {
                 return None;
             }
-            self.declared = Some(hash);
+            self.declared_hash = Some(hash);
         }
 
         // From here on, the scores are final.
-        if self.recorded != Some(hash) {
-            self.recorded = Some(hash);
+        if self.corrections_hash != Some(hash) {
+            self.corrections_hash = Some(hash);
             self.corrections.record(context.state());
         }
-        let has_closed_gaps = self.gaps.mark_complete(context);
-        let must_notify_guests = context.role.is_host() && (was_provisional || has_closed_gaps);
+        let has_new_complete_counts = self.gaps.mark_complete(context);
+        let must_notify_guests =
+            context.role.is_host() && (was_provisional || has_new_complete_counts);
         must_notify_guests.then_some(Event::Declared)
     }
 
-    /// Summarises the scores at a result or on the podium, and updates the list of open counts in `gaps`.
-    fn summarise(&mut self, record: &StageRecord, context: &Context) -> Shown {
+    /// Summarises the scores at a result or on the podium, and updates the list of unsealed counts in `gaps`.
+    fn summarise(&mut self, record: &StageRecord, context: &Context) -> ShownScores {
         let state = context.state();
         let mut scored_rounds = (1..=record.round.round_no)
             .map(|round_no| RoundId { round_no, ..record.round })
             .filter(|&round| record.has_result(round));
-        self.gaps.find_open(scored_rounds.clone(), state);
+        self.gaps.rebuild_unsealed(scored_rounds.clone(), state);
 
         let last_round = scored_rounds.next_back();
         // Only a new result restarts the wait for missing counts.
@@ -168,7 +169,7 @@ impl Finality {
             _ => context.now,
         };
         let players = last_round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
-        let is_open = |&player: &PlayerId| {
+        let is_other_and_unsealed = |&player: &PlayerId| {
             player != context.me()
                 && last_round.is_some_and(|round| !state.is_sealed(round, player))
         };
@@ -181,33 +182,34 @@ impl Finality {
                 (player, standing.points, standing.balanced, standing.presses)
             })
             .collect();
-        Shown {
+        ShownScores {
             version: context.replication.version(),
             stage_round: record.round,
             last_round,
             waiting_since,
             hash: SealHash::of_scores(&plain_bytes(&(last_round, standings, scores.per_head()))),
-            is_as_called: scores.presses() == record.presses,
-            players: players.len(),
-            unsealed: players.into_iter().filter(is_open).collect(),
+            has_announced_presses: scores.presses() == record.presses,
+            player_count: players.len(),
+            unsealed: players.into_iter().filter(is_other_and_unsealed).collect(),
         }
     }
 }
 
-impl Shown {
+impl ShownScores {
     /// Whether this page may declare these scores final now. If only missing counts prevent that, this schedules a wake
     /// for the end of the wait.
     fn may_be_declared(&self, context: &Context, out: &mut Outbox) -> bool {
         let may_decide = match context.role {
             Role::Host => !self.may_be_partitioned(context),
-            // A host of an older release declares nothing, so its guest decides once it seems to have the host's
-            // scores.
+            // A host of an older release never declares scores final. Its guest does so itself, once it has the total
+            // of presses that the host announced, or the same state as the host.
             Role::Guest(link) => {
                 let has_older_host = context
                     .peers
                     .get(link)
                     .is_some_and(|host| !host.understands(Feature::FinalScores));
-                has_older_host && (self.is_as_called || context.replication.is_equal_to(link))
+                has_older_host
+                    && (self.has_announced_presses || context.replication.peer_has_same_state(link))
             }
             Role::Neither => false,
         };
@@ -220,27 +222,29 @@ impl Shown {
     /// Whether to keep waiting for presses that a connected player may still send. If so, this schedules a wake for the
     /// timeout.
     fn awaits_counts(&self, context: &Context, out: &mut Outbox) -> bool {
-        // A player that missed the round's end never seals its count, so it is not awaited once it holds the same
-        // state.
+        // A player that missed the round's end never seals its count. Once that player reports the same state as this
+        // page, it has no more presses to send.
         let may_send_presses = |&player: &PlayerId| {
             let link = context.peers.with_player(player);
             context.presence().contains(player)
-                && !link.is_some_and(|link| context.replication.is_equal_to(link))
+                && !link.is_some_and(|link| context.replication.peer_has_same_state(link))
         };
-        let until = self.waiting_since + limits::FINAL_PATIENCE;
+        let deadline = self.waiting_since + limits::FINAL_PATIENCE;
         // A guest that is catching up may bring whole rounds, whose counts arrive after the stage of their result.
         let awaits_catch_up = context.role.is_host()
             && context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));
 
-        let is_waiting =
-            context.now < until && (awaits_catch_up || self.unsealed.iter().any(may_send_presses));
+        let is_waiting = context.now < deadline
+            && (awaits_catch_up || self.unsealed.iter().any(may_send_presses));
         if is_waiting {
-            out.wake_at(until);
+            out.wake_at(deadline);
         }
         is_waiting
     }
 
-    /// Whether the players who vanished without a seal may have played on as a group of their own.
+    /// As the host: whether the players who vanished, without a seal or a goodbye, may have played on as a group of
+    /// their own. That is assumed if they are at least half of the players, or if this host may itself be cut off. Such
+    /// a group could have other scores, so this host must not declare its own final.
     fn may_be_partitioned(&self, context: &Context) -> bool {
         let presence = context.presence();
         let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
@@ -250,7 +254,7 @@ impl Shown {
             return false;
         }
 
-        let has_lost_half = 2 * vanished >= self.players - said_goodbye;
+        let has_lost_half = 2 * vanished >= self.player_count - said_goodbye;
         let may_be_cut_off = presence.is_alone(context.me()) || !context.has_server;
         has_lost_half || may_be_cut_off
     }

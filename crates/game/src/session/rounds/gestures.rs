@@ -1,5 +1,6 @@
-//! Signals between players while no round runs: warm-up presses in the lobby, and reactions. The
-//! host passes them on. They are lost like any live message, and never part of the replicated state.
+//! Signals between players while no round runs: warm-up presses in the lobby, and reactions. The host forwards them.
+//! Gestures travel on the lossy live channel and are not part of the replicated state, so a lost one is never sent
+//! again.
 
 use alloc::vec::Vec;
 
@@ -24,16 +25,22 @@ pub(super) struct Gestures {
     warm_ups: Vec<(PlayerId, (u32, u32))>,
     /// The round of the last stage that this page has seen. Each lobby has its own.
     round: Option<RoundId>,
-    waiting: Vec<(PlayerId, Gesture)>,
+    send_queue: Vec<(PlayerId, Gesture)>,
     sent_at: Option<Instant>,
     /// How many reactions this player may still show.
-    reactions: TokenBucket,
+    reaction_rate_limit: TokenBucket,
 }
 
 impl Gestures {
     pub(super) const fn new(now: Instant) -> Self {
-        let reactions = TokenBucket::new(limits::OWN_REACTIONS, now);
-        Self { warm_ups: Vec::new(), round: None, waiting: Vec::new(), sent_at: None, reactions }
+        let reaction_rate_limit = TokenBucket::new(limits::OWN_REACTIONS, now);
+        Self {
+            warm_ups: Vec::new(),
+            round: None,
+            send_queue: Vec::new(),
+            sent_at: None,
+            reaction_rate_limit,
+        }
     }
 
     /// Records a warm-up, or returns the event of a reaction.
@@ -48,8 +55,8 @@ impl Gestures {
     }
 
     fn set_warm_up(&mut self, player: PlayerId, presses: (u32, u32)) {
-        match self.warm_ups.iter_mut().find(|(held, _)| *held == player) {
-            Some((_, held)) => *held = presses,
+        match self.warm_ups.iter_mut().find(|(other, _)| *other == player) {
+            Some((_, totals)) => *totals = presses,
             None => self.warm_ups.push((player, presses)),
         }
     }
@@ -57,12 +64,12 @@ impl Gestures {
     /// Queues a gesture for sending. A warm-up replaces the player's previous one. A full queue drops the gesture.
     fn enqueue(&mut self, player: PlayerId, gesture: Gesture) {
         if matches!(gesture, Gesture::WarmUp { .. }) {
-            self.waiting.retain(|&(other, held)| {
-                other != player || !matches!(held, Gesture::WarmUp { .. })
+            self.send_queue.retain(|&(other, queued)| {
+                other != player || !matches!(queued, Gesture::WarmUp { .. })
             });
         }
-        if self.waiting.len() < 2 * PLAYERS {
-            self.waiting.push((player, gesture));
+        if self.send_queue.len() < 2 * PLAYERS {
+            self.send_queue.push((player, gesture));
         }
     }
 }
@@ -70,8 +77,8 @@ impl Gestures {
 impl Rounds {
     /// A player's → and ← presses in this lobby.
     pub(crate) fn warm_ups(&self, player: PlayerId) -> (u32, u32) {
-        let held = self.gestures.warm_ups.iter().find(|(held, _)| *held == player);
-        held.map_or((0, 0), |&(_, presses)| presses)
+        let entry = self.gestures.warm_ups.iter().find(|(other, _)| *other == player);
+        entry.map_or((0, 0), |&(_, presses)| presses)
     }
 
     /// Counts a warm-up press, and queues the new totals for the other players. Has no effect outside the lobby.
@@ -81,16 +88,16 @@ impl Rounds {
             Direction::Right => positive = positive.saturating_add(1),
             Direction::Left => negative = negative.saturating_add(1),
         }
-        self.pass_on(context.me(), Gesture::WarmUp { positive, negative }, context);
+        self.show_and_enqueue(context.me(), Gesture::WarmUp { positive, negative }, context);
     }
 
     /// Shows this player's reaction and queues it for the other players, unless it exceeds the rate limit.
     pub(super) fn react(&mut self, reaction: Reaction, context: &Context) -> Option<Event> {
-        let is_within_limit = self.gestures.reactions.take(context.now, 1);
+        let is_within_limit = self.gestures.reaction_rate_limit.take(context.now, 1);
         if !is_within_limit {
             return None;
         }
-        self.pass_on(context.me(), Gesture::React(reaction), context)
+        self.show_and_enqueue(context.me(), Gesture::React(reaction), context)
     }
 
     /// As the host: shows a guest's gesture, and queues it for the other players.
@@ -101,7 +108,7 @@ impl Rounds {
         context: &Context,
     ) -> Option<Event> {
         let guest = context.peers.get(link)?;
-        self.pass_on(guest.player(), gesture, context)
+        self.show_and_enqueue(guest.player(), gesture, context)
     }
 
     /// As a guest: shows the gestures that the host has forwarded. Returns an event for each reaction.
@@ -123,8 +130,14 @@ impl Rounds {
         events
     }
 
-    /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
-    fn pass_on(&mut self, player: PlayerId, gesture: Gesture, context: &Context) -> Option<Event> {
+    /// Shows a gesture of this player or of one of its guests, and queues it for the other players. Drops a gesture
+    /// that is [not allowed](is_allowed). Returns an event only for a reaction.
+    fn show_and_enqueue(
+        &mut self,
+        player: PlayerId,
+        gesture: Gesture,
+        context: &Context,
+    ) -> Option<Event> {
         if !is_allowed(player, gesture, context) {
             return None;
         }
@@ -142,7 +155,7 @@ impl Rounds {
             self.gestures.warm_ups.clear();
         }
 
-        if self.gestures.waiting.is_empty() {
+        if self.gestures.send_queue.is_empty() {
             return;
         }
         let due = self.gestures.sent_at.map_or(now, |at| at + limits::GESTURE_INTERVAL);
@@ -152,14 +165,15 @@ impl Rounds {
         }
 
         self.gestures.sent_at = Some(now);
-        let batch_size = self.gestures.waiting.len().min(limits::GESTURES_PER_MESSAGE);
-        let gestures: Vec<_> = self.gestures.waiting.drain(..batch_size).collect();
-        if !self.gestures.waiting.is_empty() {
+        let batch_size = self.gestures.send_queue.len().min(limits::GESTURES_PER_MESSAGE);
+        let gestures: Vec<_> = self.gestures.send_queue.drain(..batch_size).collect();
+        if !self.gestures.send_queue.is_empty() {
             out.wake_at(now + limits::GESTURE_INTERVAL);
         }
 
         if let Some(host_link) = context.role.host_link() {
-            // A former host may still have gestures of others.
+            // If this player hosted until recently, the queue may hold other players' gestures. They are dropped,
+            // because the new host would attribute them to this player.
             for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == context.me()) {
                 out.send_live(host_link, &Message::Gesture(gesture));
             }
@@ -172,7 +186,8 @@ impl Rounds {
     }
 }
 
-/// Whether a player is connected and no display, and the present stage allows this gesture.
+/// Whether a player may make this gesture now. The player must be connected, and must not be a display such as a TV.
+/// Warm-ups are allowed in the lobby, and reactions in any pause.
 fn is_allowed(player: PlayerId, gesture: Gesture, context: &Context) -> bool {
     let state = context.state();
     let fits_stage = state.stage().is_some_and(|record| match gesture {
@@ -197,11 +212,11 @@ mod tests {
         {
             gestures.enqueue(player, gesture);
         }
-        let waiting = [(ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))];
-        assert_eq!(gestures.waiting, waiting);
+        let send_queue = [(ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))];
+        assert_eq!(gestures.send_queue, send_queue);
         for _ in 0..3 * PLAYERS {
             gestures.enqueue(ben, react);
         }
-        assert_eq!(gestures.waiting.len(), 2 * PLAYERS);
+        assert_eq!(gestures.send_queue.len(), 2 * PLAYERS);
     }
 }

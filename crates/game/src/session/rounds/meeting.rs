@@ -24,21 +24,22 @@ use room::LinkId;
 /// The time in which the players of another group follow their former host to this host.
 #[derive(Clone, Debug)]
 pub(super) struct Meeting {
-    until: Instant,
+    ends_at: Instant,
     /// The members of both groups, without the latecomers who were waiting here for the next round.
     players: Vec<PlayerId>,
 }
 
 impl Rounds {
     /// As the host: begins a [`Meeting`] if the guest that has just arrived was the host of another group.
-    pub(crate) fn record_arrival(&mut self, link: LinkId, context: &Context) {
+    pub(crate) fn begin_meeting_if_former_host(&mut self, link: LinkId, context: &Context) {
         let Some(guest) = context.peers.get(link) else { return };
         let has_hosted_group = guest.claims_to_host() && !guest.hosted_alone();
         if !has_hosted_group {
             return;
         }
 
-        // The meeting must not let this group's own latecomers into the running round.
+        // During a meeting, its `players` are added to the running round. Players who were already connected here but
+        // came too late for that round are excluded, and keep waiting for the next one.
         let state = context.state();
         let is_latecomer = |player| {
             state.is_in_round()
@@ -47,13 +48,13 @@ impl Rounds {
         };
         let mut players = state.members();
         players.retain(|&player| player == guest.player() || !is_latecomer(player));
-        self.meeting = Some(Meeting { until: context.now + limits::MEETING, players });
+        self.meeting = Some(Meeting { ends_at: context.now + limits::MEETING_DURATION, players });
     }
 
     /// The running round with a new countdown, for the players of a meeting whose group has not begun that round.
     /// `None` if there is no meeting, or nobody to add.
-    pub(super) fn with_group_behind(&self, context: &Context) -> Option<StageRecord> {
-        let meeting = self.meeting(context)?;
+    pub(super) fn round_with_lagging_group(&self, context: &Context) -> Option<StageRecord> {
+        let meeting = self.current_meeting(context)?;
         let state = context.state();
         // A guest that is catching up may still report that it plays the round already.
         let is_catching_up = |player| {
@@ -80,18 +81,18 @@ impl Rounds {
     ) -> Option<Event> {
         let state = context.state();
         let now = context.game_time();
-        let is_meeting = self.meeting(context).is_some();
-        let held = state.stage()?;
-        let mut record = held.clone();
+        let is_meeting = self.current_meeting(context).is_some();
+        let current = state.stage()?;
+        let mut record = current.clone();
 
         if let Some(other) = other {
             add_teams(&mut record, other);
-            if other.round == held.round
+            if other.round == current.round
                 && let Stage::Round { starts_at, roster } = &other.stage
             {
-                let is_playing = now < *starts_at + held.settings.round_length()
-                    && roster.iter().any(|&player| stages::may_play(state, held.round, player));
-                if is_meeting && is_playing && is_played_out(held) {
+                let is_other_group_playing = now < *starts_at + current.settings.round_length()
+                    && roster.iter().any(|&player| stages::may_play(state, current.round, player));
+                if is_meeting && is_other_group_playing && is_played_out(current) {
                     // One group has finished the round while the other still plays it, so the result must wait.
                     record.stage = other.stage.clone();
                     record.next_at = None;
@@ -100,24 +101,27 @@ impl Rounds {
             }
         }
 
-        // A guest may have merged this host's stage before it was asked for its own. Then only the commitments tell who
-        // plays in its group, and that group's start may be as late as the end of a countdown.
-        let commitments = state.section(Section::Commitments(held.round)).commitments;
-        let committed: Vec<_> = commitments.iter().map(|(_, replica)| replica.player).collect();
+        // A guest of the other group may have merged this host's stage before its catch-up, which overwrote that
+        // group's roster and start. The round's commitments still show who plays there. That group may only just have
+        // begun its countdown, so adding its players delays the start by a whole countdown.
+        let commitments = state.section(Section::Commitments(current.round)).commitments;
+        let committed_players: Vec<_> =
+            commitments.iter().map(|(_, replica)| replica.player).collect();
         // Outside a meeting the start stays as it is.
         let not_before =
             if is_meeting { stages::next_start(now) } else { GameTime::from_micros(0) };
-        let record = stages::with_players(state, &record, &committed, not_before).unwrap_or(record);
+        let record =
+            stages::with_players(state, &record, &committed_players, not_before).unwrap_or(record);
 
-        if record == *held {
+        if record == *current {
             return None;
         }
         self.call(record, context)
     }
 
     /// The meeting that is in progress, if any.
-    fn meeting(&self, context: &Context) -> Option<&Meeting> {
-        self.meeting.as_ref().filter(|meeting| context.now < meeting.until)
+    fn current_meeting(&self, context: &Context) -> Option<&Meeting> {
+        self.meeting.as_ref().filter(|meeting| context.now < meeting.ends_at)
     }
 }
 
@@ -126,7 +130,8 @@ fn is_played_out(record: &StageRecord) -> bool {
     [Stage::Result, Stage::Podium { last: record.settings.rounds() }].contains(&record.stage)
 }
 
-/// Adds the teams of the players who have played this match only in the `other` group. A lobby only proposes teams.
+/// Copies into `record` the teams of the players who have played this match only in the `other` group. Nothing is
+/// copied if that group is still in the lobby, where teams are only a proposal.
 fn add_teams(record: &mut StageRecord, other: &StageRecord) {
     let is_same_match = other.round.match_no == record.round.match_no;
     if !record.settings.teams() || !is_same_match || other.stage == Stage::Lobby {

@@ -13,7 +13,7 @@ use protocol::peer::{Message, Present, Vote};
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
-use super::calls::may_call_by_itself;
+use super::calls::may_call_automatically;
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::state::GameState;
@@ -29,8 +29,8 @@ pub(super) struct Votes {
     pause: Option<RoundId>,
     /// The players who are ready to go on.
     ready: Vec<PlayerId>,
-    /// The last pause that somebody has held.
-    held: Option<RoundId>,
+    /// The last pause that a player has put on hold, so that it does not end automatically.
+    pause_on_hold: Option<RoundId>,
     /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
     is_busy: bool,
     /// How many votes this player may still send.
@@ -40,7 +40,7 @@ pub(super) struct Votes {
 impl Votes {
     pub(super) const fn new(now: Instant) -> Self {
         let rate_limit = TokenBucket::new(limits::OWN_VOTES, now);
-        Self { pause: None, ready: Vec::new(), held: None, is_busy: false, rate_limit }
+        Self { pause: None, ready: Vec::new(), pause_on_hold: None, is_busy: false, rate_limit }
     }
 
     /// Counts a vote, and returns whether the set of ready players has changed. The votes of any other pause are
@@ -50,14 +50,14 @@ impl Votes {
             self.pause = Some(pause);
             self.ready = Vec::new();
         }
-        let before = self.ready.len();
+        let ready_before = self.ready.len();
         match vote {
             Vote::Ready if self.ready.contains(&player) => {}
             Vote::Ready => self.ready.push(player),
             Vote::NotReady => self.ready.retain(|&other| other != player),
             Vote::Hold => self.ready.clear(),
         }
-        self.ready.len() != before
+        self.ready.len() != ready_before
     }
 }
 
@@ -102,6 +102,7 @@ impl Rounds {
     }
 
     /// As the host: counts a vote of a guest or of this player, unless it is about another pause than the current one.
+    /// A vote to hold the pause also removes its deadline. Returns the events that announce these changes.
     fn count_vote(
         &mut self,
         player: PlayerId,
@@ -124,8 +125,8 @@ impl Rounds {
 
         let has_changed = self.votes.count(pause, player, vote);
         if has_changed {
-            let is_crowd = context.presence().players().len() > limits::PROMPT_REPORTS;
-            events.push(if is_crowd { Event::VotedInCrowd } else { Event::Voted });
+            let must_batch_reports = context.presence().players().len() > limits::PROMPT_REPORTS;
+            events.push(if must_batch_reports { Event::VotedInCrowd } else { Event::Voted });
         }
         events
     }
@@ -142,7 +143,7 @@ impl Rounds {
         self.count_vote(guest.player(), pause, vote, context)
     }
 
-    /// As a guest: takes the votes from the host's report.
+    /// As a guest: replaces the list of ready players with that of the host's presence report.
     pub(crate) fn receive_votes(&mut self, pause: Option<RoundId>, report: &[Present]) {
         self.votes.pause = pause;
         self.votes.ready =
@@ -156,9 +157,9 @@ impl Rounds {
     }
 
     /// Whether somebody has asked that the current pause should not end by itself.
-    pub(crate) fn holds_pause(&self, state: &GameState) -> bool {
+    pub(crate) fn is_pause_on_hold(&self, state: &GameState) -> bool {
         let pause = state.stage().and_then(StageRecord::pause_id);
-        pause.is_some() && self.votes.held == pause
+        pause.is_some() && self.votes.pause_on_hold == pause
     }
 
     /// Wakes the session each second until the deadline, so that the page can count down. As the host, also ends the
@@ -166,9 +167,9 @@ impl Rounds {
     pub(super) fn poll_pause(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let record = context.state().stage()?;
         let now = context.game_time();
-        if is_timed(record) && record.next_at.is_none() {
-            // This pause began with a deadline, so somebody has voted to hold it.
-            self.votes.held = record.pause_id();
+        if begins_with_deadline(record) && record.next_at.is_none() {
+            // This pause began with a deadline and has none now, so somebody has voted to hold it.
+            self.votes.pause_on_hold = record.pause_id();
         }
         if let Some(deadline) = record.next_at.filter(|&deadline| deadline > now) {
             // Subtracting a microsecond keeps the wake in the future when exactly a whole number of seconds is left.
@@ -179,9 +180,10 @@ impl Rounds {
         if !context.role.is_host() {
             return None;
         }
-        let may_call = may_call_by_itself(context, out);
+        let may_call = may_call_automatically(context, out);
         let next_at = match self.next_step(record, context)? {
-            // Another host may have gone on already.
+            // This host may be cut off, or still waits for players to reconnect. Those players may have moved on to a
+            // later stage under another host.
             Step::End | Step::Postpone if !may_call => return None,
             Step::End => {
                 let next_stage = stages::after_pause(context.state(), context.presence(), now)?;
@@ -206,14 +208,20 @@ impl Rounds {
 
         let has_opponents = stages::has_opponents(context.state(), context.presence(), record);
         // A pause has a deadline for one of two reasons: everybody but the host is ready, or the settings ask for one.
-        let hurries_host = has_opponents && not_ready == [context.me()] && !self.votes.is_busy;
-        let keeps_deadline = is_timed(record) && !self.holds_pause(context.state());
+        let awaits_only_idle_host =
+            has_opponents && not_ready == [context.me()] && !self.votes.is_busy;
+        let settings_need_deadline =
+            begins_with_deadline(record) && !self.is_pause_on_hold(context.state());
         let now = context.game_time();
         match record.next_at {
-            None => hurries_host.then_some(Step::SetDeadline),
+            None => awaits_only_idle_host.then_some(Step::SetDeadline),
             // An earlier host has set a deadline that is impossibly far away.
             Some(deadline) if deadline > now + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
-            Some(_) if !hurries_host && !keeps_deadline => Some(Step::ClearDeadline),
+            Some(_) if !awaits_only_idle_host && !settings_need_deadline => {
+                Some(Step::ClearDeadline)
+            }
+            // The deadline passed a while ago, when there was no host or no opponent. The players who are here now get
+            // time to prepare.
             Some(deadline) if has_opponents && deadline + limits::DEADLINE_MISSED_AFTER < now => {
                 Some(Step::Postpone)
             }
@@ -224,6 +232,6 @@ impl Rounds {
 
 /// Whether a pause has a deadline from its beginning, until somebody holds it. Only the pause after a
 /// round can have one.
-fn is_timed(record: &StageRecord) -> bool {
+fn begins_with_deadline(record: &StageRecord) -> bool {
     record.stage == Stage::Result && record.settings.pause().is_some()
 }

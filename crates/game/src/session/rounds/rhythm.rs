@@ -1,46 +1,48 @@
-//! The rhythm of a player's presses. A program that presses keys does it more regularly than hands.
+//! Detects auto-clickers, which press keys at more regular intervals than a person can.
 
 use protocol::time::Instant;
 
 use crate::action::Direction;
 
-/// Two pauses that differ by less than this are equal, in microseconds. Hands vary them by ten times as much.
-const TOLERANCE: u64 = 2_000;
+/// Two intervals between presses count as equal if they differ by less than this. A person's vary ten times as much.
+const TOLERANCE_MICROS: u64 = 2_000;
 
-/// The fewest pauses that are enough to judge a rhythm.
-const MIN_PAUSES: u32 = 50;
+/// The fewest intervals that are enough to judge a rhythm.
+const MIN_INTERVALS: u32 = 50;
 
 /// The presses of a player in a round, as far as they show its rhythm.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Rhythm {
-    /// For each key: the time of its last press and the pause before that press, in microseconds.
-    last: [(u64, u64); 2],
-    /// How many pauses were compared with the one before them on the same key.
-    pauses: u32,
-    /// How many of those pauses nearly equalled the previous pause.
-    equal: u32,
+    /// For each key: the time of its last press and the interval before that press, in microseconds.
+    last_by_key: [(u64, u64); 2],
+    /// How many intervals were compared with the one before them on the same key.
+    intervals: u32,
+    /// How many of those intervals nearly equalled the previous interval.
+    regular_intervals: u32,
 }
 
 impl Rhythm {
-    /// Records a press with the time stamp `at`, and compares the pause before it with the same key's previous pause.
+    /// Records a press with the time stamp `at`. Compares the interval since the same key's last press with the
+    /// interval before that.
     pub(super) fn press(&mut self, key: Direction, at: Instant) {
         let key_index = usize::from(key == Direction::Right);
-        let (previous_at, previous_pause) = self.last[key_index];
-        let pause = at.as_micros().saturating_sub(previous_at);
-        self.last[key_index] = (at.as_micros(), pause);
+        let (previous_at, previous_interval) = self.last_by_key[key_index];
+        let interval = at.as_micros().saturating_sub(previous_at);
+        self.last_by_key[key_index] = (at.as_micros(), interval);
 
-        self.pauses += 1;
-        // Exactly equal pauses don't count. They are common in browsers that round time stamps to many milliseconds.
-        let is_nearly_equal = (1..TOLERANCE).contains(&pause.abs_diff(previous_pause));
+        self.intervals += 1;
+        // Exactly equal intervals don't count. A person produces them too, in a browser that rounds time stamps to many
+        // milliseconds.
+        let is_nearly_equal = (1..TOLERANCE_MICROS).contains(&interval.abs_diff(previous_interval));
         if is_nearly_equal {
-            self.equal += 1;
+            self.regular_intervals += 1;
         }
     }
 
-    /// Whether more than three quarters of the pauses were as long as the one before. Even when a keyboard
-    /// reports its keys only each 8 ms, hands reach less than half.
+    /// Whether the presses look like an auto-clicker's: more than three quarters of the intervals nearly equalled the
+    /// previous one. A person stays below half, even on a keyboard that reports its keys only every 8 ms.
     pub(super) fn is_mechanical(&self) -> bool {
-        self.pauses >= MIN_PAUSES && self.equal * 4 > self.pauses * 3
+        self.intervals >= MIN_INTERVALS && self.regular_intervals * 4 > self.intervals * 3
     }
 }
 
@@ -48,7 +50,7 @@ impl Rhythm {
 mod tests {
     use super::*;
 
-    /// Whether 60 presses of each key are found to be a program's. Each is late by up to `jitter_micros`,
+    /// Whether 60 presses of each key are found to be an auto-clicker's. Each is late by up to `jitter_micros`,
     /// and its time stamp is a multiple of `step_micros`.
     fn is_mechanical(jitter_micros: u64, step_micros: u64) -> bool {
         let mut rhythm = Rhythm::default();
@@ -63,8 +65,8 @@ mod tests {
     }
 
     #[test]
-    fn a_program_presses_more_regularly_than_hands() {
-        assert!(is_mechanical(1_000, 100), "a timer of a program");
+    fn an_auto_clicker_presses_more_regularly_than_hands() {
+        assert!(is_mechanical(1_000, 100), "an auto-clicker's timer");
         assert!(!is_mechanical(15_000, 100), "the steadiest hands");
         assert!(!is_mechanical(15_000, 8_000), "the same on a keyboard that reports each 8 ms");
     }
@@ -73,7 +75,7 @@ mod tests {
     fn rounded_time_stamps_and_few_presses_show_nothing() {
         assert!(!is_mechanical(1_000, 100_000));
         let mut rhythm = Rhythm::default();
-        for press in 0..MIN_PAUSES {
+        for press in 0..MIN_INTERVALS {
             assert!(!rhythm.is_mechanical());
             rhythm.press(
                 Direction::Left,
@@ -83,9 +85,10 @@ mod tests {
     }
 
     #[test]
-    fn three_quarters_of_equal_pauses_are_not_enough() {
-        let is_mechanical =
-            |equal| Rhythm { pauses: 100, equal, ..Rhythm::default() }.is_mechanical();
+    fn three_quarters_of_equal_intervals_are_not_enough() {
+        let is_mechanical = |regular_intervals| {
+            Rhythm { intervals: 100, regular_intervals, ..Rhythm::default() }.is_mechanical()
+        };
         assert!(!is_mechanical(75) && is_mechanical(76));
     }
 }

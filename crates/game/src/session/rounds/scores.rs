@@ -34,8 +34,8 @@ impl Scores {
             let kind = RoundKind::of(record.settings, round.round_no);
             let largest_pot = scores.largest_pot(round);
             let outcome = if record.settings.party() {
-                let shares = party::sharing(record.settings);
-                party::score_with(shares, &mut scores.standings, &tallies, kind, largest_pot)
+                let sharing_rule = party::sharing(record.settings);
+                party::score_with(sharing_rule, &mut scores.standings, &tallies, kind, largest_pot)
             } else {
                 rules::score(&mut scores.standings, &tallies)
             };
@@ -77,7 +77,7 @@ impl Scores {
         winners.map(|&(player, _)| player).collect()
     }
 
-    /// The sum of a player's balanced counts.
+    /// The sum of a player's balanced counts, which is used to form evenly matched teams.
     pub(crate) fn strength(&self, player: PlayerId) -> u64 {
         self.standings.get(&player).map_or(0, |standing| standing.balanced)
     }

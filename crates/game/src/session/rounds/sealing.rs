@@ -34,7 +34,7 @@ pub(super) struct Sealing {
     /// The first hash of each player that arrived before this page revealed its count.
     hashes: Vec<(PlayerId, Option<SealHash>)>,
     /// As a guest: the link on which it has sent its hash.
-    sent_on: Option<LinkId>,
+    hash_sent_on: Option<LinkId>,
     revealed: Option<Revealed>,
     /// As the host: for how long it was stalled since the round's end.
     stalled_for: Duration,
@@ -71,20 +71,22 @@ impl Sealing {
         self.for_round(span).stalled_for += stalled_for.min(since_end);
     }
 
-    /// The time `wait` after the end of a round, not counting the time for which this page was stalled.
+    /// The round's end plus `wait`, extended by the time for which this page has been stalled since that end.
     pub(super) fn deadline(&self, span: Span, wait: Duration) -> GameTime {
         span.ends_at + self.stalled_for + wait
     }
 
     /// Whether a player has reported that its count is closed.
-    fn has_heard(&self, player: PlayerId) -> bool {
+    fn has_closed_count(&self, player: PlayerId) -> bool {
         self.hashes.iter().any(|&(other, _)| other == player)
     }
 
     /// Stores a player's first hash. A hash that arrives after this page has revealed its count is ignored, because its
     /// sender may have seen that count.
     fn record(&mut self, player: PlayerId, hash: Option<SealHash>) {
-        if self.revealed.is_none() && !self.has_heard(player) && self.hashes.len() < limits::MEMBERS
+        if self.revealed.is_none()
+            && !self.has_closed_count(player)
+            && self.hashes.len() < limits::MEMBERS
         {
             self.hashes.push((player, hash));
         }
@@ -92,7 +94,8 @@ impl Sealing {
 }
 
 impl Rounds {
-    /// How many presses of a round arrived after this page revealed its count, and match no hash sent before.
+    /// How many presses of a round arrived after this page revealed its count, and match no hash sent before. Their
+    /// players may have added them after seeing the others' scores, so the result shows them as late.
     pub(crate) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
         let Some(revealed) = &self.sealing.revealed else { return 0 };
         if self.sealing.round != Some(round) {
@@ -109,8 +112,8 @@ impl Rounds {
                 hash.is_some() && self.sealing.hashes.contains(&(replica.player, hash))
             };
             if can_check && !matches_hash() && state.is_counted(round, replica) {
-                let known = revealed.counts.iter().find(|(other, _)| *other == replica);
-                let presses_at_reveal = known.map_or(0, |&(_, known)| sum(known));
+                let count_at_reveal = revealed.counts.iter().find(|(other, _)| *other == replica);
+                let presses_at_reveal = count_at_reveal.map_or(0, |&(_, count)| sum(count));
                 late += sum(count).saturating_sub(presses_at_reveal);
             }
         }
@@ -137,13 +140,14 @@ impl Rounds {
             // A guest sends its hash once on each link, so that a new host gets it too.
             if hash.is_some()
                 && let Some(link) = context.role.host_link()
-                && self.sealing.sent_on != Some(link)
+                && self.sealing.hash_sent_on != Some(link)
             {
-                self.sealing.sent_on = Some(link);
+                self.sealing.hash_sent_on = Some(link);
                 context.peers.notify(link, &Notice::CountClosed { round, hash }, out);
             }
 
             let deadline = context.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
+            // Revealing now would let a player who has sent no hash yet see this count, and then beat it.
             if deadline > context.now && !self.has_all_hashes(context) {
                 out.wake_at(deadline);
                 return None;
@@ -176,17 +180,20 @@ impl Rounds {
 
     /// Reveals this replica's hidden entries of one round other than `except`. `None` if there is nothing to reveal.
     pub(crate) fn reveal(&mut self, except: Option<RoundId>, context: &Context) -> Option<Event> {
-        // A state that has started over may lack the round, and its host may never play it.
-        let is_held = |round| !context.state().commitments(round, context.identity.me).is_empty();
-        let round = self.writers.reveal_one(|round| Some(round) != except && is_held(round))?;
+        // A guest that has discarded its state may still have a writer for a round that its present host never plays.
+        // Revealing would merge that round back in, so only rounds that the state still has are revealed.
+        let has_own_commitment =
+            |round| !context.state().commitments(round, context.identity.me).is_empty();
+        let round =
+            self.writers.reveal_one(|round| Some(round) != except && has_own_commitment(round))?;
         if context.state().stage().is_some_and(|record| record.round == round) {
             self.record_reveal(round, context);
         }
         Some(Event::Revealed(round))
     }
 
-    /// Makes this player's count final, if it is still open. Returns an event only if the presses were as regular as a
-    /// program's.
+    /// Makes this player's count final, if it is still open. Returns an event only if the presses were as regular as an
+    /// auto-clicker's.
     pub(super) fn close_count(&mut self, round: RoundId, context: &Context) -> Option<Event> {
         let state = context.state();
         let me = context.me();
@@ -196,18 +203,18 @@ impl Rounds {
             return None;
         }
         own.writer.close();
-        own.rhythm.is_mechanical().then_some(Event::Mechanical(round))
+        own.rhythm.is_mechanical().then_some(Event::AutoClickerSuspected(round))
     }
 
     /// Whether the host has the hash or the seal of every connected player.
     fn has_all_hashes(&self, context: &Context) -> bool {
         if !context.role.is_host() {
             // The host sends its own hash last, as the signal to reveal.
-            return connected_host(context).is_some_and(|host| self.sealing.has_heard(host));
+            return connected_host(context).is_some_and(|host| self.sealing.has_closed_count(host));
         }
-        stages::unsealed(context.state(), context.presence())
+        stages::unsealed_players(context.state(), context.presence())
             .into_iter()
-            .all(|player| self.sealing.has_heard(player))
+            .all(|player| self.sealing.has_closed_count(player))
     }
 
     /// Remembers the counts and the host at this page's first reveal of a round. [`late_presses`](Self::late_presses)

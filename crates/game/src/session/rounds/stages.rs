@@ -23,15 +23,15 @@ use crate::{limits, rules};
 use room::Presence;
 
 /// The players for whose count the host still waits: those who are connected and have not sealed.
-pub(crate) fn unsealed(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
+pub(crate) fn unsealed_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
     let Some(span) = state.round_span() else { return Vec::new() };
     let is_awaited =
         |player: &&PlayerId| presence.contains(**player) && !state.is_sealed(span.round, **player);
     state.roster().iter().filter(is_awaited).copied().collect()
 }
 
-/// The connected players who would play a round that began now: no spectators, and no more than a round can have. More
-/// can be connected if newcomers took the places of members who then came back.
+/// The connected players who would play a round that began now. Spectators are excluded, and the list is cut off at
+/// [`PLAYERS`]. More than that can be connected if newcomers took the places of members who then came back.
 pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
     let plays = |player: &&PlayerId| state.profile(**player).is_some_and(Profile::plays);
     presence.players().iter().filter(plays).take(PLAYERS).copied().collect()
@@ -91,7 +91,7 @@ fn next_round(
         return None;
     }
     let roster = present_players(state, presence);
-    let teams = teams(state, record, &roster);
+    let teams = assign_teams(state, record, &roster);
     let stage = Stage::Round { starts_at: next_start(now), roster };
     let round = following_round(record);
     Some(StageRecord { round, teams, next_at: None, stage, ..record.clone() })
@@ -125,8 +125,8 @@ pub(super) fn with_players(
     players: &[PlayerId],
     not_before: GameTime,
 ) -> Option<StageRecord> {
-    let Stage::Round { starts_at, roster: before } = &record.stage else { return None };
-    let mut roster = before.clone();
+    let Stage::Round { starts_at, roster: old_roster } = &record.stage else { return None };
+    let mut roster = old_roster.clone();
     for &player in players {
         if !roster.contains(&player)
             && may_play(state, record.round, player)
@@ -135,17 +135,17 @@ pub(super) fn with_players(
             roster.push(player);
         }
     }
-    if roster.len() == before.len() {
+    if roster.len() == old_roster.len() {
         // The start moves only for a new player, so that a guest can't delay a round again and again.
         return None;
     }
 
-    let teams = teams(state, record, &roster);
+    let teams = assign_teams(state, record, &roster);
     let stage = Stage::Round { starts_at: not_before.max(*starts_at), roster };
     Some(StageRecord { teams, stage, ..record.clone() })
 }
 
-/// Whether a player is a member who has not finished a round yet.
+/// Whether a player is a member, and has not sealed its count of this round yet.
 pub(super) fn may_play(state: &GameState, round: RoundId, player: PlayerId) -> bool {
     state.is_member(player) && !state.is_sealed(round, player)
 }
@@ -153,7 +153,7 @@ pub(super) fn may_play(state: &GameState, round: RoundId, player: PlayerId) -> b
 /// The teams for the next round with this roster. Players who have played in the match keep their team. The others get
 /// the team that they chose, unless the other team would be empty, or are dealt one. If the match has had more players
 /// than can be connected at once, the teams of some who left are forgotten.
-pub(crate) fn teams(
+pub(crate) fn assign_teams(
     state: &GameState,
     record: &StageRecord,
     roster: &[PlayerId],
@@ -168,14 +168,15 @@ pub(crate) fn teams(
 
     let current_team =
         |player| record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
-    let wish = |&player: &PlayerId| {
-        let wanted = current_team(player).or(chosen_team(state, player));
-        (player, wanted, scores.strength(player))
+    let deal_entry = |&player: &PlayerId| {
+        let wanted_team = current_team(player).or(chosen_team(state, player));
+        (player, wanted_team, scores.strength(player))
     };
-    let mut players: Vec<_> = roster.iter().map(wish).collect();
+    let mut players: Vec<_> = roster.iter().map(deal_entry).collect();
     if all_want_one_team(&players) {
-        for (player, wanted, _) in &mut players {
-            *wanted = current_team(*player);
+        // One team would be empty, so the choices of the players who have no team yet are ignored.
+        for (player, wanted_team, _) in &mut players {
+            *wanted_team = current_team(*player);
         }
     }
 
@@ -202,9 +203,9 @@ fn first_teams(
     };
     let proposal_stands = proposed.len() == roster.len() && roster.iter().all(accepts_proposal);
 
-    let wish = |&player: &PlayerId| {
+    let deal_entry = |&player: &PlayerId| {
         let place = proposed.iter().position(|&(other, _)| other == player);
-        let wanted = match place {
+        let wanted_team = match place {
             Some(place) if proposal_stands => {
                 let (_, team) = proposed[place];
                 Some(team)
@@ -217,12 +218,13 @@ fn first_teams(
         } else {
             scores.strength(player)
         };
-        (player, wanted, strength)
+        (player, wanted_team, strength)
     };
-    let mut players: Vec<_> = roster.iter().map(wish).collect();
+    let mut players: Vec<_> = roster.iter().map(deal_entry).collect();
     if all_want_one_team(&players) {
-        for (_, wanted, _) in &mut players {
-            *wanted = None;
+        // One team would be empty, so all choices are ignored.
+        for (_, wanted_team, _) in &mut players {
+            *wanted_team = None;
         }
     }
     rules::deal(&players)
@@ -230,14 +232,15 @@ fn first_teams(
 
 /// Whether the wishes of several players would leave a team without a player.
 fn all_want_one_team(players: &[(PlayerId, Option<Team>, u64)]) -> bool {
-    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
-    players.len() > 1 && Team::ALL.into_iter().any(want_all)
+    let all_want = |team| players.iter().all(|&(_, wanted_team, _)| wanted_team == Some(team));
+    players.len() > 1 && Team::ALL.into_iter().any(all_want)
 }
 
 /// Proposes evenly matched teams for the next match from the scores of this one. The strongest player is listed first.
 fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
-    let wish = |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
-    let mut teams = rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>());
+    let deal_entry =
+        |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
+    let mut teams = rules::deal(&scores.standings.keys().map(deal_entry).collect::<Vec<_>>());
     teams.sort_by_key(|&(player, _)| Reverse(scores.strength(player)));
     teams.truncate(PLAYERS);
     teams
@@ -299,11 +302,11 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
     }
     for winner in scores.leaders(record) {
         match wins.iter_mut().find(|(player, _)| *player == winner) {
-            Some((_, number)) => *number = number.saturating_add(1),
+            Some((_, win_count)) => *win_count = win_count.saturating_add(1),
             None => wins.push((winner, 1)),
         }
     }
-    wins.sort_by_key(|&(_, number)| Reverse(number));
+    wins.sort_by_key(|&(_, win_count)| Reverse(win_count));
     wins.truncate(PLAYERS);
     wins
 }

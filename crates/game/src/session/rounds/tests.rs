@@ -9,8 +9,12 @@ use crate::Control;
 use crate::session::tests::{Owners, ROUND, SECOND, calling};
 
 impl Rounds {
-    pub(crate) fn may_call_by_itself(_: &mut Self, context: &Context, out: &mut Outbox) -> bool {
-        calls::may_call_by_itself(context, out)
+    pub(crate) fn may_call_automatically(
+        _: &mut Self,
+        context: &Context,
+        out: &mut Outbox,
+    ) -> bool {
+        calls::may_call_automatically(context, out)
     }
 }
 
@@ -23,7 +27,7 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
             Event::Wrote(round) | Event::Revealed(round) => {
                 owners.merge(&rounds.writer(*round).unwrap().entries());
             }
-            Event::Mechanical(_)
+            Event::AutoClickerSuspected(_)
             | Event::Voted
             | Event::VotedInCrowd
             | Event::Declared

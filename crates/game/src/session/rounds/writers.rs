@@ -20,7 +20,7 @@ pub(super) struct OwnRound {
     pub(super) rhythm: Rhythm,
     pub(super) fouls: Fouls,
     /// Until when this is kept if the state has lost the writer's entries.
-    kept_until: Instant,
+    expires_at: Instant,
 }
 
 /// One writer for each round.
@@ -54,14 +54,15 @@ impl Writers {
         None
     }
 
-    /// Forgets the writers whose entries the state has lacked for [`limits::OWN_ENTRIES`].
+    /// Forgets the writers whose entries the state has lacked for [`limits::OWN_ENTRIES`]. They are kept for that long
+    /// in case the host returns to their round, where a new writer would contradict the count of the old one.
     pub(super) fn expire(&mut self, now: Instant, state: &GameState, me: Replica) {
-        self.0.retain_mut(|OwnRound { writer, kept_until, .. }| {
+        self.0.retain_mut(|OwnRound { writer, expires_at, .. }| {
             let is_in_state = !state.commitments(writer.round(), me).is_empty();
             if is_in_state {
-                *kept_until = now + limits::OWN_ENTRIES;
+                *expires_at = now + limits::OWN_ENTRIES;
             }
-            *kept_until > now
+            *expires_at > now
         });
     }
 
@@ -78,7 +79,7 @@ impl Writers {
             writer: make(),
             rhythm: Rhythm::default(),
             fouls: Fouls::default(),
-            kept_until: now + limits::OWN_ENTRIES,
+            expires_at: now + limits::OWN_ENTRIES,
         });
         self.0.last().map(|own| &own.writer)
     }

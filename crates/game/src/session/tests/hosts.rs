@@ -13,9 +13,9 @@ use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, term};
 use crate::session::rounds::Rounds;
 use crate::{Control, Direction, Event, Input, Opening, limits};
 
-fn may_call_by_itself(script: &mut Script) -> bool {
+fn may_call_automatically(script: &mut Script) -> bool {
     let crate::Session { game, room } = &mut script.session;
-    game.with_rounds(room, Rounds::may_call_by_itself)
+    game.with_rounds(room, Rounds::may_call_automatically)
 }
 
 #[test]
@@ -53,10 +53,10 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
     script.input(Input::Resumed);
     // This message has waited while the page slept.
     script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
-    assert!(!may_call_by_itself(&mut script));
+    assert!(!may_call_automatically(&mut script));
     script.silent.clear();
     script.pass(limits::PING_RETRY);
-    assert!(may_call_by_itself(&mut script));
+    assert!(may_call_automatically(&mut script));
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
     owners.merge(&calling(result));
     let mut rounds = Rounds::new(owners.room.now);
     let rival = owners.room.connect(1, &hello(1, Some(term(0, 1))), true);
-    rounds.record_arrival(rival, &owners.rounds_context());
+    rounds.begin_meeting_if_former_host(rival, &owners.rounds_context());
     owners.room.now = owners.room.now + after;
     let playing = record(1, Stage::Round { starts_at: FIRST_TIME, roster: [player(1)].into() });
     let other = StageRecord { teams: [(player(1), Team::Left)].into(), ..playing };
@@ -39,7 +39,7 @@ fn a_round_that_is_called_again_does_not_keep_the_deadline_of_its_result() {
 
 #[test]
 fn a_result_stands_if_the_meeting_is_over_or_the_other_group_plays_an_earlier_round() {
-    for (round, after) in [(ROUND, limits::MEETING), (NEXT_ROUND, Duration::ZERO)] {
+    for (round, after) in [(ROUND, limits::MEETING_DURATION), (NEXT_ROUND, Duration::ZERO)] {
         assert_eq!(meet(round, after).unwrap().stage, Stage::Result);
     }
 }

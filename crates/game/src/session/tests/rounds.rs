@@ -63,7 +63,7 @@ fn a_repeated_vote_is_not_reported_again() {
 fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
     let Script { session, .. } = Script::host(1);
     assert_eq!(session.state().stage().unwrap().next_at, None);
-    assert!(!session.game.rounds.holds_pause(session.state()));
+    assert!(!session.game.rounds.is_pause_on_hold(session.state()));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn players_who_all_want_one_team_are_dealt_again_only_in_a_lobby_of_several() {
         let mut record = one_team(stage);
         record.teams.truncate(players.len());
         record.teams.iter_mut().for_each(|(_, held)| *held = team);
-        let teams = stages::teams(session.state(), &record, players);
+        let teams = stages::assign_teams(session.state(), &record, players);
         teams.iter().filter(|(it, team)| players.contains(it) && *team == Team::Right).count()
     };
     let two = [player(0), player(1)];
@@ -195,7 +195,7 @@ fn the_proposed_teams_stand_only_for_the_same_players() {
     let mut lobby = one_team(Stage::Lobby);
     lobby.teams.push((player(3), Team::Right));
     lobby.teams.push((player(4), Team::Right));
-    let teams = stages::teams(session.state(), &lobby, &[0, 1, 2, 3].map(player));
+    let teams = stages::assign_teams(session.state(), &lobby, &[0, 1, 2, 3].map(player));
     assert_eq!(count!(teams, (_, Team::Right)), 2);
 }
 

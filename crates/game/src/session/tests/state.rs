@@ -25,7 +25,7 @@ fn a_result_takes_the_counts_without_a_seal_along_and_nothing_else_does() {
         let (mut state, _) = pressed();
         state.merge(&calling(record(1, stage)));
         let mut changes = Changes { stage: is_new, ..Changes::default() };
-        state.complete(&mut changes);
+        state.add_accompanying_counts(&mut changes);
         assert_eq!(changes.counts.len(), counts);
     }
 }
@@ -45,7 +45,7 @@ fn a_seal_says_how_many_presses_are_unused() {
     writer.close();
     writer.reveal();
     state.merge(&writer.entries());
-    assert_eq!(state.unused(ROUND, replica(1)), writer.commitment().most_presses - 1);
+    assert_eq!(state.unused_presses(ROUND, replica(1)), writer.commitment().most_presses - 1);
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn only_a_guest_of_a_large_game_pulls_the_running_counts_seldom() {
 /// Player 1 may say what the host does not know, and has been asked to.
 fn catching_up(script: &mut Script) -> LinkId {
     let link = script.link(1);
-    script.replication().ask_for_news(link);
+    script.replication().ask_for_catch_up(link);
     link
 }
 
@@ -175,9 +175,9 @@ fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
     let mut script = Script::host(2);
     let link = script.link(1);
     let checksum = script.replication().checksum();
-    assert!(!script.replication().is_equal_to(link));
+    assert!(!script.replication().peer_has_same_state(link));
     script.receive(link, Message::Checksum(checksum));
-    assert!(script.replication().is_equal_to(link));
+    assert!(script.replication().peer_has_same_state(link));
 }
 
 #[test]
