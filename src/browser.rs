@@ -50,7 +50,7 @@ pub(crate) fn root() -> Element {
 }
 
 /// Sets or removes an attribute of the `html` element, for the style sheet.
-pub(crate) fn mark_root(name: &str, is_marked: bool) {
+pub(crate) fn toggle_root_attribute(name: &str, is_marked: bool) {
     // This fails only for an invalid attribute name.
     let _ = root().toggle_attribute_with_force(name, is_marked);
 }

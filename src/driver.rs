@@ -39,7 +39,7 @@ pub(crate) use reception::ReceptionDriver;
 pub(crate) struct Callbacks {
     /// Receives the newest view whenever it changes what the page shows, at most once a frame.
     pub(crate) on_view: Callback<Rc<GameView>>,
-    /// Takes each event of the session, when it happens.
+    /// Receives each event of the session, when it happens.
     pub(crate) on_event: Callback<GameEvent>,
 }
 
@@ -50,16 +50,16 @@ pub(crate) struct Driver {
     backend: RefCell<Backend>,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<Action>>,
-    /// Whether [`Self::work`] is running. Inputs that arrive meanwhile wait in the queue.
-    is_working: Cell<bool>,
+    /// Whether [`Self::process_queue`] is running. Inputs that arrive meanwhile wait in the queue.
+    is_processing: Cell<bool>,
     traffic: RefCell<Traffic>,
     is_duel: bool,
-    presses: PressListeners,
+    press_listeners: PressListeners,
     screen: Rc<Screen>,
     wake_lock: WakeLock,
     callbacks: Callbacks,
     /// The last view that the page got.
-    published: RefCell<Option<Rc<GameView>>>,
+    last_view: RefCell<Option<Rc<GameView>>>,
     _lifecycle: [EventListener; 4],
 }
 
@@ -69,10 +69,10 @@ impl Driver {
     pub(crate) fn start(config: Config, choice: BackendChoice, callbacks: Callbacks) -> Rc<Self> {
         let driver = Rc::new_cyclic(|this: &Weak<Self>| {
             let is_duel = matches!(choice, BackendChoice::Duel(_));
-            let feed =
-                weak_callback(this, |driver, incoming| driver.feed(Queued::Incoming(incoming)));
-            let backend = Backend::new(choice, &config, feed);
-            let alarm = Alarm::new(weak_task(this, |driver| driver.feed(Input::Tick.into())));
+            let enqueue =
+                weak_callback(this, |driver, incoming| driver.enqueue(Queued::Incoming(incoming)));
+            let backend = Backend::new(choice, &config, enqueue);
+            let alarm = Alarm::new(weak_closure(this, |driver| driver.enqueue(Input::Tick.into())));
             // A practice or a duel has no network, and so needs no transport.
             let transport = backend.online().map(|_| platform::transport(&config));
             Self {
@@ -80,24 +80,27 @@ impl Driver {
                 backend: RefCell::new(backend),
                 alarm: RefCell::new(alarm),
                 queue: RefCell::default(),
-                is_working: Cell::new(false),
+                is_processing: Cell::new(false),
                 traffic: RefCell::default(),
                 is_duel,
-                presses: PressListeners::new(is_duel, &weak_callback(this, Self::press).into()),
-                screen: Screen::new(weak_task(this, Self::publish)),
+                press_listeners: PressListeners::new(
+                    is_duel,
+                    &weak_callback(this, Self::press).into(),
+                ),
+                screen: Screen::new(weak_closure(this, Self::publish)),
                 wake_lock: WakeLock::default(),
                 callbacks,
-                published: RefCell::default(),
+                last_view: RefCell::default(),
                 _lifecycle: page_lifecycle::listen(
-                    weak_task(this, Self::page_hides),
-                    weak_task(this, Self::page_returns),
-                    weak_task(this, Self::page_wakes),
+                    weak_closure(this, Self::handle_page_hide),
+                    weak_closure(this, Self::handle_page_restore),
+                    weak_closure(this, Self::handle_page_wake),
                 ),
             }
         });
 
         // Carry out the commands with which the new session starts.
-        driver.work();
+        driver.process_queue();
         driver
     }
 
@@ -106,22 +109,22 @@ impl Driver {
         // iPhones grant a wake lock only just after a touch.
         self.wake_lock.renew();
 
-        let is_a_choice = matches!(control, Control::Settings(_) | Control::Profile(_));
+        let is_form_change = matches!(control, Control::Settings(_) | Control::Profile(_));
         self.act(Action::Control(control));
-        // A form computes its next change from the view that is shown. On a slow device that change may come before the
-        // next frame, so the form gets the new view now.
-        if is_a_choice {
+        // The settings and profile forms build each change from the values that they show. On a slow device a second
+        // change may come before the next frame, and would undo the first. So the page gets the new view now.
+        if is_form_change {
             self.publish();
         }
     }
 
     /// Passes an action to the session.
     pub(crate) fn act(&self, action: Action) {
-        self.feed(Queued::Action(action));
+        self.enqueue(Queued::Action(action));
     }
 
     /// A function that returns the statistics up to the time of its call, or `None` once the driver is dropped.
-    pub(crate) fn meter(self: &Rc<Self>) -> Callback<(), Option<Statistics>> {
+    pub(crate) fn statistics_reader(self: &Rc<Self>) -> Callback<(), Option<Statistics>> {
         let driver = Rc::downgrade(self);
         Callback::from(move |()| Some(driver.upgrade()?.statistics()))
     }
@@ -131,14 +134,15 @@ impl Driver {
         self.screen.canvas().clone()
     }
 
-    /// The callback for this player's presses. It never changes, so the paddles are rendered only once.
+    /// The callback for the presses of this session's player, who has the second seat even outside a duel. The callback
+    /// never changes, so the paddles are rendered only once.
     pub(crate) const fn on_press(&self) -> &Callback<Press> {
-        &self.presses.paddles()[Seat::Second as usize]
+        &self.press_listeners.paddle_callbacks()[Seat::Second as usize]
     }
 
     /// The press callback of each player of a duel, in the order of [`Seat::ALL`].
     pub(crate) fn on_press_in_seats(&self) -> [Callback<Press>; 2] {
-        self.presses.paddles().clone()
+        self.press_listeners.paddle_callbacks().clone()
     }
 }
 
@@ -148,30 +152,30 @@ impl Driver {
     /// presses go to the backend.
     fn press(&self, (seat, (direction, time_stamp_ms)): (Seat, Press)) {
         let at = clock::of_event(time_stamp_ms, clock::now());
-        self.screen.draw_next();
+        self.screen.draw_urgently();
         match seat {
             Seat::Second => self.act(Action::Press { direction, at }),
             Seat::First => {
                 self.backend.borrow_mut().press_for_partner(direction, at);
-                self.work();
+                self.process_queue();
             }
         }
     }
 
-    /// Queues an input or an action, and works off the queue unless [`Self::work`] is already doing so.
-    fn feed(&self, queued: Queued<Action>) {
+    /// Queues an input or an action, and processes the queue unless [`Self::process_queue`] is already doing so.
+    fn enqueue(&self, queued: Queued<Action>) {
         self.queue.borrow_mut().push(queued);
-        self.work();
+        self.process_queue();
     }
 
     /// Handles inputs and carries out commands until there are none left. Then sets the alarm, emits the session's
     /// events, and schedules a frame.
-    fn work(&self) {
-        if self.is_working.get() {
+    fn process_queue(&self) {
+        if self.is_processing.get() {
             // This call is re-entrant. The outer call will find the new input in the queue.
             return;
         }
-        self.is_working.set(true);
+        self.is_processing.set(true);
 
         let mut events = Vec::new();
         loop {
@@ -183,7 +187,7 @@ impl Driver {
         let wakes = [self.engine.borrow().next_wake(), self.backend.borrow().next_wake()];
         let next_wake = wakes.into_iter().flatten().min();
         self.alarm.borrow_mut().set(next_wake, clock::now());
-        self.is_working.set(false);
+        self.is_processing.set(false);
 
         // Events are emitted while nothing is borrowed, because the page may call back into the driver.
         for event in events {
@@ -208,12 +212,14 @@ impl Driver {
         }
     }
 
-    /// Runs the engine until neither it nor the bots have anything to do, and collects the session's events.
+    /// Runs the engine until neither it nor the backend has anything to do, and appends the session's events to
+    /// `events`.
     fn carry_out_tasks(&self, events: &mut Vec<GameEvent>) {
         let mut engine = self.engine.borrow_mut();
         let mut backend = self.backend.borrow_mut();
         loop {
-            // The bots deliver their next input only when the engine has finished with the previous one.
+            // A transfer is an input or an output on its way between the session, the transport and the backend. The
+            // engine's transfers go first, so that one input from the backend is fully handled before the next.
             let transfer = if let Some(transfer) = engine.poll_transfer() {
                 transfer
             } else if let Some(input) = backend.poll_input() {
@@ -233,31 +239,31 @@ impl Driver {
 
     /// Handles `pagehide`: the page is unloaded or enters the back/forward cache. The other players must be told at
     /// once. Connections must be closed, or the browser could not cache the page.
-    fn page_hides(&self) {
+    fn handle_page_hide(&self) {
         if self.backend.borrow().online().is_none() {
             return;
         }
-        // The session goes first, because it needs the connections to tell the others.
-        self.feed(Input::Unloading.into());
+        // The session handles the unload before the connections close, because it needs them to tell the other players.
+        self.enqueue(Input::Unloading.into());
         if let Some(online) = self.backend.borrow_mut().online_mut() {
             online.page_hides();
         }
     }
 
-    /// The page is restored from the back/forward cache.
-    fn page_returns(&self) {
+    /// Handles the page's return from the back/forward cache.
+    fn handle_page_restore(&self) {
         // The engine must learn which connections were closed before the session resumes.
         let lost_connections = self.backend.borrow_mut().online_mut().map(Platform::page_returns);
         for input in lost_connections.unwrap_or_default() {
             self.queue.borrow_mut().push(input.into());
         }
-        self.feed(Input::Resumed.into());
+        self.enqueue(Input::Resumed.into());
     }
 
-    /// The tab became visible, or the network came back.
-    fn page_wakes(&self) {
+    /// Resumes the session when the tab becomes visible, or the network comes back.
+    fn handle_page_wake(&self) {
         self.wake_lock.renew();
-        self.feed(Input::Resumed.into());
+        self.enqueue(Input::Resumed.into());
     }
 }
 
@@ -269,31 +275,32 @@ impl Driver {
         let mut view = view::read(&self.engine.borrow(), now);
         let snapshot = Rc::make_mut(&mut view.snapshot);
         if self.is_duel {
-            view_model::share_screen(snapshot);
+            view_model::adapt_for_shared_screen(snapshot);
         }
 
         // The listeners, the wake lock and the timer follow every snapshot, even one that is not published.
-        self.presses.follow(snapshot);
-        // A sleeping phone leaves the game. The wait for an absent host has its own, time-limited wake lock.
+        self.press_listeners.follow(snapshot);
+        // The screen must stay on, because a phone that sleeps drops out of the game. That does not matter once the
+        // session has ended, and the page that waits for an absent host holds a time-limited wake lock of its own.
         let may_sleep =
             matches!(snapshot.connection, Connection::Ended(_) | Connection::HostAbsent);
         self.wake_lock.set_wanted(!may_sleep);
         self.screen.draw_at(view_model::next_change(snapshot).map(|wait| now + wait));
 
-        let published = self.published.borrow().clone();
+        let published = self.last_view.borrow().clone();
         if let Some(published) = &published {
-            view_model::keep_rows(snapshot, &published.snapshot);
+            view_model::keep_row_order(snapshot, &published.snapshot);
         }
         match published.filter(|old| view_model::look_alike(&old.snapshot, snapshot)) {
             // Nothing visible has changed.
-            Some(published) if published.has_details_of(&view) => return,
+            Some(published) if published.eq_ignoring_snapshot(&view) => return,
             // Only the view's other fields have changed, so the page and the canvas keep their snapshot.
             Some(published) => view.snapshot = Rc::clone(&published.snapshot),
             None => self.screen.canvas().advance(Rc::clone(&view.snapshot)),
         }
 
         let view = Rc::new(view);
-        self.published.replace(Some(Rc::clone(&view)));
+        self.last_view.replace(Some(Rc::clone(&view)));
         self.callbacks.on_view.emit(view);
     }
 
@@ -322,7 +329,7 @@ impl Driver {
 impl Drop for Driver {
     fn drop(&mut self) {
         // Leaving the game takes the same steps as closing the tab.
-        self.page_hides();
+        self.handle_page_hide();
     }
 }
 
@@ -337,7 +344,7 @@ fn weak_callback<T: 'static>(driver: &Weak<Driver>, act: fn(&Driver, T)) -> impl
 }
 
 /// Like `weak_callback`, for a function without an argument.
-fn weak_task(driver: &Weak<Driver>, act: fn(&Driver)) -> impl Fn() + Clone + 'static {
+fn weak_closure(driver: &Weak<Driver>, act: fn(&Driver)) -> impl Fn() + Clone + 'static {
     let driver = driver.clone();
     move || {
         if let Some(driver) = driver.upgrade() {

@@ -37,7 +37,7 @@ use protocol::id::GameId;
 use yew::prelude::*;
 
 use self::confirmation::Confirmation;
-use self::entry::Entry;
+use self::entry::JoinFlow;
 use self::notices::Notices;
 use self::playing::Playing;
 use self::reception::Reception;
@@ -54,11 +54,11 @@ use crate::view_model::{self, Effect, GameView, Page};
 pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
-/// How long the DOM may lag behind the counts on the canvas, in milliseconds. Together with the longest rest between
-/// two frames, this keeps the DOM at most half a second old.
-const COUNTS_WAIT_MS: u32 = 280;
+/// How long the DOM may lag behind the counts on the canvas, in milliseconds. Together with the longest throttle delay
+/// between two frames, this keeps the DOM at most half a second old.
+const MAX_RENDER_DELAY_MS: u32 = 280;
 
-/// The lobby of a host who plays against bots meanwhile.
+/// The lobby of a host who practises against bots while waiting for guests.
 #[derive(Clone, PartialEq)]
 pub(crate) enum WaitingLobby {
     Empty,
@@ -91,25 +91,26 @@ pub(crate) struct GamePageProps {
 /// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
     View(Rc<GameView>),
-    /// The DOM has lagged behind the canvas for [`COUNTS_WAIT_MS`], and must be rendered now.
-    CountsDue,
+    /// The DOM has lagged behind the canvas for [`MAX_RENDER_DELAY_MS`], and must be rendered now.
+    DeferredRenderDue,
     Event(GameEvent),
     /// The player has used a control.
     Control(Control),
     /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
-    Meanwhile(bool),
-    /// That host's last round has ended with this score, and a friend is waiting.
-    ScoredMeanwhile(u64),
+    LobbyPractice(bool),
+    /// The host's practice round has ended with this score, and a guest is waiting in the lobby.
+    LobbyPracticeScored(u64),
     /// The player confirms (`true`) or cancels a control that can't be taken back.
     Confirm(bool),
-    Entry(entry::Msg),
+    JoinFlow(entry::Msg),
     Reception(reception::Msg),
     Notices(notices::Msg),
     WindowState(window_state::Msg),
 }
 
 pub(crate) struct GamePage {
-    entry: Entry,
+    /// How far the player has come into the game. Holds the running session, once there is one.
+    join_flow: JoinFlow,
     reception: Reception,
     notices: Notices,
     window_state: WindowState,
@@ -117,10 +118,10 @@ pub(crate) struct GamePage {
     cooldown: Option<Cooldown>,
     confirmation: Option<Confirmation>,
     page_focus: PageFocus,
-    /// Set while the document lags behind the canvas.
-    counts_due: Option<Timeout>,
+    /// The timer for [`Msg::DeferredRenderDue`]. Set while the DOM lags behind the canvas.
+    deferred_render: Option<Timeout>,
     /// Whether a practice is drawn in place of the lobby, which stays open behind it.
-    plays_meanwhile: bool,
+    is_practising_in_lobby: bool,
 }
 
 impl Component for GamePage {
@@ -129,47 +130,49 @@ impl Component for GamePage {
 
     fn create(ctx: &Context<Self>) -> Self {
         let &GamePageProps { game, is_display, .. } = ctx.props();
-        let link = ctx.link();
+        let scope = ctx.link();
         let callbacks = entry::Callbacks {
-            send: link.callback(Msg::Entry),
+            send: scope.callback(Msg::JoinFlow),
             on_identity_lost: ctx.props().on_identity_lost.clone(),
             playing: playing::Callbacks {
                 driver: driver::Callbacks {
-                    on_view: link.callback(Msg::View),
-                    on_event: link.callback(Msg::Event),
+                    on_view: scope.callback(Msg::View),
+                    on_event: scope.callback(Msg::Event),
                 },
-                on_player_requested: link.callback(|()| Msg::Entry(entry::Msg::PlayerRequested)),
+                on_player_requested: scope
+                    .callback(|()| Msg::JoinFlow(entry::Msg::PlayerRequested)),
             },
         };
-        let entry = Entry::new(game, is_display, callbacks);
+        let join_flow = JoinFlow::new(game, is_display, callbacks);
 
         // Nobody touches a display, so it needs no protection from accidental input.
-        let on_back = link.callback(|()| Msg::Control(Control::Leave));
+        let on_back = scope.callback(|()| Msg::Control(Control::Leave));
         let confirmation = if is_display { None } else { Some(Confirmation::new(on_back)) };
         let cooldown = if is_display { None } else { Some(Cooldown::new()) };
 
         let mut page = Self {
             cooldown,
-            window_state: WindowState::new(&link.callback(Msg::WindowState)),
-            entry,
-            reception: Reception::new(is_display, &link.callback(Msg::Reception)),
-            notices: Notices::new(link.callback(Msg::Notices)),
+            window_state: WindowState::new(&scope.callback(Msg::WindowState)),
+            join_flow,
+            reception: Reception::new(is_display, &scope.callback(Msg::Reception)),
+            notices: Notices::new(scope.callback(Msg::Notices)),
             confirmation,
             page_focus: PageFocus::default(),
-            counts_due: None,
-            plays_meanwhile: false,
+            deferred_render: None,
+            is_practising_in_lobby: false,
         };
-        page.before_drawing();
+        page.update_input_guards();
         page
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         self.page_focus.before_drawing();
         let must_draw = self.handle(ctx, msg);
-        // This can't wait for `rendered`: on a slow device, taps reach the new buttons before Yew calls that.
-        // A practice in front of the lobby is a `GamePage` of its own, which guards its own buttons.
-        if must_draw && !self.plays_meanwhile {
-            self.before_drawing();
+        // The input guards are updated here and not in `rendered`, because on a slow device taps reach the new buttons
+        // before Yew calls `rendered`. A practice in front of the lobby is a nested `GamePage`, which guards its own
+        // buttons.
+        if must_draw && !self.is_practising_in_lobby {
+            self.update_input_guards();
         }
         must_draw
     }
@@ -185,34 +188,35 @@ impl Component for GamePage {
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let words = ctx.props().language.words();
-        if self.plays_meanwhile {
+        if self.is_practising_in_lobby {
             // The nested `GamePage` of the practice manages the focus and the title.
             self.page_focus = PageFocus::default();
             return;
         }
 
-        let page = self.entry.page();
+        let page = self.join_flow.page();
         if let Some(WaitingLobby::HasGuest(on_score)) = &ctx.props().lobby
             && page == Page::Result
-            && let Some(playing) = self.entry.playing()
+            && let Some(playing) = self.join_flow.playing()
         {
             // This practice round is over and a friend is waiting, so the host returns to the lobby.
             on_score.emit(playing.records().progress().score);
             return;
         }
 
-        let snapshot = self.entry.snapshot().map(Rc::as_ref);
-        let knock = self.reception.question(page);
-        let knocker = knock.as_ref().map(|knock| knock.name.as_str());
+        let snapshot = self.join_flow.snapshot().map(Rc::as_ref);
+        let knock = self.reception.knock_to_ask_about(page);
+        let knocker_name = knock.as_ref().map(|knock| knock.name.as_str());
         self.page_focus.after_drawing(page);
-        browser::set_title(&text::title(words, snapshot, knocker));
+        browser::set_title(&text::title(words, snapshot, knocker_name));
     }
 
     fn destroy(&mut self, ctx: &Context<Self>) {
         browser::set_title(ctx.props().language.words().title());
+        // The stored result of a practice is only meant to survive a reload, which does not call `destroy`.
         solo_result::forget();
-        if let Some(playing) = self.entry.playing() {
-            playing.keep_way_back();
+        if let Some(playing) = self.join_flow.playing() {
+            playing.remember_as_last_game();
         }
     }
 }
@@ -222,23 +226,23 @@ impl GamePage {
     fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let words = ctx.props().language.words();
         match msg {
-            Msg::View(new) => {
-                self.window_state.follow(new.snapshot.connection);
-                let Some(playing) = self.entry.playing() else { return false };
+            Msg::View(new_view) => {
+                self.window_state.follow(new_view.snapshot.connection);
+                let Some(playing) = self.join_flow.playing() else { return false };
                 let mut must_draw = false;
-                for effect in playing.shown().effects(&new) {
-                    must_draw |= self.carry_out(ctx, effect, Some(&new));
+                for effect in playing.shown().effects(&new_view) {
+                    must_draw |= self.carry_out(ctx, effect, Some(&new_view));
                 }
                 return must_draw;
             }
-            Msg::CountsDue => self.counts_due = None,
+            Msg::DeferredRenderDue => self.deferred_render = None,
             Msg::Event(event) => {
-                let Some(playing) = self.entry.playing() else { return false };
+                let Some(playing) = self.join_flow.playing() else { return false };
                 let Some(effect) = playing.shown().effect_of_event(&event) else { return false };
                 return self.carry_out(ctx, effect, None);
             }
             Msg::Control(control) => {
-                let Some(playing) = self.entry.playing_mut() else { return false };
+                let Some(playing) = self.join_flow.playing_mut() else { return false };
                 match &mut self.confirmation {
                     Some(confirmation) if view_model::must_confirm(playing.shown(), &control) => {
                         confirmation.ask_about(control);
@@ -246,31 +250,34 @@ impl GamePage {
                     _ => playing.control(control),
                 }
             }
-            Msg::Meanwhile(plays) => self.play_meanwhile(plays),
-            Msg::ScoredMeanwhile(score) => {
-                self.play_meanwhile(false);
+            Msg::LobbyPractice(is_practising) => self.set_lobby_practice(is_practising),
+            Msg::LobbyPracticeScored(score) => {
+                self.set_lobby_practice(false);
                 self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
             Msg::Confirm(is_confirmed) => {
                 let control = self.confirmation.as_mut().and_then(Confirmation::end_question);
                 if is_confirmed
                     && let Some(control) = control
-                    && let Some(playing) = self.entry.playing_mut()
+                    && let Some(playing) = self.join_flow.playing_mut()
                 {
                     playing.control(control);
                 }
             }
-            Msg::Entry(msg) => {
+            Msg::JoinFlow(msg) => {
                 if matches!(msg, entry::Msg::PlayerRequested) {
                     // The player moves to another tab, so this tab gives up the join code.
                     self.reception.stop();
                 }
-                self.entry.update(msg);
+                self.join_flow.update(msg);
             }
-            Msg::Reception(msg) => return self.reception.update(msg, self.entry.playing()),
+            Msg::Reception(msg) => return self.reception.update(msg, self.join_flow.playing()),
             Msg::Notices(msg) => self.notices.update(msg),
-            // The session gave up for lack of a network, so the page tries again as its button would.
-            Msg::WindowState(window_state::Msg::Online(true)) if self.lacks_server() => {
+            // The network is back after the session gave up on reaching the server. Reload, as the "try again" button
+            // of the failure page would.
+            Msg::WindowState(window_state::Msg::Online(true))
+                if self.has_ended_without_server() =>
+            {
                 address::reload();
             }
             Msg::WindowState(msg) => return self.window_state.update(msg),
@@ -279,98 +286,102 @@ impl GamePage {
     }
 
     /// Prepares the guards against accidental input for the page that is about to be drawn. A display has none.
-    fn before_drawing(&mut self) {
+    fn update_input_guards(&mut self) {
         let Some(confirmation) = &mut self.confirmation else { return };
         let Some(cooldown) = &mut self.cooldown else { return };
 
-        let page = self.entry.page();
-        let shown = self.entry.playing().map(Playing::shown);
-        let knock = self.reception.question(page).map(|knock| knock.number);
-        // The confirmation goes first, because it may withdraw its question.
+        let page = self.join_flow.page();
+        let shown = self.join_flow.playing().map(Playing::shown);
+        let knock = self.reception.knock_to_ask_about(page).map(|knock| knock.number);
+        // The confirmation is updated first: it may withdraw an outdated question, and the cooldown must know whether a
+        // question will be shown.
         confirmation.before_drawing(shown);
         cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());
     }
 
     /// Whether the session has ended because it could not reach the server.
-    fn lacks_server(&self) -> bool {
-        let Some(snapshot) = self.entry.snapshot() else { return false };
+    fn has_ended_without_server(&self) -> bool {
+        let Some(snapshot) = self.join_flow.snapshot() else { return false };
         snapshot.connection == Connection::Ended(Ending::ServerUnreachable)
     }
 
     /// Shows a practice in place of the lobby, or the lobby again. The host counts as busy during the practice, so
     /// that no match starts.
-    fn play_meanwhile(&mut self, plays: bool) {
-        self.plays_meanwhile = plays;
-        if let Some(playing) = self.entry.playing() {
-            playing.driver().act(Action::Busy(plays));
+    fn set_lobby_practice(&mut self, is_practising: bool) {
+        self.is_practising_in_lobby = is_practising;
+        if let Some(playing) = self.join_flow.playing() {
+            playing.driver().act(Action::Busy(is_practising));
         }
     }
 
     /// Shows a new view. Returns whether the DOM must be rendered now. Changes that the canvas already shows, such as
-    /// the counts in a round, are batched and rendered after [`COUNTS_WAIT_MS`].
-    fn show_view(&mut self, ctx: &Context<Self>, new: &Rc<GameView>) -> bool {
-        let Some(playing) = self.entry.playing_mut() else { return false };
-        let can_wait = playing.shown().view().is_some_and(|old| {
-            old.has_details_of(new) && view_model::can_wait(&old.snapshot, &new.snapshot)
+    /// the counts in a round, are batched and rendered after [`MAX_RENDER_DELAY_MS`].
+    fn show_view(&mut self, ctx: &Context<Self>, new_view: &Rc<GameView>) -> bool {
+        let Some(playing) = self.join_flow.playing_mut() else { return false };
+        let can_defer_render = playing.shown().view().is_some_and(|old| {
+            old.eq_ignoring_snapshot(new_view)
+                && view_model::can_defer_render(&old.snapshot, &new_view.snapshot)
         });
-        playing.show(new);
+        playing.show(new_view);
         self.reception.follow(Some(playing));
 
         // A practice in front of the lobby must not hide a match or a failure.
-        if self.plays_meanwhile
-            && !matches!(Page::of(&new.snapshot), Page::Lobby | Page::Connecting)
+        if self.is_practising_in_lobby
+            && !matches!(Page::of(&new_view.snapshot), Page::Lobby | Page::Connecting)
         {
-            self.play_meanwhile(false);
+            self.set_lobby_practice(false);
         }
 
-        if !can_wait {
-            self.counts_due = None;
+        if !can_defer_render {
+            self.deferred_render = None;
             return true;
         }
         // A running timer is not restarted, or a stream of presses would postpone the render for ever.
-        if self.counts_due.is_none() {
-            let link = ctx.link().clone();
-            let render = move || link.send_message(Msg::CountsDue);
-            self.counts_due = Some(Timeout::new(COUNTS_WAIT_MS, render));
+        if self.deferred_render.is_none() {
+            let scope = ctx.link().clone();
+            let render = move || scope.send_message(Msg::DeferredRenderDue);
+            self.deferred_render = Some(Timeout::new(MAX_RENDER_DELAY_MS, render));
         }
         false
     }
 
-    /// Carries out an effect of the view `new`, or of an event if that is `None`. Returns whether the page must be
-    /// drawn again.
+    /// Carries out an effect, and returns whether the page must be drawn again.
+    ///
+    /// An effect is caused either by a new view or by an event of the session. `new_view` is that view, or `None` for
+    /// an event. Only [`Effect::Draw`] needs it.
     fn carry_out(
         &mut self,
         ctx: &Context<Self>,
         effect: Effect<'_>,
-        new: Option<&Rc<GameView>>,
+        new_view: Option<&Rc<GameView>>,
     ) -> bool {
         let words = ctx.props().language.words();
-        let Some(playing) = self.entry.playing_mut() else { return false };
+        let Some(playing) = self.join_flow.playing_mut() else { return false };
         match effect {
-            Effect::TakeColour(colour) => playing.take_colour(colour),
+            Effect::ChangeColour(colour) => playing.change_colour(colour),
             Effect::RestoreSettings => playing.restore_settings(),
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
-                let Some(new) = new else { return false };
-                return self.show_view(ctx, new);
+                let Some(new_view) = new_view else { return false };
+                return self.show_view(ctx, new_view);
             }
             Effect::RecordScore(score) => {
                 playing.record(score);
-                self.entry.keep_result();
+                self.join_flow.store_solo_result();
             }
-            Effect::Announce(news) => self.notices.announce(news, playing),
+            Effect::AnnounceToScreenReader(news) => self.notices.announce(news, playing),
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
-            Effect::SayConnectedAgain => {
+            Effect::ToastReconnected => {
                 self.notices.toast(words.connected_again().into());
                 return true;
             }
-            Effect::SayEvent(event) => {
+            Effect::ToastEvent(event) => {
                 let Some(snapshot) = playing.shown().snapshot() else { return false };
                 let Some(text) = text::event(words, event, snapshot) else { return false };
                 self.notices.toast(text.into());
                 return true;
             }
-            Effect::ReplaceLink(invitation) => {
+            Effect::ReplaceInvitation(invitation) => {
                 address::replace(invitation, ctx.props().is_display);
                 self.notices.toast(words.link_replaced().into());
                 return true;

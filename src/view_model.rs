@@ -18,7 +18,7 @@ mod shared;
 
 pub(crate) use confirmation::{is_needed_by_others, must_confirm};
 pub(crate) use cues::{Cue, Cues};
-pub(crate) use effect::{Company, Effect, Score, Shown};
+pub(crate) use effect::{Effect, GameMode, Score, Shown};
 pub(crate) use game_view::{GameView, Obstacle, Penalty, is_cut_off};
 pub(crate) use lobby::first_presses::{FirstPresses, Lesson, Press};
 pub(crate) use lobby::pasted::{Pasted, has_relay_parameter};
@@ -39,14 +39,14 @@ pub(crate) use results::progress::{Achievement, Progress, heavier_side, paces, r
 pub(crate) use results::ranking::{Feat, Row, better_first, feat, ranking, standing};
 pub(crate) use results::scorecard::{Entry, Scorecard};
 pub(crate) use round::canvas;
-pub(crate) use round::duel::{Duellist, Seat, Seating, share_screen};
-pub(crate) use round::fingers::{Fingers, Moment, Sighting, Stream};
+pub(crate) use round::duel::{Duellist, Seat, Seating, adapt_for_shared_screen};
+pub(crate) use round::fingers::{FingerEvent, Fingers, Stream, TouchPhase};
 pub(crate) use round::frame_schedule::FrameSchedule;
 pub use round::highlights::Highlights;
 pub(crate) use round::news::News;
 pub(crate) use round::numbers::{
-    Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,
-    next_change, pot_permille, seconds, sums,
+    Balance, Time, can_defer_render, count, is_blind, is_running, is_swapped, look_alike,
+    missing_side, next_change, pot_permille, seconds, sums,
 };
 pub(crate) use round::press_log::{PlayedRound, PressLog};
 pub(crate) use round::race::Race;
@@ -57,7 +57,8 @@ pub(crate) use shared::connection::ConnectionQuality;
 pub(crate) use shared::page::Page;
 pub(crate) use shared::place::{Gap, Place, TieBreak, place_of};
 pub(crate) use shared::player::{
-    Lack, has_won, keep_rows, lack, lacks_opponent, on_podium, taken_colours, waited_for, winners,
+    Lack, has_won, keep_row_order, lack, lacks_opponent, on_podium, taken_colours, waited_for,
+    winners,
 };
 pub(crate) use shared::shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use shared::statistics::{Flow, Statistics, Traffic};

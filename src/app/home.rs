@@ -46,7 +46,7 @@ pub(super) fn Home(props: &HomeProps) -> Html {
     use_effect_with(on_press.clone(), |on_press| {
         let on_press = on_press.clone();
         let press = move |press| on_press.emit(press);
-        let keys = key_sets::on_landing(preferences::wants_extra_keys, press.clone());
+        let keys = key_sets::listen_on_landing(preferences::wants_extra_keys, press.clone());
         let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, press);
         move || drop((keys, one_key))
     });

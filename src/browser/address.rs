@@ -180,7 +180,7 @@ pub(crate) fn reload() {
 
 /// Loads the page again if the server answers. Otherwise the browser would show an error in place of the page,
 /// and nobody would be there to try again.
-pub(crate) fn reload_if_served() {
+pub(crate) fn reload_if_server_responds() {
     browser::spawn(async {
         if browser::fetch("", "text").await.is_ok() {
             reload();

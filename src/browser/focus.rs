@@ -60,7 +60,7 @@ impl PageFocus {
         let first = root.get_attribute(PAGE).is_none_or(|name| name == SHELL);
         // `set_attribute` throws only for an invalid attribute name.
         let _ = root.set_attribute(PAGE, page.name());
-        if !first && before.map(Page::heading_of) != Some(page.heading_of()) {
+        if !first && before.map(Page::section) != Some(page.section()) {
             focus_heading(true);
         }
     }

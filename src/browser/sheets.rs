@@ -7,7 +7,7 @@ use web_sys::Element;
 use crate::browser;
 
 /// The sheet that is open, if one is. A sheet that was opened from another lies in front of it.
-pub(crate) fn open_sheet() -> Option<Element> {
+pub(crate) fn topmost_open_sheet() -> Option<Element> {
     let sheets = browser::document().query_selector_all("dialog[open]").ok()?;
     Some(sheets.item(sheets.length().checked_sub(1)?)?.unchecked_into())
 }

@@ -28,7 +28,8 @@ pub(crate) fn warm_up(token: &str) {
 pub(crate) fn prepare(game: GameId, token: String) {
     net::prepare_offer();
     browser::open_keys(&token.clone(), move |keys| {
-        // If the player has joined meanwhile, a second socket would take the address from its session.
+        // The person may have joined while the keys were loading, which stores an identity. The session then has its
+        // own socket, and a second socket would take the player's signalling address away from it.
         if let Some(keys) = keys
             && Identity::load(game).is_none()
         {
@@ -57,11 +58,11 @@ pub(crate) enum Backend {
 }
 
 impl Backend {
-    /// Creates the chosen backend. An online backend calls `feed` with whatever arrives from the network.
+    /// Creates the chosen backend. An online backend calls `on_incoming` with whatever arrives from the network.
     pub(crate) fn new(
         choice: BackendChoice,
         config: &Config,
-        feed: impl Fn(Incoming) + 'static,
+        on_incoming: impl Fn(Incoming) + 'static,
     ) -> Self {
         match choice {
             BackendChoice::Practice(practice) | BackendChoice::Duel(practice) => {
@@ -71,7 +72,11 @@ impl Backend {
                 if config.opening == Opening::Create {
                     net::warm_up();
                 }
-                Self::Online(Box::new(Platform::new(config.invitation.game, keys, Rc::new(feed))))
+                Self::Online(Box::new(Platform::new(
+                    config.invitation.game,
+                    keys,
+                    Rc::new(on_incoming),
+                )))
             }
         }
     }
@@ -99,7 +104,8 @@ impl Backend {
         }
     }
 
-    /// The next input from the bots. The browser's network reports through callbacks instead.
+    /// The next input from the other players of a practice or a duel. Always `None` for an online backend, which
+    /// delivers its inputs through a callback.
     pub(crate) fn poll_input(&mut self) -> Option<Input> {
         let Self::Practice(practice) = self else { return None };
         let game_input = practice.poll_input(clock::now())?;
@@ -117,7 +123,7 @@ impl Backend {
         }
     }
 
-    /// When the bots next need a tick, regardless of the session's timers.
+    /// When a practice or a duel next needs a tick, regardless of the session's timers. `None` for an online backend.
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
         if let Self::Practice(practice) = self { practice.next_wake() } else { None }

@@ -21,18 +21,19 @@ pub(crate) struct ReceptionDriver<S> {
     /// An alarm rather than a window timer, because a host's tab is hidden while the host sends the code to friends.
     alarm: Alarm,
     /// The pending events, oldest first. Closing the socket discards that socket's events.
-    heard: Rc<RefCell<Vec<Heard>>>,
-    on_news: Callback<()>,
+    pending_events: Rc<RefCell<Vec<Heard>>>,
+    on_event_queued: Callback<()>,
 }
 
 impl<S: Side> ReceptionDriver<S> {
-    /// Starts a side. `on_news` is called for each new event, and must cause a call of [`Self::work`].
-    pub(crate) fn start(side: S, on_news: Callback<()>) -> Self {
-        let heard = Rc::default();
-        let report = reporter(&heard, &on_news);
-        let alarm = Alarm::new(move || report(Heard::Tick));
-        let mut driver = Self { side, socket: None, alarm, heard, on_news };
-        driver.work();
+    /// Starts a side. `on_event_queued` is called for each new event, and must cause a call of
+    /// [`Self::process_events`].
+    pub(crate) fn start(side: S, on_event_queued: Callback<()>) -> Self {
+        let pending_events = Rc::default();
+        let send_event = event_sender(&pending_events, &on_event_queued);
+        let alarm = Alarm::new(move || send_event(Heard::Tick));
+        let mut driver = Self { side, socket: None, alarm, pending_events, on_event_queued };
+        driver.process_events();
         driver
     }
 
@@ -41,23 +42,23 @@ impl<S: Side> ReceptionDriver<S> {
     }
 
     /// Applies `act` to the side, and then carries out the resulting actions.
-    pub(crate) fn tell(&mut self, act: impl FnOnce(&mut S)) {
+    pub(crate) fn update_side(&mut self, act: impl FnOnce(&mut S)) {
         act(&mut self.side);
-        self.work();
+        self.process_events();
     }
 
     /// Feeds the pending events to the side, and carries out its actions.
-    pub(crate) fn work(&mut self) {
+    pub(crate) fn process_events(&mut self) {
         loop {
             while let Some(action) = self.side.poll_output() {
                 self.carry_out(action);
             }
 
-            let mut heard = self.heard.borrow_mut();
-            if heard.is_empty() {
+            let mut pending_events = self.pending_events.borrow_mut();
+            if pending_events.is_empty() {
                 break;
             }
-            let next = heard.remove(0);
+            let next = pending_events.remove(0);
             if next == Heard::Tick {
                 self.alarm.rang();
             }
@@ -84,30 +85,34 @@ impl<S: Side> ReceptionDriver<S> {
     /// Closes the socket, and discards its pending events, which the side would attribute to the next socket.
     fn close_socket(&mut self) {
         self.socket = None;
-        self.heard.borrow_mut().retain(|heard| *heard == Heard::Tick);
+        self.pending_events.borrow_mut().retain(|event| *event == Heard::Tick);
     }
 
-    /// Opens a signalling socket. The side hears of a failure as if the socket had closed.
+    /// Opens a signalling socket. A failure is reported to the side as a closed socket.
     fn open_socket(&mut self, peer_id: &str, token: &str) {
-        let report = reporter(&self.heard, &self.on_news);
+        let send_event = event_sender(&self.pending_events, &self.on_event_queued);
         let sink = Rc::new(move |input| match input {
-            Input::Signalled { envelope, .. } => report(Heard::Signal(envelope)),
-            _ => report(Heard::Closed),
+            Input::Signalled { envelope, .. } => send_event(Heard::Signal(envelope)),
+            _ => send_event(Heard::Closed),
         });
-        // A side has one socket at a time, so any id will do. It does not use the relay, so frames are ignored.
+        // A side has one socket at a time, so any id will do. A side does not use the relay, so relay frames are
+        // ignored.
         match Socket::open(SocketId(0), peer_id, token, sink, Rc::new(|_, _| {})) {
             Ok(socket) => self.socket = Some(socket),
-            Err(_) => self.heard.borrow_mut().push(Heard::Closed),
+            Err(_) => self.pending_events.borrow_mut().push(Heard::Closed),
         }
     }
 }
 
-/// Returns a function that queues an event in `heard`, and then calls `on_news`.
-fn reporter(heard: &Rc<RefCell<Vec<Heard>>>, on_news: &Callback<()>) -> impl Fn(Heard) + use<> {
-    let heard = Rc::clone(heard);
-    let on_news = on_news.clone();
-    move |news| {
-        heard.borrow_mut().push(news);
-        on_news.emit(());
+/// Returns a function that queues an event in `pending_events`, and then calls `on_event_queued`.
+fn event_sender(
+    pending_events: &Rc<RefCell<Vec<Heard>>>,
+    on_event_queued: &Callback<()>,
+) -> impl Fn(Heard) + use<> {
+    let pending_events = Rc::clone(pending_events);
+    let on_event_queued = on_event_queued.clone();
+    move |event| {
+        pending_events.borrow_mut().push(event);
+        on_event_queued.emit(());
     }
 }

@@ -25,30 +25,30 @@ const HIDDEN_DELAY: Duration = Duration::from_millis(60);
 pub(super) struct Screen {
     canvas: Canvas,
     /// Gives the canvas and the page a new view.
-    refresh: Rc<dyn Fn()>,
+    publish_view: Rc<dyn Fn()>,
     schedule: RefCell<FrameSchedule>,
     /// The pending request for an animation frame.
-    frame: RefCell<Option<AnimationFrame>>,
-    /// Rings when the last frame is finished, and then when the rest after that frame is over.
-    pause: Cell<Option<Timeout>>,
-    /// Rings when the shown time changes.
-    timer: RefCell<Option<(Instant, Timeout)>>,
+    frame_request: RefCell<Option<AnimationFrame>>,
+    /// Fires once when the browser has finished a frame, and is then set again for the end of the throttle delay.
+    throttle_timer: Cell<Option<Timeout>>,
+    /// The deadline of [`Self::draw_at`], when the clock on the page next changes, and the timer that fires then.
+    deadline_timer: RefCell<Option<(Instant, Timeout)>>,
     /// Rings when a hidden page is to be refreshed. It is created when the page is first hidden.
     hidden_alarm: RefCell<Option<Alarm>>,
-    frames: Cell<u64>,
+    frame_count: Cell<u64>,
 }
 
 impl Screen {
-    pub(super) fn new(refresh: impl Fn() + 'static) -> Rc<Self> {
+    pub(super) fn new(publish_view: impl Fn() + 'static) -> Rc<Self> {
         Rc::new(Self {
             canvas: Canvas::default(),
-            refresh: Rc::new(refresh),
+            publish_view: Rc::new(publish_view),
             schedule: RefCell::default(),
-            frame: RefCell::default(),
-            pause: Cell::default(),
-            timer: RefCell::default(),
+            frame_request: RefCell::default(),
+            throttle_timer: Cell::default(),
+            deadline_timer: RefCell::default(),
             hidden_alarm: RefCell::default(),
-            frames: Cell::default(),
+            frame_count: Cell::default(),
         })
     }
 
@@ -58,10 +58,11 @@ impl Screen {
 
     /// The number of frames so far.
     pub(super) fn frames(&self) -> u64 {
-        self.frames.get()
+        self.frame_count.get()
     }
 
-    /// Draws the page when the schedule allows, or refreshes a hidden page shortly. Call this if it may have changed.
+    /// Draws the page when the schedule allows, or refreshes a hidden page shortly. Call this whenever the view may
+    /// have changed.
     pub(super) fn draw_soon(self: &Rc<Self>) {
         if page_lifecycle::is_visible() {
             self.update_schedule(FrameSchedule::change);
@@ -69,15 +70,15 @@ impl Screen {
         }
 
         // A hidden page gets no animation frames.
-        let refresh = Rc::clone(&self.refresh);
+        let publish_view = Rc::clone(&self.publish_view);
         let now = clock::now();
         let mut hidden_alarm = self.hidden_alarm.borrow_mut();
-        let alarm = hidden_alarm.get_or_insert_with(|| Alarm::new(move || refresh()));
+        let alarm = hidden_alarm.get_or_insert_with(|| Alarm::new(move || publish_view()));
         alarm.set(Some(now + HIDDEN_DELAY), now);
     }
 
     /// Draws the page in the next frame, unless drawing has already kept network messages waiting for too long.
-    pub(super) fn draw_next(self: &Rc<Self>) {
+    pub(super) fn draw_urgently(self: &Rc<Self>) {
         self.update_schedule(|schedule| schedule.urgent_change(clock::now()));
     }
 
@@ -85,35 +86,37 @@ impl Screen {
     /// it. Call this at each refresh.
     pub(super) fn draw_at(self: &Rc<Self>, deadline: Option<Instant>) {
         if let Some(alarm) = self.hidden_alarm.borrow_mut().as_mut() {
-            // This refresh does what the alarm was set for. Only a page that is still hidden needs the alarm again.
+            // The alarm was set to get the page refreshed, which is happening now. It must be marked as rung, or it
+            // would ignore any later deadline. Only a page that is still hidden needs the alarm again.
             alarm.rang();
             let needs_alarm = deadline.is_some() && !page_lifecycle::is_visible();
             alarm.set(if needs_alarm { deadline } else { None }, clock::now());
         }
 
-        let mut timer = self.timer.borrow_mut();
-        let old_deadline = timer.as_ref().map(|(deadline, _)| *deadline);
+        let mut deadline_timer = self.deadline_timer.borrow_mut();
+        let old_deadline = deadline_timer.as_ref().map(|(deadline, _)| *deadline);
         if old_deadline == deadline {
             return;
         }
         let Some(deadline) = deadline else {
-            *timer = None;
+            *deadline_timer = None;
             return;
         };
-        let ring = self.weak_task(|screen| {
-            screen.timer.take();
-            screen.draw_next();
+        let on_deadline = self.weak_closure(|screen| {
+            // Forget the expired timer, so that `draw_at` does not mistake it for a running one.
+            screen.deadline_timer.take();
+            screen.draw_urgently();
         });
         let delay_ms = clock::millis_until(deadline, clock::now());
-        *timer = Some((deadline, Timeout::new(delay_ms, ring)));
+        *deadline_timer = Some((deadline, Timeout::new(delay_ms, on_deadline)));
     }
 
-    /// Applies `event` to the schedule, and returns its result. Requests a frame if the schedule then wants one, and
+    /// Applies `update` to the schedule, and returns its result. Requests a frame if the schedule then wants one, and
     /// stops animating the paddles while frames take too long.
-    fn update_schedule<T>(self: &Rc<Self>, event: impl FnOnce(&mut FrameSchedule) -> T) -> T {
+    fn update_schedule<T>(self: &Rc<Self>, update: impl FnOnce(&mut FrameSchedule) -> T) -> T {
         let mut schedule = self.schedule.borrow_mut();
-        let result = event(&mut schedule);
-        paddles::set_still(schedule.is_overdrawn());
+        let result = update(&mut schedule);
+        paddles::set_frozen(schedule.is_over_budget());
         if schedule.wants_frame() {
             self.request_frame();
         }
@@ -122,12 +125,12 @@ impl Screen {
 
     /// Requests an animation frame, unless a request is pending.
     fn request_frame(self: &Rc<Self>) {
-        let mut frame = self.frame.borrow_mut();
-        if frame.is_some() {
+        let mut frame_request = self.frame_request.borrow_mut();
+        if frame_request.is_some() {
             return;
         }
         let screen = Rc::downgrade(self);
-        *frame = Some(request_animation_frame(move |now_ms| {
+        *frame_request = Some(request_animation_frame(move |now_ms| {
             if let Some(screen) = screen.upgrade() {
                 screen.draw(now_ms);
             }
@@ -136,32 +139,35 @@ impl Screen {
 
     /// Handles an animation frame: publishes a new view if the page may have changed, and paints the canvas.
     fn draw(self: &Rc<Self>, now_ms: f64) {
-        self.frame.take();
-        self.frames.set(self.frames.get() + 1);
+        // The request has been granted. Clear it, so that `request_frame` can make the next one.
+        self.frame_request.take();
+        self.frame_count.set(self.frame_count.get() + 1);
 
         let work = self.update_schedule(|schedule| schedule.begin_frame(clock::now()));
-        if work.awaits_finish {
+        if work.must_report_finish {
             // A zero timeout runs after the paint and the tasks that are waiting, so it marks the end of the frame.
-            self.pause.set(Some(Timeout::new(0, self.weak_task(Self::rest))));
+            self.throttle_timer.set(Some(Timeout::new(0, self.weak_closure(Self::finish_frame))));
         }
-        if work.refreshes {
-            (self.refresh)();
+        if work.needs_new_view {
+            (self.publish_view)();
         }
         self.canvas.draw_frame(now_ms);
     }
 
-    /// Ends a frame, and starts the *rest*: a pause in drawing that leaves the thread to network messages.
-    fn rest(self: &Rc<Self>) {
+    /// Ends a frame, and throttles drawing for a time that depends on what the frame cost. This leaves the thread free
+    /// to handle network messages.
+    fn finish_frame(self: &Rc<Self>) {
         let now = clock::now();
-        let rest = self.update_schedule(|schedule| schedule.finish_frame(now));
-        let wake = self.weak_task(|screen| {
-            screen.update_schedule(|schedule| schedule.end_rest(screen.canvas.is_moving()));
+        let delay = self.update_schedule(|schedule| schedule.finish_frame(now));
+        let end_throttle = self.weak_closure(|screen| {
+            screen.update_schedule(|schedule| schedule.end_throttle(screen.canvas.is_moving()));
         });
-        self.pause.set(Some(Timeout::new(clock::millis_until(now + rest, now), wake)));
+        self.throttle_timer
+            .set(Some(Timeout::new(clock::millis_until(now + delay, now), end_throttle)));
     }
 
     /// Wraps `act` in a callback that does nothing once the screen is dropped.
-    fn weak_task(
+    fn weak_closure(
         self: &Rc<Self>,
         act: impl FnOnce(&Rc<Self>) + 'static,
     ) -> impl FnOnce() + 'static {
@@ -177,6 +183,6 @@ impl Screen {
 impl Drop for Screen {
     fn drop(&mut self) {
         // The flag is global, and must not affect the paddles of the next page.
-        paddles::set_still(false);
+        paddles::set_frozen(false);
     }
 }

@@ -15,10 +15,10 @@ pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
     let state = session.state();
     let mut snapshot = session.snapshot(now);
     // The transport notices a dead socket some seconds before the session does.
-    if let Connection::Connected { server } = &mut snapshot.connection
+    if let Connection::Connected { server: has_server } = &mut snapshot.connection
         && engine.is_server_silent()
     {
-        *server = false;
+        *has_server = false;
     }
 
     let penalty = session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
@@ -26,22 +26,24 @@ pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
         is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
     });
     let scorecard = Scorecard::of(state, &snapshot);
-    let local = GameView { penalty, scorecard, ..snapshot.into() };
+    let local_view = GameView { penalty, scorecard, ..snapshot.into() };
     let Some(transport) = engine.transport() else {
         // The remaining details concern the network, which a practice or a duel does not have.
-        return local;
+        return local_view;
     };
 
     let Caveats { missing, corrected, .. } = session.caveats();
     let with_name = |player| Some((player, state.profile(player)?.name.clone()));
-    let mut linked = transport.links().filter_map(|(link, _)| session.linked_replica(link));
+    let mut linked_replicas =
+        transport.links().filter_map(|(link, _)| session.linked_replica(link));
     GameView {
         obstacle: obstacle(session, transport),
         is_undecided: session.is_result_provisional(),
         missing: missing.into_iter().filter_map(with_name).collect(),
         corrected,
-        has_display: linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display)),
-        ..local
+        has_display: linked_replicas
+            .any(|peer| state.profile(peer.player).is_some_and(Profile::is_display)),
+        ..local_view
     }
 }
 

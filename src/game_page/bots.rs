@@ -15,9 +15,9 @@ pub(super) fn profiles(count: u8, seed: u64, own_colour: Colour) -> impl Iterato
         let animal = animals[(first_animal + usize::from(index)) % animals.len()];
         let mut name = text::fill(words.bot_name(), &[animal]);
         // When the animals run out, they are used again with a number.
-        let lap = usize::from(index) / animals.len();
-        if lap > 0 {
-            name = format!("{name} {}", lap + 1);
+        let repetition = usize::from(index) / animals.len();
+        if repetition > 0 {
+            name = format!("{name} {}", repetition + 1);
         }
 
         let name = Name::clean(&name).expect("the name of a bot has visible characters");

@@ -19,8 +19,8 @@ pub(super) struct Opposition {
 
 /// The ghost of the challenge in the page's address, or why it can't be read; `None` if there is none.
 pub(super) fn in_address() -> Option<Result<Ghost, GhostError>> {
-    let Route::Challenge(packed) = address::route() else { return None };
-    Some(Ghost::decode(&packed))
+    let Route::Challenge(encoded) = address::route() else { return None };
+    Some(Ghost::decode(&encoded))
 }
 
 /// A match of one round, whose result is shown until the player continues.
@@ -37,8 +37,8 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
         bots::profiles(bot_count, seed, me.colour).map(Opponent::Simulated).collect();
 
     let best_round = Scores::of(&me.name).best_round(settings.round_length().as_secs());
-    if let Some(packed) = best_round
-        && let Ok(ghost) = Ghost::decode(&packed)
+    if let Some(encoded) = best_round
+        && let Ok(ghost) = Ghost::decode(&encoded)
     {
         // The bots have the colours that follow the player's, and the ghost gets the next one.
         let colour = Colour::from(u8::from(me.colour).wrapping_add(bot_count + 1));
@@ -47,7 +47,8 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     Opposition { opponents, settings }
 }
 
-/// A single round against the ghost, as long as its recording. A ghost with the player's colour gets the next one.
+/// The opponent and the settings of a challenge: a single round against the ghost, as long as its recording. If the
+/// ghost has the player's colour, it gets the next colour.
 pub(super) fn challenge(ghost: Ghost, own_colour: Colour) -> Opposition {
     let name = ghost.profile().name.to_string();
     let colour = ghost.profile().colour;
@@ -58,7 +59,7 @@ pub(super) fn challenge(ghost: Ghost, own_colour: Colour) -> Opposition {
 
 /// A played round, encoded as a ghost for a URL or for storage. `None` if it has too many presses.
 #[must_use]
-pub(super) fn packed(round: &PlayedRound, me: &Profile) -> Option<String> {
+pub(super) fn encode_round(round: &PlayedRound, me: &Profile) -> Option<String> {
     let secs = u8::try_from(round.secs).ok()?;
     let ghost = Ghost::new(me.clone(), secs, round.presses.iter().copied()).ok()?;
     Some(ghost.encode())
@@ -79,8 +80,8 @@ mod tests {
                 (Duration::from_millis(480), Direction::Right),
             ],
         };
-        let packed = packed(&round, &game::profile("Ana", colour).unwrap()).unwrap();
-        Ghost::decode(&packed).unwrap()
+        let encoded = encode_round(&round, &game::profile("Ana", colour).unwrap()).unwrap();
+        Ghost::decode(&encoded).unwrap()
     }
 
     #[test]

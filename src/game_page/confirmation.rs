@@ -7,15 +7,15 @@ use crate::browser::back::BackGuard;
 use crate::view_model::{Shown, is_needed_by_others, must_confirm};
 
 pub(super) struct Confirmation {
-    back: BackGuard,
+    back_guard: BackGuard,
     /// A control that the player has used, and has not yet confirmed or cancelled.
     unconfirmed: Option<Control>,
 }
 
 impl Confirmation {
     pub(super) fn new(on_back: Callback<()>) -> Self {
-        let back = BackGuard::new(move || on_back.emit(()));
-        Self { back, unconfirmed: None }
+        let back_guard = BackGuard::new(move || on_back.emit(()));
+        Self { back_guard, unconfirmed: None }
     }
 
     pub(super) const fn unconfirmed(&self) -> Option<&Control> {
@@ -34,12 +34,13 @@ impl Confirmation {
 
     /// Intercepts the browser's Back while leaving would affect other players, and withdraws an outdated question.
     pub(super) fn before_drawing(&mut self, shown: Option<&Shown>) {
-        self.back.set_armed(shown.is_some_and(is_needed_by_others));
+        self.back_guard.set_armed(shown.is_some_and(is_needed_by_others));
 
         let Some(control) = &self.unconfirmed else { return };
         let still_applies = shown.is_some_and(|shown| must_confirm(shown, control));
         if !still_applies {
-            // A question must not outlive its match, or its answer would hit the next match.
+            // For example, the match has ended while "End the match?" was shown. If the question stayed, a late "yes"
+            // would end the next match.
             self.unconfirmed = None;
         }
     }

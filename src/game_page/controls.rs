@@ -23,7 +23,7 @@ pub(super) fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
     })
 }
 
-/// The switch for the reactions of others.
+/// The switch that shows or hides other players' reactions.
 pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
     let words = ctx.props().language.words();
     let on_change = ctx.props().on_preference.reform(Preference::Reactions);

@@ -9,7 +9,8 @@ use crate::components::{Preference, sound_switch, use_wake_lock, use_words};
 use crate::storage::preferences;
 
 /// The interval for polling whether sound is allowed, in milliseconds. The browser's own event would fire in the middle
-/// of a click, and the rest of that click would then turn the sound off again.
+/// of the click that allows sound. The sound switch would then replace the button under the pointer, and the same click
+/// would turn the sound off again.
 const POLL_MS: u32 = 1_000;
 
 /// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,
@@ -32,13 +33,17 @@ pub(super) fn Unattended(props: &UnattendedProps) -> Html {
 
     // The memo owns the interval, so the retries stop when the failure ends.
     use_memo(has_failed, |&has_failed| {
-        if has_failed { Some(Interval::new(RETRY_MS, address::reload_if_served)) } else { None }
+        if has_failed {
+            Some(Interval::new(RETRY_MS, address::reload_if_server_responds))
+        } else {
+            None
+        }
     });
 
     // As the initialiser of a state, this runs only in the first render.
     use_state(preferences::unlock_sounds);
-    let is_allowed = use_state_eq(sound::is_allowed);
-    let setter = is_allowed.setter();
+    let is_sound_allowed = use_state_eq(sound::is_allowed);
+    let setter = is_sound_allowed.setter();
     use_effect_with((), move |()| {
         let poll = Interval::new(POLL_MS, move || setter.set(sound::is_allowed()));
         || drop(poll)
@@ -46,7 +51,7 @@ pub(super) fn Unattended(props: &UnattendedProps) -> Html {
 
     html! {
         <nav class="menu on-tv">
-            if wants_sounds && !*is_allowed {
+            if wants_sounds && !*is_sound_allowed {
                 <button key="request" type="button" class="request"
                     onclick={on_choice.reform(|_| Preference::Sounds(true))}>{ words.press_for_sound() }</button>
             } else {

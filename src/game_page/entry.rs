@@ -1,4 +1,4 @@
-//! The ways into a game: with the identity that this tab stored, into a practice with bots, or into a duel.
+//! The [`JoinFlow`] enters a game: an online game with the identity that this tab stored, a practice or a duel.
 
 use std::rc::Rc;
 
@@ -21,10 +21,10 @@ use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
 use crate::storage::{person, solo_result};
 use crate::text;
-use crate::view_model::{Company, FinishedRound, Page, Route, Seat};
+use crate::view_model::{FinishedRound, GameMode, Page, Route, Seat};
 
-/// How long the page waits for an absent host before it says that the link may be wrong, in milliseconds. A host's
-/// phone often still shows the messenger when the first friend opens the invitation.
+/// How long the page waits for an absent host before it says that the invitation may be wrong, in milliseconds. A
+/// host's phone often still shows the messenger when the first friend opens the invitation.
 const HOST_TIMEOUT_MS: u32 = 60_000;
 
 pub(crate) enum Msg {
@@ -37,7 +37,7 @@ pub(crate) enum Msg {
     /// The person starts the round of a challenge with this profile.
     ChallengeAccepted(Profile),
     /// The player wants another round against bots, or against the ghost of its challenge.
-    Again,
+    PractiseAgain,
     /// The player wants the scores of its name to be forgotten.
     ForgetScores,
     /// [`HOST_TIMEOUT_MS`] have passed since the page began to enter the game.
@@ -51,44 +51,44 @@ pub(super) enum State {
         #[expect(dead_code, reason = "the question is withdrawn when it is dropped")] Probe,
     ),
     /// This tab has no identity in the game, and the page is about to ask its person for a name.
-    Stranger,
+    NoIdentity,
     /// The browser looks for the player's key, or makes one.
     OpeningKey,
     /// The script that keeps the keys could not be loaded.
-    Keyless,
+    KeyScriptFailed,
     /// The address holds this challenge, which the person has not accepted yet.
     Challenged(Ghost),
     /// The address holds a challenge that can't be read.
-    Unreadable,
+    UnreadableChallenge,
     /// The player has continued in another tab.
-    Elsewhere,
+    MovedToOtherTab,
     Playing(Box<Playing>),
     /// The page was reloaded while it showed the result of this round against bots or a ghost.
     Finished(Box<FinishedRound>),
 }
 
 pub(super) struct Callbacks {
-    /// Must forward its messages to [`Entry::update`].
+    /// Must forward its messages to [`JoinFlow::update`].
     pub(super) send: Callback<Msg>,
     /// Called when this tab turns out to have no identity in the game.
     pub(super) on_identity_lost: Callback<()>,
     pub(super) playing: playing::Callbacks,
 }
 
-/// Takes the player from one [`State`] to the next.
-pub(super) struct Entry {
+/// Gets the player into a game, one [`State`] after another, and then holds the running session.
+pub(super) struct JoinFlow {
     state: State,
     callbacks: Callbacks,
     _host_timeout: Timeout,
 }
 
-impl Entry {
+impl JoinFlow {
     /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
     pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
         let state = match game {
-            None => play_at_this_device(&callbacks),
-            Some(game) if is_display => display(game, &callbacks),
-            Some(game) => enter(game, &callbacks),
+            None => start_local_game(&callbacks),
+            Some(game) if is_display => enter_as_display(game, &callbacks),
+            Some(game) => enter_as_player(game, &callbacks),
         };
         let send = callbacks.send.clone();
         let _host_timeout = Timeout::new(HOST_TIMEOUT_MS, move || send.emit(Msg::HostTimedOut));
@@ -99,10 +99,15 @@ impl Entry {
     pub(super) fn update(&mut self, msg: Msg) {
         let Self { state, callbacks, .. } = self;
         match msg {
-            // This tab is a duplicate, and its user is another player.
-            Msg::TabChecked { game, in_use: true, .. } => *state = be_a_stranger(game, callbacks),
-            Msg::TabChecked { game, identity, .. } => *state = come_back(game, identity, callbacks),
-            Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
+            // Another tab is playing with this identity, for example because this tab was duplicated from it. Two tabs
+            // must not be the same player.
+            Msg::TabChecked { game, in_use: true, .. } => {
+                *state = discard_identity(game, callbacks);
+            }
+            Msg::TabChecked { game, identity, .. } => {
+                *state = resume_identity(game, identity, callbacks);
+            }
+            Msg::KeyOpened { keys: None, .. } => *state = State::KeyScriptFailed,
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let key = keys.public();
                 let backend = BackendChoice::Browser(keys);
@@ -110,7 +115,7 @@ impl Entry {
                 *state = State::Playing(playing);
             }
             Msg::PlayerRequested => {
-                let previous = core::mem::replace(state, State::Elsewhere);
+                let previous = core::mem::replace(state, State::MovedToOtherTab);
                 if let State::Playing(playing) = previous {
                     playing.hand_over();
                 }
@@ -118,11 +123,11 @@ impl Entry {
             Msg::ChallengeAccepted(profile) => {
                 let State::Challenged(ghost) = state else { return };
                 person::remember(&profile);
-                *state = practise(Some(ghost.clone()), callbacks);
+                *state = start_practice(Some(ghost.clone()), callbacks);
             }
-            Msg::Again => {
+            Msg::PractiseAgain => {
                 let ghost = challenge::in_address().and_then(Result::ok);
-                *state = practise(ghost, callbacks);
+                *state = start_practice(ghost, callbacks);
             }
             Msg::ForgetScores => self.forget_scores(),
             Msg::HostTimedOut => {
@@ -133,9 +138,9 @@ impl Entry {
     }
 
     /// The name under which this page's scores are stored; `None` in a duel, which stores none.
-    pub(super) fn owner_of_scores(&self) -> Option<Name> {
+    pub(super) fn name_for_scores(&self) -> Option<Name> {
         match &self.state {
-            State::Playing(playing) if playing.shown().company() == Company::Partner => None,
+            State::Playing(playing) if playing.shown().mode() == GameMode::Duel => None,
             State::Playing(playing) => Some(playing.profile().name.clone()),
             State::Finished(round) => round.own_name(),
             _ => Some(person::suggestion().name),
@@ -144,7 +149,7 @@ impl Entry {
 
     /// Deletes the person's stored scores, and removes the comparison with them from the result that is shown.
     fn forget_scores(&mut self) {
-        if let Some(name) = self.owner_of_scores() {
+        if let Some(name) = self.name_for_scores() {
             Scores::of(&name).forget();
         }
         match &mut self.state {
@@ -153,11 +158,11 @@ impl Entry {
             _ => {}
         }
         // Overwrite the stored result too, or a reload would bring the old scores back.
-        self.keep_result();
+        self.store_solo_result();
     }
 
     /// Stores the result of a round against bots or a ghost, if the page shows one, so that it survives a reload.
-    pub(super) fn keep_result(&self) {
+    pub(super) fn store_solo_result(&self) {
         match &self.state {
             State::Playing(playing) => {
                 if let Some(round) = playing.finished_round() {
@@ -191,10 +196,12 @@ impl Entry {
     /// The page that is shown.
     pub(super) fn page(&self) -> Page {
         match &self.state {
-            State::CheckingTab(_) | State::Stranger | State::OpeningKey => Page::Connecting,
+            State::CheckingTab(_) | State::NoIdentity | State::OpeningKey => Page::Connecting,
             State::Challenged(_) => Page::Join,
             State::Finished(_) => Page::Result,
-            State::Keyless | State::Unreadable | State::Elsewhere => Page::Failure,
+            State::KeyScriptFailed | State::UnreadableChallenge | State::MovedToOtherTab => {
+                Page::Failure
+            }
             State::Playing(playing) => playing.shown().page(),
         }
     }
@@ -202,27 +209,29 @@ impl Entry {
     /// Whether the game could not be entered, or has ended in a failure. Being removed does not count as a failure.
     pub(super) fn has_failed(&self) -> bool {
         let connection = self.snapshot().map(|snapshot| snapshot.connection);
-        matches!(self.state, State::Keyless)
+        matches!(self.state, State::KeyScriptFailed)
             || matches!(connection, Some(Connection::Ended(ending)) if ending != Ending::Removed)
     }
 }
 
-/// Enters a game with the identity that this tab stored. If another tab may be using that identity, as when this tab is
-/// a duplicate, asks the other tabs first.
-fn enter(game: GameId, callbacks: &Callbacks) -> State {
-    // The tab may have been the game's display before.
+/// Enters a game with the identity that this tab stored, or has the person asked for a name if there is none. If
+/// another tab may be using the identity, asks the other tabs first.
+fn enter_as_player(game: GameId, callbacks: &Callbacks) -> State {
+    // If this tab was the game's display before, the stored identity is the display's, which a player can't use.
     let stored = Identity::load(game).filter(|identity| !identity.profile.is_display());
-    let Some(identity) = stored else { return be_a_stranger(game, callbacks) };
+    let Some(identity) = stored else { return discard_identity(game, callbacks) };
     if let Route::Display(invitation) = address::route() {
         // This tab plays, so its address must be the players' invitation and not the display's.
         address::replace(invitation, false);
     }
 
-    // A page marks its identity as held until it unloads, and a duplicated tab inherits that mark. An unloaded page has
-    // also parked a copy of its player for other tabs. If that copy has changed, another tab has taken the player.
-    let is_unused = identity.incarnation == 0 || identity::is_parked(game);
-    if !identity::is_held(game) && is_unused {
-        return come_back(game, identity, callbacks);
+    // Another tab may be using this identity in two cases. First, this tab may be a duplicate: a page marks its
+    // identity as held until it unloads, and a duplicate inherits the mark. Second, another tab may have taken over the
+    // copy of the player that this tab parked in the shared storage. An identity in incarnation 0 has not played yet,
+    // and so has no parked copy.
+    let is_new_or_still_parked = identity.incarnation == 0 || identity::is_parked(game);
+    if !identity::is_held(game) && is_new_or_still_parked {
+        return resume_identity(game, identity, callbacks);
     }
 
     let token = identity.token.clone();
@@ -233,23 +242,23 @@ fn enter(game: GameId, callbacks: &Callbacks) -> State {
     State::CheckingTab(Probe::ask(&token, other_tabs::ANSWER_MS, on_answer))
 }
 
-/// Comes back as the same player in its next incarnation, or as a stranger if the incarnation would overflow.
-fn come_back(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
+/// Enters the game as the same player in its next incarnation. Discards the identity if the incarnation would overflow.
+fn resume_identity(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     match identity.next_incarnation() {
         Some(identity) => open_key(game, identity, callbacks),
-        None => be_a_stranger(game, callbacks),
+        None => discard_identity(game, callbacks),
     }
 }
 
 /// Forgets this tab's identity in the game, so that the person can join as a new player.
-fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
+fn discard_identity(game: GameId, callbacks: &Callbacks) -> State {
     identity::forget(game);
     callbacks.on_identity_lost.emit(());
-    State::Stranger
+    State::NoIdentity
 }
 
 /// Enters a game as a display. Reuses the display identity from before a reload if possible.
-fn display(game: GameId, callbacks: &Callbacks) -> State {
+fn enter_as_display(game: GameId, callbacks: &Callbacks) -> State {
     let words = text::current_language().words();
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A held identity is in use by the tab that this one duplicates, so this tab becomes another display.
@@ -283,20 +292,20 @@ fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
 
 /// Begins the duel or the practice that the page's address asks for, or introduces the challenge in it. After a reload,
 /// shows the result that the page showed before.
-fn play_at_this_device(callbacks: &Callbacks) -> State {
+fn start_local_game(callbacks: &Callbacks) -> State {
     if let Some(round) = solo_result::kept() {
         return State::Finished(Box::new(round));
     }
     match challenge::in_address() {
-        None if address::route() == Route::Duel => duel(callbacks),
-        None => practise(None, callbacks),
+        None if address::route() == Route::Duel => start_duel(callbacks),
+        None => start_practice(None, callbacks),
         Some(Ok(ghost)) => State::Challenged(ghost),
-        Some(Err(_)) => State::Unreadable,
+        Some(Err(_)) => State::UnreadableChallenge,
     }
 }
 
 /// Makes a game with the ghost of a challenge, or else with bots. It exists in this tab only.
-fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
+fn start_practice(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     solo_result::forget();
     let game = GameId::from_random(random::bits());
     let profile = person::suggestion();
@@ -317,7 +326,7 @@ fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
 }
 
 /// Makes a game of two people at this device. Each is named after its character.
-fn duel(callbacks: &Callbacks) -> State {
+fn start_duel(callbacks: &Callbacks) -> State {
     let words = text::current_language().words();
     let [partner, host] = Seat::ALL.map(|seat| {
         let symbol = words.symbol_name(seat.colour());

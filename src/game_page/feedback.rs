@@ -12,13 +12,15 @@ use crate::storage::preferences;
 use crate::text;
 use crate::view_model::{self, Cue, Cues, GameView};
 
-/// Returns callbacks that play the sounds and vibrations ([`Cues`]) of each view, and then pass it on to the `page`.
+/// Returns callbacks that play the sounds and vibrations ([`Cues`]) of each view, and then pass it on to
+/// `page_callbacks`.
 ///
-/// The cues must not wait for Yew. After a slow render it leaves further updates to a timer, which takes a second in a
-/// hidden tab. There, the sounds and the tab's title are all that a player has of the countdown.
-pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
+/// The callbacks also update the title of a hidden tab during a round. Neither job can be left to the page component:
+/// after a slow render, Yew defers further updates to a timer, which takes a second in a hidden tab. A player whose tab
+/// is hidden follows the countdown only by its sounds and the title, and would get both late.
+pub(super) fn with_cues(page_callbacks: Callbacks) -> Callbacks {
     let cues = RefCell::new(Cues::default());
-    let on_view = page.on_view.reform(move |view: Rc<GameView>| {
+    let on_view = page_callbacks.on_view.reform(move |view: Rc<GameView>| {
         for cue in cues.borrow_mut().follow(&view) {
             play(cue);
         }
@@ -28,7 +30,7 @@ pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
         }
         view
     });
-    Callbacks { on_view, ..page }
+    Callbacks { on_view, ..page_callbacks }
 }
 
 /// Plays a cue. The switch for sounds also turns vibration off.
@@ -38,7 +40,7 @@ fn play(cue: Cue) {
     }
     match cue {
         Cue::Play(notes) => sound::play(notes),
-        Cue::Answer(feedback) => {
+        Cue::PressFeedback(feedback) => {
             sound::play(feedback.notes);
             vibration::start(feedback.vibration_ms);
         }

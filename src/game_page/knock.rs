@@ -28,7 +28,7 @@ pub(crate) struct KnockPageProps {
 /// The messages of a [`KnockPage`].
 pub(crate) enum Msg {
     /// The reception's driver has events to handle.
-    News,
+    EventQueued,
     RemedyChosen(Remedy),
 }
 
@@ -50,7 +50,7 @@ impl Component for KnockPage {
         let old_answer = self.knocker.side().answer();
         let was_waiting_for_round = self.knocker.side().waits_for_round();
         match msg {
-            Msg::News => self.knocker.work(),
+            Msg::EventQueued => self.knocker.process_events(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
             Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
         }
@@ -96,7 +96,7 @@ fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
     let name = profile.name.clone();
     // If the code belongs to the game that this browser last played in, the host need not decide again.
-    let former = last_game::recent();
-    let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
-    ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::News))
+    let last_invitation = last_game::recent();
+    let knocker = Knocker::returning(clock::now(), *code, name, last_invitation, random::secret());
+    ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))
 }

@@ -8,11 +8,11 @@ use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
 use crate::storage::person;
-use crate::view_model::{Company, FinishedRound, GameView, Page, Recording, Route};
+use crate::view_model::{FinishedRound, GameMode, GameView, Page, Recording, Route};
 
 /// Renders the current page of a match. For a display or a duel, this includes the lobby.
 pub(super) fn draw(
-    game: &GamePage,
+    game_page: &GamePage,
     ctx: &Context<GamePage>,
     view: &GameView,
     playing: &Playing,
@@ -23,7 +23,7 @@ pub(super) fn draw(
     let driver = playing.driver();
     let props = ctx.props();
     let snapshot = &view.snapshot;
-    let origin = game.window_state.origin.as_deref();
+    let shareable_origin = game_page.window_state.shareable_origin.as_deref();
     let on_control = ctx.link().callback(Msg::Control);
     let scorecard = || view.scorecard.clone();
     // Only an online game has reactions.
@@ -32,13 +32,14 @@ pub(super) fn draw(
     match shown.page() {
         _ if props.is_display && view.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
-            <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()} link={sharing::game_link(snapshot.invitation, origin)} />
+            <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()}
+                link={sharing::game_link(snapshot.invitation, shareable_origin)} />
         },
         Page::Result | Page::Podium if view.is_undecided => {
             html! { <Undecided {snapshot} {on_control} /> }
         }
         Page::Result if let Some(round) = playing.finished_round() => {
-            solo_result(game, ctx, &round, records.recording().clone())
+            solo_result(game_page, ctx, &round, records.recording().clone())
         }
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
@@ -46,13 +47,13 @@ pub(super) fn draw(
         },
         Page::Podium => html! {
             <Podium {snapshot} scorecard={scorecard()} reaction_switch={reaction_switch()}
-                challenge={challenge(game, playing.challenge().as_deref())} {on_control} />
+                challenge={challenge_sheet(game_page, playing.challenge().as_deref())} {on_control} />
         },
-        _ if shown.company() == Company::Partner => {
+        _ if shown.mode() == GameMode::Duel => {
             html! { <Duel {snapshot} canvas={driver.canvas()} on_press={driver.on_press_in_seats()} /> }
         }
         _ => {
-            let is_solo = shown.company() == Company::Bots;
+            let is_solo = shown.mode() == GameMode::Practice;
             html! {
                 <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={view.penalty} on_press={driver.on_press()} />
             }
@@ -62,7 +63,7 @@ pub(super) fn draw(
 
 /// The result of a round against bots or a ghost.
 pub(super) fn solo_result(
-    game: &GamePage,
+    game_page: &GamePage,
     ctx: &Context<GamePage>,
     round: &FinishedRound,
     recording: Recording,
@@ -72,17 +73,18 @@ pub(super) fn solo_result(
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}
-            challenge={challenge(game, round.challenge.as_deref())}
-            on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
+            challenge={challenge_sheet(game_page, round.challenge.as_deref())}
+            on_again={ctx.link().callback(|_| Msg::JoinFlow(entry::Msg::PractiseAgain))}
             friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
     }
 }
 
-/// The sheet that challenges a friend to beat the encoded round `packed`. Empty if there is no such round.
-fn challenge(game: &GamePage, packed: Option<&str>) -> Html {
+/// The sheet that challenges a friend to beat `encoded_round`. Empty if there is no such round.
+fn challenge_sheet(game_page: &GamePage, encoded_round: Option<&str>) -> Html {
+    let shareable_origin = game_page.window_state.shareable_origin.as_deref();
     html! {
-        if let Some(packed) = packed {
-            <sharing::Challenge url={address::link_to_challenge(packed, game.window_state.origin.as_deref())} />
+        if let Some(encoded_round) = encoded_round {
+            <sharing::Challenge url={address::link_to_challenge(encoded_round, shareable_origin)} />
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::text;
 use crate::view_model::News;
 
 /// How long a toast is shown: time to look up and read a few words.
-const SHOWN_MS: u32 = 4_000;
+const TOAST_DURATION_MS: u32 = 4_000;
 
 /// The maximum number of toasts; a new toast then replaces the oldest. Only the newest is visible, but a screen reader
 /// reads all.
@@ -48,7 +48,7 @@ impl Notices {
         }
     }
 
-    /// Shows a toast for [`SHOWN_MS`].
+    /// Shows a toast for [`TOAST_DURATION_MS`].
     pub(super) fn toast(&mut self, text: AttrValue) {
         self.last_id += 1;
         if self.toasts.len() == MAX_TOASTS {
@@ -56,7 +56,7 @@ impl Notices {
         }
         let id = self.last_id;
         let send = self.send.clone();
-        let _expiry = Timeout::new(SHOWN_MS, move || send.emit(Msg::Expired(id)));
+        let _expiry = Timeout::new(TOAST_DURATION_MS, move || send.emit(Msg::Expired(id)));
         self.toasts.push(Toast { id, text, _expiry });
     }
 
@@ -90,7 +90,8 @@ impl Notices {
         self.toasts.last().map(|toast| toast.text.clone())
     }
 
-    /// The live region is always rendered: a screen reader announces changes only in an element that already existed.
+    /// Renders the toasts. Their container is rendered even when empty, because a screen reader announces changes only
+    /// in an element that already existed.
     pub(super) fn view_toasts(&self) -> Html {
         html! {
             <div class="toasts" role="status">
@@ -99,7 +100,7 @@ impl Notices {
         }
     }
 
-    /// Announcements are time-critical, so they interrupt other speech.
+    /// Renders the announcement for screen readers. It is time-critical, so it interrupts other speech.
     pub(super) fn view_announcement(&self) -> Html {
         html! { <p class="said" aria-live="assertive">{ &self.announcement }</p> }
     }

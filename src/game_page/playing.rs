@@ -19,7 +19,7 @@ use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
 use crate::storage::shared_notes::{FORMER_PLAYERS, SECOND_PLAYERS};
 use crate::storage::{last_game, match_settings, person, preferences};
-use crate::view_model::{self, Company, FinishedRound, GameView, Page, Score, Shown};
+use crate::view_model::{self, FinishedRound, GameMode, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {
     pub(super) driver: driver::Callbacks,
@@ -47,22 +47,22 @@ impl Playing {
         backend: BackendChoice,
         callbacks: &Callbacks,
     ) -> Box<Self> {
-        let company = match backend {
-            BackendChoice::Browser(_) => Company::Online,
-            BackendChoice::Practice(_) => Company::Bots,
-            BackendChoice::Duel(_) => Company::Partner,
+        let mode = match backend {
+            BackendChoice::Browser(_) => GameMode::Online,
+            BackendChoice::Practice(_) => GameMode::Practice,
+            BackendChoice::Duel(_) => GameMode::Duel,
         };
         // A practice must not use the invitation in the address, which may belong to a lobby that is open behind it.
         let invitation = match address::invitation() {
-            Some(invitation) if company == Company::Online => invitation,
+            Some(invitation) if mode == GameMode::Online => invitation,
             _ => Invitation::public(game),
         };
         let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
-        let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
+        let driver = Driver::start(config, backend, feedback::with_cues(callbacks.driver.clone()));
 
-        let is_online_player = company == Company::Online && !identity.profile.is_display();
+        let is_online_player = mode == GameMode::Online && !identity.profile.is_display();
         let _other_tabs = if is_online_player {
-            // The player is in the game again, so it is no longer a former player.
+            // Clear the mark that this player was removed or abandoned, since the player is in the game again.
             FORMER_PLAYERS.set(&identity.token, None);
             let on_request = callbacks.on_player_requested.clone();
             let responder =
@@ -76,7 +76,7 @@ impl Playing {
             game,
             identity,
             driver,
-            shown: Shown::new(company),
+            shown: Shown::new(mode),
             records: Records::default(),
             hosted_lobby: None,
             _other_tabs,
@@ -103,7 +103,8 @@ impl Playing {
         &self.identity.profile
     }
 
-    /// Makes `view` the one that is shown, and updates the records and the stored notes that depend on it.
+    /// Makes `view` the one that is shown, and updates the records and the entries in the shared storage that depend on
+    /// it.
     pub(super) fn show(&mut self, view: &Rc<GameView>) {
         let new = &view.snapshot;
         self.records.observe(new);
@@ -113,17 +114,18 @@ impl Playing {
             preferences::close_sound_offer();
         }
         if new.connection == Connection::Ended(Ending::Removed) {
-            // Mark the player as a former one for the other tabs. Only the note's presence matters.
+            // Mark the player as removed, so that a tab that opens the invitation prefers this browser's other players.
+            // Only the presence of the entry matters, not its text.
             FORMER_PLAYERS.set(&self.identity.token, Some(""));
         }
-        self.update_hosting_notes(new);
+        self.store_hosting_status(new);
 
         // This comes last, because the steps above compare the new view with the old one.
         self.shown.show(Rc::clone(view));
     }
 
     /// Tells the browser's other tabs whether this tab hosts the game, and whether it hosts a lobby.
-    fn update_hosting_notes(&mut self, new: &Snapshot) {
+    fn store_hosting_status(&mut self, new: &Snapshot) {
         let is_hosting = hosts_game(new);
         let was_hosting = self.shown.snapshot().map(|old| hosts_game(old));
         if self.is_online_player() && was_hosting != Some(is_hosting) {
@@ -136,16 +138,18 @@ impl Playing {
             return;
         }
         let name = &self.identity.profile.name;
-        let is_announced = self.hosted_lobby.as_ref().is_some_and(|lobby| lobby.host() == name);
-        if !is_announced {
-            // Dropping a `HostedLobby` removes the game's note, so the old one must go before the new one is written.
+        let is_up_to_date =
+            self.hosted_lobby.as_ref().is_some_and(|lobby| lobby.host_name() == name);
+        if !is_up_to_date {
+            // Dropping a `HostedLobby` removes the game's storage entry. In a single assignment, the old value would be
+            // dropped last, and would remove the entry that the new value has just written.
             self.hosted_lobby = None;
-            self.hosted_lobby = Some(HostedLobby::announce(self.game, name));
+            self.hosted_lobby = Some(HostedLobby::register(self.game, name));
         }
     }
 
-    /// Lets the landing page lead back into a game from which the person navigates away.
-    pub(super) fn keep_way_back(&self) {
+    /// Stores the invitation of an online game that is still running, so that the landing page can offer to rejoin it.
+    pub(super) fn remember_as_last_game(&self) {
         if let Some(snapshot) = self.shown.snapshot()
             && self.is_online_player()
             && !has_ended(snapshot)
@@ -155,10 +159,10 @@ impl Playing {
     }
 
     fn is_online_player(&self) -> bool {
-        self.shown.company() == Company::Online && !self.identity.profile.is_display()
+        self.shown.mode() == GameMode::Online && !self.identity.profile.is_display()
     }
 
-    /// From now on an absent host is a failure.
+    /// Ends the grace period for an absent host: from now on, the page shows a failure while the host is absent.
     pub(super) const fn expire_host_timeout(&mut self) {
         self.shown.expire_host_timeout();
     }
@@ -167,21 +171,21 @@ impl Playing {
     /// the person's earlier rounds.
     pub(super) fn record(&mut self, score: Option<Score>) {
         if let Some(score) = score
-            && self.shown.company() == Company::Bots
+            && self.shown.mode() == GameMode::Practice
         {
-            self.records.compare(score, &self.identity.profile);
+            self.records.compare_with_earlier(score, &self.identity.profile);
         }
         self.records.record(score, &self.identity.profile);
     }
 
-    /// This player's best round of the match, packed for the link of a challenge.
+    /// This player's best round of the match, encoded for the URL of a challenge.
     pub(super) fn challenge(&self) -> Option<String> {
         self.records.challenge(&self.identity.profile)
     }
 
     /// The round against bots or a ghost whose result is shown, if there is one.
     pub(super) fn finished_round(&self) -> Option<FinishedRound> {
-        if self.shown.company() != Company::Bots || self.shown.page() != Page::Result {
+        if self.shown.mode() != GameMode::Practice || self.shown.page() != Page::Result {
             return None;
         }
         let snapshot = self.shown.snapshot()?;
@@ -196,7 +200,7 @@ impl Playing {
     /// unless it is a second player's. A host's settings are stored for its next game.
     pub(super) fn control(&mut self, control: Control) {
         if let Control::Profile(profile) = &control
-            && self.shown.company() == Company::Online
+            && self.shown.mode() == GameMode::Online
         {
             // A second player in the same browser must not replace the person's usual name and colour.
             let is_second_player = SECOND_PLAYERS.about(&self.identity.token).is_some();
@@ -228,10 +232,11 @@ impl Playing {
         }
     }
 
-    /// Takes a colour in this game only, and keeps it for a reload.
-    pub(super) fn take_colour(&mut self, colour: Colour) {
+    /// Changes the player's colour in this game, without changing the person's usual colour. In an online game, the new
+    /// colour survives a reload.
+    pub(super) fn change_colour(&mut self, colour: Colour) {
         self.identity.profile.colour = colour;
-        if self.shown.company() == Company::Online {
+        if self.shown.mode() == GameMode::Online {
             self.store_identity();
         }
         self.driver.control(Control::Profile(self.identity.profile.clone()));
@@ -249,7 +254,7 @@ impl Playing {
     pub(super) fn hand_over(self) {
         // The session saves itself when its driver is dropped.
         drop(self.driver);
-        // The other tab writes a note of its own.
+        // Remove this tab's lobby entry from the shared storage now, before the other tab writes its own.
         drop(self.hosted_lobby);
         other_tabs::hand_over(self.game, &self.identity.token);
     }

@@ -18,7 +18,7 @@ pub(super) fn confirm(
     control: &Control,
     on_answer: &Callback<bool>,
 ) -> Html {
-    let (asked, no, yes) = match *control {
+    let (prompt, no, yes) = match *control {
         Control::EndMatch => (words.end_the_match().into(), words.play_on(), words.end_it()),
         Control::ReplaceLink => {
             (words.replace_the_link().into(), words.cancel(), words.replace_it())
@@ -29,81 +29,86 @@ pub(super) fn confirm(
             } else {
                 words.remove_player_without_presses()
             };
-            let asked = text::fill(template, &[&text::name(words, snapshot, player)]);
-            (asked, words.cancel(), words.remove_now())
+            let prompt = text::fill(template, &[&text::name(words, snapshot, player)]);
+            (prompt, words.cancel(), words.remove_now())
         }
         _ => (words.leave_the_match().into(), words.stay(), words.leave()),
     };
     let answers = [(no, false), (yes, true)];
-    html! { <AboveSheets><Question {asked} {answers} {on_answer} is_own=true /></AboveSheets> }
+    html! { <AboveSheets><Question {prompt} {answers} {on_answer} is_user_initiated=true /></AboveSheets> }
 }
 
 /// Asks the host whether to let somebody in.
 pub(super) fn admit(words: &Words, knock: &Knock, on_answer: &Callback<bool>) -> Html {
-    let mut asked = text::fill(words.knocks(), &[&knock.name]);
-    if knock.more > 0 {
-        asked += &format!(" (+{})", knock.more);
+    let mut prompt = text::fill(words.knocks(), &[&knock.name]);
+    if knock.others_waiting > 0 {
+        prompt += &format!(" (+{})", knock.others_waiting);
     }
     let answers = [(words.let_in(), true), (words.not_now(), false)];
-    html! { <AboveSheets><Question {asked} {answers} {on_answer} is_own=false /></AboveSheets> }
+    html! { <AboveSheets><Question {prompt} {answers} {on_answer} is_user_initiated=false /></AboveSheets> }
 }
 
 #[derive(PartialEq, Properties)]
 struct QuestionProps {
-    asked: String,
+    prompt: String,
     /// The label and the meaning of each answer, the likelier one first.
     answers: [(&'static str, bool); 2],
     on_answer: Callback<bool>,
-    /// Whether the player's own action has raised the question. It then takes the focus, and a tap beside it answers
-    /// no. A knock comes unasked, so neither a tap on the page nor closing a sheet turns a friend away.
-    is_own: bool,
+    /// Whether the player's own action raised the question. If so, the question takes the focus, and a tap outside it
+    /// answers no. This is false for a knock, which can appear while the host is doing something else: a tap on the
+    /// page, or an Escape that closes a sheet, must not reject the newcomer.
+    is_user_initiated: bool,
 }
 
 /// A question at the top of the page. It covers no paddle, and the game goes on. Escape answers no.
 #[component]
 fn Question(props: &QuestionProps) -> Html {
-    let [(first, means_first), (second, means_second)] = props.answers;
+    let [(first_label, first_answer), (second_label, second_answer)] = props.answers;
     let question = use_node_ref();
     let first_button = use_node_ref();
-    use_effect_with((first_button.clone(), props.is_own), |(first_button, is_own)| {
-        // Dropping the borrowed focus returns it to the element that had it.
-        let focus = match first_button.cast() {
-            Some(button) if *is_own => Some(BorrowedFocus::for_control(&button)),
-            _ => None,
-        };
-        || drop(focus)
-    });
-    use_dismissal(&question, props.is_own, props.on_answer.reform(|()| false));
+    use_effect_with(
+        (first_button.clone(), props.is_user_initiated),
+        |(first_button, is_user_initiated)| {
+            // Dropping the borrowed focus returns it to the element that had it.
+            let focus = match first_button.cast() {
+                Some(button) if *is_user_initiated => Some(BorrowedFocus::for_control(&button)),
+                _ => None,
+            };
+            || drop(focus)
+        },
+    );
+    use_dismissal(&question, props.is_user_initiated, props.on_answer.reform(|()| false));
     html! {
-        <aside ref={question} class="question" aria-label={props.asked.clone()}>
-            <p role="alert">{ &props.asked }</p>
+        <aside ref={question} class="question" aria-label={props.prompt.clone()}>
+            <p role="alert">{ &props.prompt }</p>
             <button ref={first_button} class="yes"
-                onclick={props.on_answer.reform(move |_| means_first)}>{ first }</button>
-            <button onclick={props.on_answer.reform(move |_| means_second)}>{ second }</button>
+                onclick={props.on_answer.reform(move |_| first_answer)}>{ first_label }</button>
+            <button onclick={props.on_answer.reform(move |_| second_answer)}>{ second_label }</button>
         </aside>
     }
 }
 
-/// Calls `on_dismiss` for Escape. If the player raised the question (`is_own`), a tap beside it dismisses it too.
+/// Calls `on_dismiss` for Escape. If the player raised the question (`is_user_initiated`), a tap outside it dismisses
+/// it too.
 #[hook]
-fn use_dismissal(question: &NodeRef, is_own: bool, on_dismiss: Callback<()>) {
+fn use_dismissal(question: &NodeRef, is_user_initiated: bool, on_dismiss: Callback<()>) {
     let question = question.clone();
     use_effect(move || {
         let on_tap = on_dismiss.clone();
-        let taps = match question.cast() {
-            Some(element) if is_own => {
-                Some(dismissal::on_tap_beside(element, move || on_tap.emit(())))
+        let tap_listener = match question.cast() {
+            Some(element) if is_user_initiated => {
+                Some(dismissal::on_tap_outside(element, move || on_tap.emit(())))
             }
             _ => None,
         };
-        let escape = dismissal::on_escape(move || {
+        let escape_listener = dismissal::on_escape(move || {
             // While a sheet is open, Escape closes the sheet, and must not turn away somebody who knocks.
-            let dismisses = is_own || sheets::open_sheet().is_none();
+            let dismisses = is_user_initiated || sheets::topmost_open_sheet().is_none();
             if dismisses {
                 on_dismiss.emit(());
             }
             dismisses
         });
-        || drop((taps, escape))
+        || drop((tap_listener, escape_listener))
     });
 }

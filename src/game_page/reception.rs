@@ -10,14 +10,14 @@ use crate::browser::{clock, random};
 use crate::driver::ReceptionDriver;
 use crate::storage::identity;
 use crate::text;
-use crate::view_model::{Company, Page};
+use crate::view_model::{GameMode, Page};
 
 #[derive(Clone, Copy)]
 pub(crate) enum Msg {
-    /// Something has happened at the reception's socket.
-    News,
+    /// The reception's driver has events to handle.
+    EventQueued,
     /// The host chooses whether to let in everybody who has the code.
-    Open(bool),
+    AdmitAll(bool),
     /// The host answers a knock.
     Answer { number: u32, admits: bool },
 }
@@ -25,23 +25,24 @@ pub(crate) enum Msg {
 /// Somebody who waits for the host's decision.
 #[derive(PartialEq)]
 pub(super) struct Knock {
+    /// Identifies the knock in [`Msg::Answer`].
     pub(super) number: u32,
     pub(super) name: String,
     /// The number of further people waiting.
-    pub(super) more: usize,
+    pub(super) others_waiting: usize,
 }
 
 /// The reception of a game, as one page sees it.
 pub(super) struct Reception {
     /// Whether this page is a display.
     is_display: bool,
-    on_news: Callback<()>,
+    on_event_queued: Callback<()>,
     /// Created once, so that the components that receive it are not re-rendered.
-    on_open: Callback<bool>,
+    on_admit_all: Callback<bool>,
     /// `None` before the first snapshot, and after the end of the session.
     driver: Option<ReceptionDriver<Member>>,
     /// Whether the host lets in everybody who has the code. If `None`, they are let in while the game has a display.
-    chosen: Option<bool>,
+    admit_all_choice: Option<bool>,
     policy: Policy,
 }
 
@@ -50,10 +51,10 @@ impl Reception {
     pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
         Self {
             is_display,
-            on_news: send.reform(|()| Msg::News),
-            on_open: send.reform(Msg::Open),
+            on_event_queued: send.reform(|()| Msg::EventQueued),
+            on_admit_all: send.reform(Msg::AdmitAll),
             driver: None,
-            chosen: None,
+            admit_all_choice: None,
             policy: Policy::Ask,
         }
     }
@@ -62,12 +63,12 @@ impl Reception {
     pub(super) fn update(&mut self, msg: Msg, playing: Option<&Playing>) -> bool {
         let Some(driver) = &mut self.driver else { return false };
         match msg {
-            Msg::News => return self.work(),
-            Msg::Open(is_open) => {
-                self.chosen = Some(is_open);
+            Msg::EventQueued => return self.process_events(),
+            Msg::AdmitAll(admits_all) => {
+                self.admit_all_choice = Some(admits_all);
                 self.follow(playing);
             }
-            Msg::Answer { number, admits } => driver.tell(|member| {
+            Msg::Answer { number, admits } => driver.update_side(|member| {
                 if let Some(keeper) = member.keeper_mut() {
                     keeper.decide(number, admits);
                 }
@@ -81,10 +82,12 @@ impl Reception {
         self.driver = None;
     }
 
-    /// Follows the session: the host holds the code, and other players look it up. Only an online game has a reception.
+    /// Starts, updates or stops the reception to match the snapshot that is shown. The host holds the join code and
+    /// sets the policy for admitting newcomers, and other players only look the code up. Does nothing in a practice or
+    /// a duel.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
         let Some(shown) = playing.map(Playing::shown) else { return };
-        if shown.company() != Company::Online {
+        if shown.mode() != GameMode::Online {
             return;
         }
         let Some(snapshot) = shown.snapshot() else { return };
@@ -101,45 +104,45 @@ impl Reception {
         }
         let driver = self.driver.get_or_insert_with(|| {
             let member = Member::new(snapshot.invitation, identity::load_code());
-            ReceptionDriver::start(member, self.on_news.clone())
+            ReceptionDriver::start(member, self.on_event_queued.clone())
         });
 
         let situation = Situation {
             host: snapshot.host,
             is_host: snapshot.is_host(),
             is_connected: snapshot.connection == (Connection::Connected { server: true }),
-            is_in_round: Page::of(snapshot).heading_of() == Page::Playing,
+            is_in_round: Page::of(snapshot).section() == Page::Playing,
         };
         let has_display = shown.view().is_some_and(|view| view.has_display);
         // Unless the host has chosen otherwise, a game with a display admits everybody who has the code.
-        let is_open = self.chosen.unwrap_or(self.is_display || has_display);
+        let admits_all = self.admit_all_choice.unwrap_or(self.is_display || has_display);
         self.policy = if snapshot.door_closed {
             Policy::Closed
-        } else if is_open {
+        } else if admits_all {
             Policy::Open
         } else {
             Policy::Ask
         };
 
         let old_code = driver.side().code();
-        driver.tell(|member| {
+        driver.update_side(|member| {
             member.follow(clock::now(), situation, random::secret);
             if let Some(keeper) = member.keeper_mut() {
                 keeper.set_policy(self.policy);
             }
         });
-        self.save_code(old_code);
+        self.save_code_if_changed(old_code);
     }
 
-    /// Handles what has happened at the reception. Returns whether the page looks different.
-    fn work(&mut self) -> bool {
+    /// Handles the driver's pending events. Returns whether the join code or the knock that the page shows has changed.
+    fn process_events(&mut self) -> bool {
         let old_code = self.code();
-        let old_knock = self.knock();
+        let old_knock = self.first_knock();
         if let Some(driver) = &mut self.driver {
-            driver.work();
+            driver.process_events();
         }
-        self.save_code(old_code);
-        self.code() != old_code || self.knock() != old_knock
+        self.save_code_if_changed(old_code);
+        self.code() != old_code || self.first_knock() != old_knock
     }
 
     pub(super) fn code(&self) -> Option<JoinCode> {
@@ -147,22 +150,22 @@ impl Reception {
     }
 
     /// The knock to ask the host about on `page`. `None` during a round, which must not be interrupted.
-    pub(super) fn question(&self, page: Page) -> Option<Knock> {
-        if page.heading_of() == Page::Playing { None } else { self.knock() }
+    pub(super) fn knock_to_ask_about(&self, page: Page) -> Option<Knock> {
+        if page.section() == Page::Playing { None } else { self.first_knock() }
     }
 
     /// Whether everybody who has the code is let in, and the callback that changes that. `None` unless this page
     /// answers the knocks.
-    pub(super) fn switch(&self) -> Option<(bool, Callback<bool>)> {
+    pub(super) fn admit_all_switch(&self) -> Option<(bool, Callback<bool>)> {
         let answers_knocks = self.keeper().is_some();
-        answers_knocks.then(|| (self.policy == Policy::Open, self.on_open.clone()))
+        answers_knocks.then(|| (self.policy == Policy::Open, self.on_admit_all.clone()))
     }
 
     /// The first of the knocks that wait for the host's decision.
-    fn knock(&self) -> Option<Knock> {
-        let mut waiting = self.keeper()?.waiting();
-        let (number, name) = waiting.next()?;
-        Some(Knock { number, name: text::isolated(name), more: waiting.count() })
+    fn first_knock(&self) -> Option<Knock> {
+        let mut pending_knocks = self.keeper()?.waiting();
+        let (number, name) = pending_knocks.next()?;
+        Some(Knock { number, name: text::isolated(name), others_waiting: pending_knocks.count() })
     }
 
     /// The part of the reception that holds the code and answers knocks. Only the host has one.
@@ -171,7 +174,7 @@ impl Reception {
     }
 
     /// Keeps the code for a reload, if it has changed.
-    fn save_code(&self, old_code: Option<JoinCode>) {
+    fn save_code_if_changed(&self, old_code: Option<JoinCode>) {
         if let Some(code) = self.code()
             && Some(code) != old_code
         {

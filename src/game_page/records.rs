@@ -25,15 +25,15 @@ impl Records {
         self.presses.observe(snapshot);
     }
 
-    /// Compares a lone player's round with the earlier ones, and adds it to the last scores. This must come before
-    /// [`Self::record`], which replaces the best round.
-    pub(super) fn compare(&mut self, Score { secs, balanced }: Score, me: &Profile) {
+    /// Compares a practice round with the person's earlier rounds, for [`Self::progress`], and adds its score to the
+    /// stored recent scores. Call this before [`Self::record`], which may overwrite the previous best with this round.
+    pub(super) fn compare_with_earlier(&mut self, Score { secs, balanced }: Score, me: &Profile) {
         let scores = Scores::of(&me.name);
         let recent = view_model::recent_after(scores.recent(secs), balanced);
         scores.remember_recent(secs, &recent);
 
         let best_before = scores.best(secs).unwrap_or(0);
-        let ghost = scores.best_round(secs).and_then(|packed| Ghost::decode(&packed).ok());
+        let ghost = scores.best_round(secs).and_then(|encoded| Ghost::decode(&encoded).ok());
         // A best score may have been stored without its round. The ghost is then an older round, and is not shown.
         let best_ghost = ghost.filter(|ghost| ghost.balanced() == best_before);
         let best_paces = best_ghost.map(|ghost| {
@@ -56,16 +56,17 @@ impl Records {
         &self.progress
     }
 
-    /// Records this player's score of a round, if it has played. The person's best round is stored as a ghost.
+    /// Updates the person's best score with the `score` of a round, which is `None` if this player did not play. If the
+    /// round sets or equals the best score, its presses are stored too, to be replayed as a ghost.
     pub(super) fn record(&mut self, score: Option<Score>, me: &Profile) {
         let scores = Scores::of(&me.name);
         self.best = score.and_then(|Score { secs, balanced }| scores.record(secs, balanced));
         if let Some(best) = self.best
             && let Some(round) = self.presses.last()
             && round.balanced == best.balanced
-            && let Some(packed) = challenge::packed(round, me)
+            && let Some(encoded) = challenge::encode_round(round, me)
         {
-            scores.remember_best_round(round.secs, &packed);
+            scores.remember_best_round(round.secs, &encoded);
         }
     }
 
@@ -78,8 +79,8 @@ impl Records {
         self.best
     }
 
-    /// This player's best round of the match, packed for the link of a challenge.
+    /// This player's best round of the match, encoded for the URL of a challenge.
     pub(super) fn challenge(&self, me: &Profile) -> Option<String> {
-        challenge::packed(self.presses.best()?, me)
+        challenge::encode_round(self.presses.best()?, me)
     }
 }

@@ -1,4 +1,4 @@
-//! The links that a player can pass on, as components that copy and share them by themselves.
+//! Components that show, copy and share the URL of an invitation or a challenge.
 
 use protocol::invitation;
 use yew::prelude::*;
@@ -14,7 +14,7 @@ use crate::view_model::Reach;
 pub(super) struct InviteProps {
     pub(super) invitation: invitation::Invitation,
     /// The origin at which other machines reach the page, if it differs from the page's own origin.
-    pub(super) origin: Option<AttrValue>,
+    pub(super) shareable_origin: Option<AttrValue>,
     /// Whether the host lets nobody new in.
     pub(super) is_closed: bool,
 }
@@ -23,7 +23,7 @@ pub(super) struct InviteProps {
 #[component]
 pub(super) fn Invite(props: &InviteProps) -> Html {
     let (link, notice) =
-        use_sharing(LINK_FIELD, game_link(props.invitation, props.origin.as_deref()));
+        use_sharing(LINK_FIELD, game_link(props.invitation, props.shareable_origin.as_deref()));
     html! { <Invitation {link} is_closed={props.is_closed} {notice} /> }
 }
 
@@ -48,8 +48,11 @@ pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
 }
 
 /// The link to a game, for a page that only shows it.
-pub(super) fn game_link(invitation: invitation::Invitation, origin: Option<&str>) -> SharedLink {
-    link_to(address::link_to(invitation, origin))
+pub(super) fn game_link(
+    invitation: invitation::Invitation,
+    shareable_origin: Option<&str>,
+) -> SharedLink {
+    link_to(address::link_to(invitation, shareable_origin))
 }
 
 /// A link without callbacks for copying and sharing, which [`use_sharing`] adds.
@@ -58,10 +61,10 @@ fn link_to(url: String) -> SharedLink {
     SharedLink { url, local, on_copy: Callback::noop(), on_share: None }
 }
 
-/// Adds two callbacks to a link: to copy the field with the id `field`, and to open the system's share sheet if
+/// Adds two callbacks to a link: to copy the field with the id `field_id`, and to open the system's share sheet if
 /// available. Returns the link, and the message about its last copy.
 #[hook]
-fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
+fn use_sharing(field_id: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
     let words = use_words();
     let last_copy = use_state(|| None::<(String, Copied)>);
     let notice = match &*last_copy {
@@ -77,7 +80,7 @@ fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'s
     let on_copy = Callback::from(move |_| {
         let last_copy = last_copy.clone();
         let url = url.clone();
-        clipboard::copy_field(field, move |copied| last_copy.set(Some((url, copied))));
+        clipboard::copy_field(field_id, move |copied| last_copy.set(Some((url, copied))));
     });
 
     let url = link.url.clone();

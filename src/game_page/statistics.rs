@@ -14,14 +14,14 @@ use crate::view_model::Statistics;
 const INTERVAL_MS: u32 = 1_000;
 
 /// The id of the field that holds the text.
-const FIELD: &str = "statistics";
+const FIELD_ID: &str = "statistics";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct StatisticsProps {
     pub(super) language: &'static text::Language,
     pub(super) snapshot: Option<Rc<Snapshot>>,
     /// Measures the running session.
-    pub(super) meter: Option<Callback<(), Option<Statistics>>>,
+    pub(super) statistics_reader: Option<Callback<(), Option<Statistics>>>,
     /// Receives the message about the outcome of a copy.
     pub(super) on_notice: Callback<&'static str>,
     pub(super) on_close: Callback<MouseEvent>,
@@ -29,7 +29,7 @@ pub(super) struct StatisticsProps {
 
 /// The panel measures once a second. Nothing is measured while it is closed.
 pub(super) struct StatisticsPanel {
-    last: Option<Statistics>,
+    last_measurement: Option<Statistics>,
     text: AttrValue,
     _interval: Interval,
 }
@@ -44,20 +44,20 @@ impl Component for StatisticsPanel {
         // Take the first measurement at once.
         link.send_message(());
         let _interval = Interval::new(INTERVAL_MS, move || link.send_message(()));
-        Self { last: None, text: AttrValue::default(), _interval }
+        Self { last_measurement: None, text: AttrValue::default(), _interval }
     }
 
     fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
         let words = ctx.props().language.words();
-        let StatisticsProps { snapshot, meter, .. } = ctx.props();
-        let Some(meter) = meter else { return false };
-        let Some(current) = meter.emit(()) else { return false };
+        let StatisticsProps { snapshot, statistics_reader, .. } = ctx.props();
+        let Some(statistics_reader) = statistics_reader else { return false };
+        let Some(current) = statistics_reader.emit(()) else { return false };
         let Some(snapshot) = snapshot else { return false };
 
         // Rates come from the difference of two measurements. The first one is compared with itself.
-        let previous = self.last.as_ref().unwrap_or(&current);
+        let previous = self.last_measurement.as_ref().unwrap_or(&current);
         self.text = text::statistics(words, previous, &current, snapshot).into();
-        self.last = Some(current);
+        self.last_measurement = Some(current);
         true
     }
 
@@ -69,13 +69,13 @@ impl Component for StatisticsPanel {
         });
         let copy = move |_| {
             let on_copied = on_copied.clone();
-            clipboard::copy_field(FIELD, move |copied| on_copied.emit(copied));
+            clipboard::copy_field(FIELD_ID, move |copied| on_copied.emit(copied));
         };
         let label = words.statistics();
         let rows = self.text.lines().count().to_string();
         html! {
             <aside class="statistics" aria-label={label}>
-                <textarea id={FIELD} readonly=true {rows} value={&self.text} aria-label={label} />
+                <textarea id={FIELD_ID} readonly=true {rows} value={&self.text} aria-label={label} />
                 <div class="row">
                     <button onclick={copy}>{ words.copy() }</button>
                     <button onclick={&ctx.props().on_close}>{ words.close() }</button>

@@ -22,19 +22,19 @@ use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::storage::scores::Scores;
 use crate::storage::{person, preferences};
 use crate::text::{self, Failure, Remedy, Words};
-use crate::view_model::{self, Company, GameView, Page, Recording, Shown};
+use crate::view_model::{self, GameMode, GameView, Page, Recording, Shown};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        if self.plays_meanwhile {
-            return self.practice_meanwhile(ctx);
+        if self.is_practising_in_lobby {
+            return self.lobby_practice(ctx);
         }
         let props = ctx.props();
-        let snapshot = self.entry.snapshot();
+        let snapshot = self.join_flow.snapshot();
         let is_offline = !self.window_state.is_online && props.game.is_some();
-        let room = Rc::new(self.room(words));
+        let room = Rc::new(self.room_context(words));
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -49,13 +49,13 @@ impl GamePage {
                     }
                 </ContextProvider<Rc<Room>>>
                 if props.is_display {
-                    <Unattended has_failed={self.entry.has_failed()} wants_sounds={preferences::wants_sounds()}
+                    <Unattended has_failed={self.join_flow.has_failed()} wants_sounds={preferences::wants_sounds()}
                         on_choice={&props.on_preference} />
                 } else {
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
-                            meter={self.entry.playing().map(|playing| playing.driver().meter())}
+                            statistics_reader={self.join_flow.playing().map(|playing| playing.driver().statistics_reader())}
                             on_notice={ctx.link().callback(|text| Msg::Notices(notices::Msg::Toast(text)))}
                             on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
                     }
@@ -67,10 +67,10 @@ impl GamePage {
         }
     }
 
-    /// The context from which components read what the snapshot does not hold.
-    fn room(&self, words: &Words) -> Room {
-        let snapshot = self.entry.snapshot();
-        let shown = self.entry.playing().map(Playing::shown);
+    /// Builds the Yew context that gives components the page state that is not in the snapshot, such as the join code.
+    fn room_context(&self, words: &Words) -> Room {
+        let snapshot = self.join_flow.snapshot();
+        let shown = self.join_flow.playing().map(Playing::shown);
         let is_round_running = snapshot.is_some_and(|snapshot| view_model::is_running(snapshot));
         let early_end = match (snapshot, shown.and_then(Shown::ended_by)) {
             (Some(snapshot), Some(host)) => Some(text::ended_by(words, snapshot, host)),
@@ -78,7 +78,7 @@ impl GamePage {
         };
         Room {
             code: self.reception.code(),
-            reception: self.reception.switch(),
+            reception: self.reception.admit_all_switch(),
             notice: self.notices.latest_toast(),
             caveats: shown.and_then(Shown::view).and_then(|view| text::caveats(words, view)),
             early_end,
@@ -87,18 +87,18 @@ impl GamePage {
     }
 
     /// A practice in place of the lobby, as a nested `GamePage`. Whoever knocks or joins is announced above it.
-    fn practice_meanwhile(&self, ctx: &Context<Self>) -> Html {
+    fn lobby_practice(&self, ctx: &Context<Self>) -> Html {
         let has_guest =
-            self.entry.snapshot().is_some_and(|snapshot| snapshot.start != StartGate::Alone);
+            self.join_flow.snapshot().is_some_and(|snapshot| snapshot.start != StartGate::Alone);
         let props = GamePageProps {
             game: None,
             lobby: Some(if has_guest {
-                WaitingLobby::HasGuest(ctx.link().callback(Msg::ScoredMeanwhile))
+                WaitingLobby::HasGuest(ctx.link().callback(Msg::LobbyPracticeScored))
             } else {
                 WaitingLobby::Empty
             }),
-            on_leave: ctx.link().callback(|()| Msg::Meanwhile(false)),
-            on_start: ctx.link().callback(|_| Msg::Meanwhile(false)),
+            on_leave: ctx.link().callback(|()| Msg::LobbyPractice(false)),
+            on_start: ctx.link().callback(|_| Msg::LobbyPractice(false)),
             ..ctx.props().clone()
         };
         html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.notices.view_toasts() }</> }
@@ -114,10 +114,10 @@ impl GamePage {
         };
         if let Some(control) = confirmation.unconfirmed() {
             let on_answer = link.callback(Msg::Confirm);
-            return Some(question::confirm(words, self.entry.snapshot()?, control, &on_answer));
+            return Some(question::confirm(words, self.join_flow.snapshot()?, control, &on_answer));
         }
 
-        let knock = self.reception.question(self.entry.page())?;
+        let knock = self.reception.knock_to_ask_about(self.join_flow.page())?;
         let number = knock.number;
         let answer = move |admits| Msg::Reception(reception::Msg::Answer { number, admits });
         Some(question::admit(words, &knock, &link.callback(answer)))
@@ -127,7 +127,7 @@ impl GamePage {
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let props = ctx.props();
-        let page = self.entry.page().heading_of();
+        let page = self.join_flow.page().section();
         // Searching the storage at every render would be too slow during a round.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let wants_sounds = preferences::wants_sounds();
@@ -136,11 +136,12 @@ impl GamePage {
             html! {
                 <Preferences {sounds} extra_keys={preferences::wants_extra_keys()}
                     one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
-                    scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
+                    scores_of={self.join_flow.name_for_scores().filter(has_scores)}
+                    on_forget={ctx.link().callback(|()| Msg::JoinFlow(entry::Msg::ForgetScores))} />
             }
         };
 
-        let entries = match self.entry.snapshot() {
+        let entries = match self.join_flow.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => {
                 preferences(Some(wants_sounds))
             }
@@ -157,28 +158,30 @@ impl GamePage {
                 }
             }
             _ => {
-                html! { <>{ preferences(Some(wants_sounds)) }{ self.exits_on_this_device(ctx) }</> }
+                html! { <>{ preferences(Some(wants_sounds)) }{ self.local_game_exits(ctx) }</> }
             }
         };
         menu(words, page.name(), entries)
     }
 
-    /// The ways out of a practice or a duel. During a duel's match, the only way out is the one that asks first.
-    fn exits_on_this_device(&self, ctx: &Context<Self>) -> Html {
+    /// The menu's buttons that end a practice or a duel: "play with friends" and "leave". During a duel's match only
+    /// "leave" is offered, and it asks for confirmation. A practice in front of a lobby only leads back to the lobby.
+    fn local_game_exits(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let words = props.language.words();
-        let shown = self.entry.playing().map(Playing::shown);
-        let is_duel = shown.is_some_and(|shown| shown.company() == Company::Partner);
+        let shown = self.join_flow.playing().map(Playing::shown);
+        let is_duel = shown.is_some_and(|shown| shown.mode() == GameMode::Duel);
         let must_confirm = shown.is_some_and(view_model::is_needed_by_others);
         let on_leave = if must_confirm {
             ctx.link().callback(|_| Msg::Control(Control::Leave))
         } else {
             props.on_leave.reform(|_| ())
         };
-        // Submitting the form closes the menu. Leaving without a question removes the form instead, and a browser warns
-        // if a button submits a form that the same click has removed.
+        // If leaving needs confirmation, the button submits the form, which closes the menu. Otherwise the click
+        // removes the whole page. The button must not submit then, because browsers warn about submitting a removed
+        // form.
         let leave_type = if must_confirm { "submit" } else { "button" };
-        // Without a server, playing with friends means a duel, which a duel need not offer.
+        // On a site without a server, the "friends" button starts a duel, so it is pointless during a duel.
         let offers_friends = !must_confirm && (browser::has_signalling() || !is_duel);
         html! {
             <form class="exits" method="dialog">
@@ -197,14 +200,14 @@ impl GamePage {
     /// The page beneath the overlays, which depends on how far the player has come into the game.
     fn content(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        let failure = match self.entry.state() {
-            State::CheckingTab(_) | State::Stranger => {
+        let failure = match self.join_flow.state() {
+            State::CheckingTab(_) | State::NoIdentity => {
                 return connecting(words.checking_tab());
             }
             State::OpeningKey => return connecting(words.reaching_server()),
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
-                let accept = |profile| Msg::Entry(entry::Msg::ChallengeAccepted(profile));
+                let accept = |profile| Msg::JoinFlow(entry::Msg::ChallengeAccepted(profile));
                 return html! {
                     <Join title={text::fill(words.challenges_you(), &[&name])} colour={ghost.profile().colour}
                         dare={text::challenged(words, &name, ghost.balanced())}>
@@ -216,33 +219,35 @@ impl GamePage {
             State::Playing(playing) => {
                 return match playing.shown().view() {
                     None => connecting(words.reaching_server()),
-                    Some(view) => self.page(ctx, view, playing),
+                    Some(view) => self.session_page(ctx, view, playing),
                 };
             }
             State::Finished(round) => {
                 return match_pages::solo_result(self, ctx, round, Recording::default());
             }
             // The key script comes from the server, so a failure to load it is reported as an unreachable server.
-            State::Keyless => {
+            State::KeyScriptFailed => {
                 text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
             }
-            State::Elsewhere => text::failure(words, Ending::Replaced, self.window_state.is_online),
-            State::Unreadable => text::unreadable_challenge(words),
+            State::MovedToOtherTab => {
+                text::failure(words, Ending::Replaced, self.window_state.is_online)
+            }
+            State::UnreadableChallenge => text::unreadable_challenge(words),
         };
-        page_of_failure(ctx, failure)
+        failure_page(ctx, failure)
     }
 
     /// The page of a running session.
-    fn page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
+    fn session_page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
         let words = ctx.props().language.words();
         let snapshot = &view.snapshot;
-        let is_shared_screen =
-            ctx.props().is_display || playing.shown().company() == Company::Partner;
+        let is_shared_screen = ctx.props().is_display || playing.shown().mode() == GameMode::Duel;
         match playing.shown().page() {
             Page::Lobby if !is_shared_screen => html! {
                 <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
                     reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
-                    on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
+                    on_press={playing.driver().on_press()}
+                    on_bots={ctx.link().callback(|_| Msg::LobbyPractice(true))} />
             },
             Page::Connecting if !self.window_state.is_online => connecting(words.no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
@@ -250,12 +255,12 @@ impl GamePage {
                 html! { <Connecting status={words.awaiting_host()} {on_cancel} /> }
             }
             Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
-            Page::Failure if view.lacks_web_rtc() => page_of_failure(ctx, text::no_web_rtc(words)),
+            Page::Failure if view.lacks_web_rtc() => failure_page(ctx, text::no_web_rtc(words)),
             Page::Failure => {
                 let is_online = self.window_state.is_online;
                 let failure =
                     text::failure_of(words, snapshot.connection, is_online, view.obstacle);
-                page_of_failure(ctx, failure)
+                failure_page(ctx, failure)
             }
             // The player has left, and the landing page follows.
             Page::Landing => Html::default(),
@@ -264,8 +269,8 @@ impl GamePage {
     }
 
     fn invite(&self, snapshot: &Snapshot) -> Html {
-        let origin = self.window_state.origin.clone();
-        html! { <Invite invitation={snapshot.invitation} {origin} is_closed={snapshot.door_closed} /> }
+        let shareable_origin = self.window_state.shareable_origin.clone();
+        html! { <Invite invitation={snapshot.invitation} {shareable_origin} is_closed={snapshot.door_closed} /> }
     }
 }
 
@@ -273,13 +278,13 @@ fn connecting(status: &'static str) -> Html {
     html! { <Connecting {status} /> }
 }
 
-fn page_of_failure(ctx: &Context<GamePage>, failure: Failure) -> Html {
+fn failure_page(ctx: &Context<GamePage>, failure: Failure) -> Html {
     let on_leave = ctx.props().on_leave.clone();
     let on_remedy = move |remedy| match remedy {
         // After a reload the tab enters the game again, as the same player.
         Remedy::TryAgain | Remedy::Reload => address::reload(),
         Remedy::StartNew | Remedy::OtherCode => on_leave.emit(()),
-        // These remedies are links.
+        // These remedies are rendered as hyperlinks, which the browser follows by itself.
         Remedy::Practise | Remedy::Duel => {}
     };
     html! { <Failed {failure} is_display={ctx.props().is_display} {on_remedy} /> }

@@ -21,7 +21,7 @@ pub(crate) struct WayBackProps {
 /// they can't give that proof.
 pub(crate) struct WayBack {
     /// The game that this browser has played in last, and the search for its host.
-    game: Option<(Invitation, ReceptionDriver<Finder>)>,
+    last_game: Option<(Invitation, ReceptionDriver<Finder>)>,
 }
 
 impl Component for WayBack {
@@ -34,19 +34,19 @@ impl Component for WayBack {
             let finder = Finder::glance(clock::now(), invitation, random::secret());
             (invitation, ReceptionDriver::start(finder, ctx.link().callback(|()| ())))
         };
-        Self { game: last_game::recent().map(search) }
+        Self { last_game: last_game::recent().map(search) }
     }
 
     fn update(&mut self, _ctx: &Context<Self>, (): ()) -> bool {
-        if let Some((_, finder)) = &mut self.game {
-            finder.work();
+        if let Some((_, finder)) = &mut self.last_game {
+            finder.process_events();
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        let Some((invitation, ref finder)) = self.game else { return Html::default() };
+        let Some((invitation, ref finder)) = self.last_game else { return Html::default() };
         let onclick = ctx.props().on_resume.reform(move |_| invitation);
         let has_found_host = finder.side().code().is_some();
         html! {

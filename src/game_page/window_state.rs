@@ -9,15 +9,16 @@ use crate::browser::{focus, online, reachable_origin};
 pub(crate) enum Msg {
     LacksFocus(bool),
     Online(bool),
-    Origin(Option<String>),
+    ShareableOrigin(Option<String>),
 }
 
 pub(super) struct WindowState {
     /// Whether the page is visible while key presses go to another window.
     pub(super) lacks_focus: bool,
     pub(super) is_online: bool,
-    /// The origin at which other machines reach the page, if it differs from the page's own origin.
-    pub(super) origin: Option<AttrValue>,
+    /// The URL origin for invitations and challenges, if the page's own origin is a local one such as `localhost`. It
+    /// is the server's public address, or its address in the local network.
+    pub(super) shareable_origin: Option<AttrValue>,
     on_origin: Callback<Option<String>>,
     has_lost_server: bool,
     _listeners: ([EventListener; 3], [EventListener; 2]),
@@ -31,31 +32,32 @@ impl WindowState {
         let state = Self {
             lacks_focus: focus::is_elsewhere(),
             is_online: online::is_online(),
-            origin: None,
-            on_origin: send.reform(Msg::Origin),
+            shareable_origin: None,
+            on_origin: send.reform(Msg::ShareableOrigin),
             has_lost_server: false,
             _listeners: (
                 focus::listen(move |lacks_focus| on_focus.emit(lacks_focus)),
                 online::listen(move |is_online| on_online.emit(is_online)),
             ),
         };
-        state.ask_for_origin();
+        state.fetch_shareable_origin();
         state
     }
 
-    /// Asks for the origin again when the server is back, because it may have restarted with another address.
+    /// Tracks the connection to the server, and fetches the shareable origin again whenever the server becomes
+    /// reachable. The server may have restarted with another address.
     pub(super) fn follow(&mut self, connection: Connection) {
         let has_server = connection == Connection::Connected { server: true };
         if has_server && self.has_lost_server {
-            self.ask_for_origin();
+            self.fetch_shareable_origin();
         }
         self.has_lost_server = !has_server;
     }
 
-    /// Asks at which origin other machines reach the page. The result arrives as [`Msg::Origin`].
-    fn ask_for_origin(&self) {
+    /// Asks at which origin other machines reach the page. The result arrives as [`Msg::ShareableOrigin`].
+    fn fetch_shareable_origin(&self) {
         let on_origin = self.on_origin.clone();
-        reachable_origin::ask(move |origin| on_origin.emit(origin));
+        reachable_origin::ask(move |shareable_origin| on_origin.emit(shareable_origin));
     }
 
     /// Returns whether the page must be drawn again.
@@ -64,8 +66,14 @@ impl WindowState {
             Msg::LacksFocus(lacks_focus) if lacks_focus == self.lacks_focus => return false,
             Msg::LacksFocus(lacks_focus) => self.lacks_focus = lacks_focus,
             Msg::Online(is_online) => self.is_online = is_online,
-            Msg::Origin(origin) if origin.as_deref() == self.origin.as_deref() => return false,
-            Msg::Origin(origin) => self.origin = origin.map(Into::into),
+            Msg::ShareableOrigin(shareable_origin)
+                if shareable_origin.as_deref() == self.shareable_origin.as_deref() =>
+            {
+                return false;
+            }
+            Msg::ShareableOrigin(shareable_origin) => {
+                self.shareable_origin = shareable_origin.map(Into::into);
+            }
         }
         true
     }

@@ -20,23 +20,23 @@ use game::StartGate;
 use self::keys::ContinueKeys;
 use self::pointer_pause::PointerPause;
 use crate::storage::preferences;
-use crate::view_model::{Company, Page, Shown};
+use crate::view_model::{GameMode, Page, Shown};
 
 /// The cooldown of a player's page.
 pub(crate) struct Cooldown {
     listeners: Rc<RefCell<Listeners>>,
-    controls: Option<Controls>,
+    button_layout: Option<ButtonLayout>,
 }
 
 /// The state that determines which buttons a page has, and where they are.
 #[derive(Clone, Copy, PartialEq)]
-struct Controls {
+struct ButtonLayout {
     page: Page,
     start: Option<StartGate>,
-    has_pause: bool,
+    has_next_round_timer: bool,
     /// The number of the knock that the host is asked about.
     knock: Option<u32>,
-    has_question: bool,
+    has_confirmation: bool,
 }
 
 struct Listeners {
@@ -60,41 +60,42 @@ impl Cooldown {
             }
         };
         LISTENERS.set(Rc::downgrade(&listeners));
-        Self { listeners, controls: None }
+        Self { listeners, button_layout: None }
     }
 
-    /// Tells the listeners which page is about to be drawn, and whether its buttons change. `knock` and `has_question`
-    /// say which questions will overlay the page.
+    /// Tells the listeners which page is about to be drawn, and whether its buttons change. `knock` is the number of
+    /// the knock that the host will be asked about, and `has_confirmation` says whether the player will be asked to
+    /// confirm a control.
     pub(crate) fn before_drawing(
         &mut self,
         page: Page,
         shown: Option<&Shown>,
         knock: Option<u32>,
-        has_question: bool,
+        has_confirmation: bool,
     ) {
         let mut listeners = self.listeners.borrow_mut();
-        let is_duel = shown.is_some_and(|shown| shown.company() == Company::Partner);
+        let is_duel = shown.is_some_and(|shown| shown.mode() == GameMode::Duel);
         // A duel always uses A, D and gamepads.
         let extra_keys: fn() -> bool =
             if is_duel { || true } else { preferences::wants_extra_keys };
-        listeners.keys.show(page, extra_keys);
+        listeners.keys.set_page(page, extra_keys);
 
         let snapshot = shown.and_then(Shown::snapshot);
-        let new = Controls {
+        let new = ButtonLayout {
             // The countdown and the tally count as `Playing`.
-            page: page.heading_of(),
+            page: page.section(),
             start: snapshot.map(|snapshot| snapshot.start),
-            has_pause: snapshot.is_some_and(|snapshot| snapshot.next_in.is_some()),
+            has_next_round_timer: snapshot.is_some_and(|snapshot| snapshot.next_in.is_some()),
             knock,
-            has_question,
+            has_confirmation,
         };
-        let old = self.controls.replace(new);
+        let old = self.button_layout.replace(new);
         if let Some(old) = old
             && old != new
         {
             let round_ended = old.page == Page::Playing && new.page != Page::Playing;
             let match_ended = old.page != Page::Podium && new.page == Page::Podium;
-            listeners.pointers.controls_change(round_ended || match_ended);
+            listeners.pointers.handle_controls_change(round_ended || match_ended);
         }
     }
 }

@@ -9,30 +9,30 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, PointerEvent, TouchEvent, TouchList};
 
 use super::paddles::set_touched;
-use crate::view_model::{Moment, Sighting, Stream};
+use crate::view_model::{FingerEvent, Stream, TouchPhase};
 
-const EVENTS: [(&str, Stream, Moment); 8] = [
-    ("pointerdown", Stream::Pointer, Moment::Start),
-    ("pointermove", Stream::Pointer, Moment::Rest),
-    ("pointerup", Stream::Pointer, Moment::End),
-    ("pointercancel", Stream::Pointer, Moment::End),
-    ("touchstart", Stream::Touch, Moment::Start),
-    ("touchmove", Stream::Touch, Moment::Rest),
-    ("touchend", Stream::Touch, Moment::End),
-    ("touchcancel", Stream::Touch, Moment::End),
+const EVENTS: [(&str, Stream, TouchPhase); 8] = [
+    ("pointerdown", Stream::Pointer, TouchPhase::Start),
+    ("pointermove", Stream::Pointer, TouchPhase::Held),
+    ("pointerup", Stream::Pointer, TouchPhase::End),
+    ("pointercancel", Stream::Pointer, TouchPhase::End),
+    ("touchstart", Stream::Touch, TouchPhase::Start),
+    ("touchmove", Stream::Touch, TouchPhase::Held),
+    ("touchend", Stream::Touch, TouchPhase::End),
+    ("touchcancel", Stream::Touch, TouchPhase::End),
 ];
 
 /// Calls `report` for each finger in each pointer or touch event on the paddles, until the listeners are dropped. The
 /// paddles are the two children of `pair`. Returns `None` if it has no children.
 pub(crate) fn listen(
     pair: &Element,
-    report: impl Fn(Sighting) + Clone + 'static,
+    report: impl Fn(FingerEvent) + Clone + 'static,
 ) -> Option<[EventListener; 8]> {
     let paddles = Paddles([
         (pair.first_element_child()?, Direction::Left),
         (pair.last_element_child()?, Direction::Right),
     ]);
-    Some(EVENTS.map(|(kind, stream, moment)| {
+    Some(EVENTS.map(|(kind, stream, phase)| {
         let paddles = paddles.clone();
         let report = report.clone();
         let options = EventListenerOptions::enable_prevent_default();
@@ -48,10 +48,10 @@ pub(crate) fn listen(
 
             let at_ms = event.time_stamp();
             let report_finger =
-                |id, side, moment| report(Sighting { stream, id, moment, side, at_ms });
+                |id, side, phase| report(FingerEvent { stream, id, phase, side, at_ms });
             if stream == Stream::Touch {
                 let is_touched =
-                    paddles.report_touches(event.unchecked_ref(), *side, moment, report_finger);
+                    paddles.report_touches(event.unchecked_ref(), *side, phase, report_finger);
                 set_touched(paddle, is_touched);
                 return;
             }
@@ -59,8 +59,8 @@ pub(crate) fn listen(
             // A finger stays bound to the paddle that it touched. A mouse can move over a paddle or be released on it
             // without having pressed it, so only its start counts.
             let pointer: &PointerEvent = event.unchecked_ref();
-            if moment == Moment::Start || pointer.pointer_type() == "touch" {
-                report_finger(pointer.pointer_id(), *side, moment);
+            if phase == TouchPhase::Start || pointer.pointer_type() == "touch" {
+                report_finger(pointer.pointer_id(), *side, phase);
             }
         })
     }))
@@ -76,29 +76,30 @@ impl Paddles {
         self.0.iter().find(|(paddle, _)| *paddle == target)
     }
 
-    /// Reports the touches that changed on the event's paddle, and then those that rest on either paddle. Returns
+    /// Reports the touches that changed on the event's paddle, and then the unchanged ones on either paddle. Returns
     /// whether the event's paddle is still touched.
     fn report_touches(
         &self,
         event: &TouchEvent,
         side: Direction,
-        moment: Moment,
-        report: impl Fn(i32, Direction, Moment),
+        phase: TouchPhase,
+        report: impl Fn(i32, Direction, TouchPhase),
     ) -> bool {
-        let changed = self.read(&event.changed_touches());
-        let all = self.read(&event.touches());
-        // Two fingers that land on both paddles at once fire two events, and each event lists both fingers.
+        let changed = self.touches_on_paddles(&event.changed_touches());
+        let all = self.touches_on_paddles(&event.touches());
+        // Two fingers that land on both paddles at once fire two events, and each event lists both fingers. Each event
+        // reports only the finger on its own paddle, or both would be reported twice.
         for &(id, _) in changed.iter().filter(|&&(_, touched_side)| touched_side == side) {
-            report(id, side, moment);
+            report(id, side, phase);
         }
         for &(id, touched_side) in all.iter().filter(|touch| !changed.contains(touch)) {
-            report(id, touched_side, Moment::Rest);
+            report(id, touched_side, TouchPhase::Held);
         }
         all.iter().any(|&(_, touched_side)| touched_side == side)
     }
 
     /// The id and the side of each touch that is on one of these paddles.
-    fn read(&self, list: &TouchList) -> Vec<(i32, Direction)> {
+    fn touches_on_paddles(&self, list: &TouchList) -> Vec<(i32, Direction)> {
         let touches = (0..list.length()).filter_map(|index| list.item(index));
         touches
             .filter_map(|touch| {

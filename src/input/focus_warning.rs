@@ -11,8 +11,8 @@ use crate::browser;
 /// it the focus, and that click must still hit the warning.
 const LINGER_MS: u32 = 500;
 
-/// The limits of a double click, in milliseconds and in pixels. A later click comes from somebody who has seen the
-/// paddle. The browser's own count of clicks is not in `pointerdown`.
+/// The maximum time and distance between the clicks of a double click. A later click is taken as a deliberate press of
+/// the paddle. Double clicks are detected here because `pointerdown` does not carry the browser's click count.
 const DOUBLE_CLICK_MS: f64 = 250.0;
 const DOUBLE_CLICK_PX: u32 = 4;
 
@@ -38,10 +38,10 @@ pub(crate) fn listen(
             let click: &PointerEvent = event.unchecked_ref();
             let hits_warning = click.target().as_ref() == Some(warning.as_ref());
             // The first half of a double click may remove the warning, so that the second half lands on a paddle.
-            let is_second_half =
+            let is_second_click =
                 warning_click.as_ref().is_some_and(|first| is_double_click(first, click));
             warning_click = hits_warning.then(|| click.clone());
-            if hits_warning || is_second_half {
+            if hits_warning || is_second_click {
                 click.stop_propagation();
             }
             on_input();

@@ -21,21 +21,21 @@ const INTERVAL_MS: u32 = 8;
 
 /// The buttons of the standard mapping for ←: on the directional pad, on the left shoulder, and the left
 /// one of the four on the right.
-const LEFT: [usize; 4] = [14, 4, 6, 2];
+const LEFT_BUTTONS: [usize; 4] = [14, 4, 6, 2];
 
 /// The buttons for →: on the directional pad, on the right shoulder, and the right one of the four on
 /// the right.
-const RIGHT: [usize; 4] = [15, 5, 7, 1];
+const RIGHT_BUTTONS: [usize; 4] = [15, 5, 7, 1];
 
 /// The buttons that conventionally confirm: the lowest of the four on the right, and Start.
-const CONFIRM: [usize; 2] = [0, 9];
+const CONFIRM_BUTTONS: [usize; 2] = [0, 9];
 
 /// The dead zone: an axis counts as pushed once it is further than this from zero.
-const PUSHED: f64 = 0.5;
+const DEAD_ZONE: f64 = 0.5;
 
 /// The axis on which Chromium reports the directional pad of a gamepad without a mapping as a hat switch. Its eight
 /// directions are evenly spaced from -1 (up) clockwise to 1, and it rests at a greater value.
-const HAT: usize = 9;
+const HAT_AXIS: usize = 9;
 
 /// The values of the hat switch for ← and for →, each with its two diagonals.
 const HAT_LEFT: Range<f64> = 0.35..1.05;
@@ -67,7 +67,7 @@ impl Reading {
             // The standard mapping reports the directional pad as buttons.
             return [false; 2];
         }
-        if let Some(hat) = self.axes.get(HAT) {
+        if let Some(hat) = self.axes.get(HAT_AXIS) {
             return [HAT_LEFT.contains(hat), HAT_RIGHT.contains(hat)];
         }
         // Otherwise the directional pad is the last pair of axes, if there is one besides the stick's.
@@ -80,7 +80,7 @@ impl Reading {
 
 /// Whether an axis is pushed beyond the dead zone, to `[left, right]`.
 fn pushed(axis: f64) -> [bool; 2] {
-    [axis < -PUSHED, axis > PUSHED]
+    [axis < -DEAD_ZONE, axis > DEAD_ZONE]
 }
 
 /// What is known of one device from its earlier readings.
@@ -89,27 +89,29 @@ struct Pad {
     /// Whether each direction is down, ← first. All buttons and axes of a direction act as one key, which is down while
     /// any of them is.
     held: [bool; 2],
-    /// Whether the stick and the directional pad were each seen at rest. Until then such an axis does not count, since
+    /// Whether the stick and the directional pad were each seen centred. Until then such an axis does not count, since
     /// it may be a trigger, a pedal or a volume control that rests at one end.
-    has_rested: [bool; 2],
+    was_seen_centred: [bool; 2],
     /// Whether a direction was ever seen to be up after it was down, or down after it was up.
-    has_moved: bool,
+    has_ever_changed: bool,
     /// Whether the device has been read before.
-    is_known: bool,
+    was_read_before: bool,
 }
 
 impl Pad {
     /// Applies a reading. Returns each direction that changed, and whether it is now down.
-    fn read(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
-        let mut left = reading.is_any_down(&LEFT);
-        let mut right = reading.is_any_down(&RIGHT);
+    fn apply(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
+        let mut left = reading.is_any_down(&LEFT_BUTTONS);
+        let mut right = reading.is_any_down(&RIGHT_BUTTONS);
         let axes = [reading.stick(), reading.directional_pad()];
-        for (has_rested, [axis_left, axis_right]) in self.has_rested.iter_mut().zip(axes) {
+        for (was_seen_centred, [axis_left, axis_right]) in
+            self.was_seen_centred.iter_mut().zip(axes)
+        {
             // An axis counts only once it has been seen centred, because a pedal or a trigger rests at one end.
             if !axis_left && !axis_right {
-                *has_rested = true;
+                *was_seen_centred = true;
             }
-            if *has_rested {
+            if *was_seen_centred {
                 left |= axis_left;
                 right |= axis_right;
             }
@@ -117,10 +119,10 @@ impl Pad {
 
         let held = [left, right];
         let was_held = core::mem::replace(&mut self.held, held);
-        if self.is_known && held != was_held {
-            self.has_moved = true;
+        if self.was_read_before && held != was_held {
+            self.has_ever_changed = true;
         }
-        self.is_known = true;
+        self.was_read_before = true;
 
         let sides = [Direction::Left, Direction::Right].into_iter().enumerate();
         let changed = sides.filter(move |&(index, _)| held[index] != was_held[index]);
@@ -129,25 +131,26 @@ impl Pad {
 }
 
 /// What tells a device from the others: its index in the browser's list, and its model.
-type Device = (usize, String);
+type DeviceId = (usize, String);
 
 /// The connected devices, and the numbers of those that have pressed.
 #[derive(Default)]
 struct Pads {
-    connected: Vec<(Device, Pad)>,
-    /// The owner of each number. A gamepad keeps its number, and so its player, whichever others come and go.
-    numbered: Vec<Device>,
+    connected: Vec<(DeviceId, Pad)>,
+    /// The devices that have pressed, indexed by their number, which decides the seat in a duel. A gamepad keeps its
+    /// number, and so its player, whichever others come and go.
+    devices_by_number: Vec<DeviceId>,
 }
 
 impl Pads {
     /// Applies the readings of all connected devices. Returns each direction that changed, with the number of its
     /// device if the direction went down.
-    fn read(&mut self, readings: &[(Device, Reading)]) -> Vec<(Direction, Option<usize>)> {
+    fn apply(&mut self, readings: &[(DeviceId, Reading)]) -> Vec<(Direction, Option<usize>)> {
         let mut changes = Vec::new();
         let mut connected = Vec::with_capacity(readings.len());
         for (device, reading) in readings {
             let mut pad = self.pad(device).unwrap_or_default();
-            changes.extend(pad.read(reading).map(|change| (device, change)));
+            changes.extend(pad.apply(reading).map(|change| (device, change)));
             connected.push((device.clone(), pad));
         }
         self.connected = connected;
@@ -161,34 +164,38 @@ impl Pads {
     }
 
     /// The state of a device; `None` if it was not connected at the last reading.
-    fn pad(&self, device: &Device) -> Option<Pad> {
+    fn pad(&self, device: &DeviceId) -> Option<Pad> {
         self.connected.iter().find(|(known, _)| known == device).map(|&(_, pad)| pad)
     }
 
-    /// The number of a device that has pressed. A new device replaces one that is gone, if possible of its own model.
-    /// If every seat is taken, it replaces a device whose only press is a button that has been down from the start.
-    fn assign_number(&mut self, device: &Device) -> usize {
-        if let Some(number) = self.numbered.iter().position(|known| known == device) {
+    /// Returns the number of a device that has just pressed, and assigns one at its first press.
+    ///
+    /// A new device inherits the number of a disconnected one, preferably of the same model, so that a gamepad that
+    /// reconnects gets its player back. Failing that, if all seats are taken, it replaces a device whose button has
+    /// been down since the first reading, which is probably stuck or not a gamepad. Otherwise it gets the next unused
+    /// number.
+    fn assign_number(&mut self, device: &DeviceId) -> usize {
+        if let Some(number) = self.devices_by_number.iter().position(|known| known == device) {
             return number;
         }
 
-        let owners = || self.numbered.iter().enumerate();
+        let numbered_devices = || self.devices_by_number.iter().enumerate();
         let (_, new_model) = device;
-        let gone = owners().filter(|(_, known)| self.pad(known).is_none());
+        let disconnected = numbered_devices().filter(|(_, known)| self.pad(known).is_none());
         // `false` sorts first, so this prefers the same model.
-        let mut replaced = gone.min_by_key(|(_, (_, model))| model != new_model);
-        let is_full = self.numbered.len() >= Seat::ALL.len();
-        if replaced.is_none() && is_full {
-            let is_stuck = |known| self.pad(known).is_some_and(|pad| !pad.has_moved);
-            replaced = owners().find(|&(_, known)| is_stuck(known));
+        let mut replaced = disconnected.min_by_key(|(_, (_, model))| model != new_model);
+        let are_all_seats_taken = self.devices_by_number.len() >= Seat::ALL.len();
+        if replaced.is_none() && are_all_seats_taken {
+            let is_stuck = |known| self.pad(known).is_some_and(|pad| !pad.has_ever_changed);
+            replaced = numbered_devices().find(|&(_, known)| is_stuck(known));
         }
 
         if let Some((number, _)) = replaced {
-            self.numbered[number] = device.clone();
+            self.devices_by_number[number] = device.clone();
             return number;
         }
-        self.numbered.push(device.clone());
-        self.numbered.len() - 1
+        self.devices_by_number.push(device.clone());
+        self.devices_by_number.len() - 1
     }
 }
 
@@ -198,21 +205,21 @@ type OnPress = Rc<dyn Fn((usize, Press))>;
 /// Listens to the gamepads only while they are wanted. While a page listens, Chromium polls the system hundreds of
 /// times a second, which costs more than an idle page does.
 pub(crate) struct Gamepads {
-    press: OnPress,
-    confirm: Option<Rc<dyn Fn()>>,
+    on_press: OnPress,
+    on_confirm: Option<Rc<dyn Fn()>>,
     listeners: RefCell<Option<[EventListener; 2]>>,
 }
 
 impl Gamepads {
-    /// `press` will get the number of the gamepad, from 0, and its press.
+    /// `on_press` will get the number of the gamepad, from 0, and its press.
     #[must_use]
-    pub(crate) fn new(press: impl Fn((usize, Press)) + 'static) -> Self {
-        Self { press: Rc::new(press), confirm: None, listeners: RefCell::default() }
+    pub(crate) fn new(on_press: impl Fn((usize, Press)) + 'static) -> Self {
+        Self { on_press: Rc::new(on_press), on_confirm: None, listeners: RefCell::default() }
     }
 
-    /// Also calls `confirm` when one of the [`CONFIRM`] buttons goes down.
-    pub(crate) fn confirming(self, confirm: impl Fn() + 'static) -> Self {
-        Self { confirm: Some(Rc::new(confirm)), ..self }
+    /// Also calls `on_confirm` when one of the [`CONFIRM_BUTTONS`] buttons goes down.
+    pub(crate) fn with_confirm(self, on_confirm: impl Fn() + 'static) -> Self {
+        Self { on_confirm: Some(Rc::new(on_confirm)), ..self }
     }
 
     /// Starts to listen, or stops.
@@ -228,10 +235,10 @@ impl Gamepads {
     /// Polls whenever at least one gamepad is connected, until the listeners are dropped.
     fn listen(&self) -> [EventListener; 2] {
         let polling = Rc::new(RefCell::<Option<Interval>>::default());
-        let press = Rc::clone(&self.press);
+        let on_press = Rc::clone(&self.on_press);
         let pads = Rc::default();
-        let confirm = self.confirm.clone();
-        let update = move || {
+        let on_confirm = self.on_confirm.clone();
+        let start_or_stop_polling = move || {
             let mut polling = polling.borrow_mut();
             if connected().next().is_none() {
                 *polling = None;
@@ -241,52 +248,53 @@ impl Gamepads {
             } else if polling.is_none() {
                 // One interval polls all gamepads.
                 *polling =
-                    Some(start_polling(Rc::clone(&pads), confirm.clone(), Rc::clone(&press)));
+                    Some(start_polling(Rc::clone(&pads), on_confirm.clone(), Rc::clone(&on_press)));
             }
         };
         // The connection event fires only once per gamepad, and may have fired before this listener existed.
-        update();
-        browser::listen(["gamepadconnected", "gamepaddisconnected"], update)
+        start_or_stop_polling();
+        browser::listen(["gamepadconnected", "gamepaddisconnected"], start_or_stop_polling)
     }
 }
 
-/// Polls all gamepads, and calls `press` and `confirm` for buttons that go down, until the interval is dropped.
+/// Polls all gamepads, and calls `on_press` and `on_confirm` for buttons that go down, until the interval is dropped.
 fn start_polling(
     pads: Rc<RefCell<Pads>>,
-    confirm: Option<Rc<dyn Fn()>>,
-    press: OnPress,
+    on_confirm: Option<Rc<dyn Fn()>>,
+    on_press: OnPress,
 ) -> Interval {
     // The number of gamepads with a confirming button down. It starts at the maximum so that the first reading never
     // confirms: a button that is already down has confirmed the previous page, or is stuck.
-    let mut was_confirming = usize::MAX;
+    let mut previous_confirm_count = usize::MAX;
     Interval::new(INTERVAL_MS, move || {
         let readings: Vec<_> =
             connected().map(|(device, gamepad)| (device, reading(&gamepad))).collect();
 
-        let confirming =
-            readings.iter().filter(|(_, reading)| reading.is_any_down(&CONFIRM)).count();
-        let is_new_confirmation = confirming > was_confirming;
-        was_confirming = confirming;
-        if is_new_confirmation && let Some(confirm) = &confirm {
-            confirm();
+        let confirm_count =
+            readings.iter().filter(|(_, reading)| reading.is_any_down(&CONFIRM_BUTTONS)).count();
+        let is_new_confirmation = confirm_count > previous_confirm_count;
+        previous_confirm_count = confirm_count;
+        if is_new_confirmation && let Some(on_confirm) = &on_confirm {
+            on_confirm();
         }
 
-        let changes = pads.borrow_mut().read(&readings);
+        let changes = pads.borrow_mut().apply(&readings);
         for (direction, number) in changes {
             let is_down = number.is_some();
-            // Only the cooldown listens for confirmations, and it leaves the paddles to the game's own listener.
-            if confirm.is_none() {
+            // The game and the cooldown each poll the gamepads, and only the cooldown passes `on_confirm`. Moving the
+            // paddles on the screen is left to the game's poller.
+            if on_confirm.is_none() {
                 paddles::set_held(direction, is_down);
             }
             if let Some(number) = number {
-                press((number, (direction, clock::time_stamp())));
+                on_press((number, (direction, clock::time_stamp())));
             }
         }
     })
 }
 
 /// The gamepads that are connected. The browser's list has empty places.
-fn connected() -> impl Iterator<Item = (Device, JsValue)> {
+fn connected() -> impl Iterator<Item = (DeviceId, JsValue)> {
     let gamepads = browser::window().navigator().get_gamepads().unwrap_or_default();
     let model =
         |gamepad: &JsValue| browser::property(gamepad, "id").as_string().unwrap_or_default();
@@ -312,7 +320,7 @@ mod tests {
     /// The presses of a gamepad with these readings.
     fn presses(readings: impl IntoIterator<Item = Reading>) -> Vec<Direction> {
         let mut pad = Pad::default();
-        let changes = readings.into_iter().flat_map(|reading| pad.read(&reading));
+        let changes = readings.into_iter().flat_map(|reading| pad.apply(&reading));
         changes.filter_map(|(direction, down)| down.then_some(direction)).collect()
     }
 
@@ -332,10 +340,10 @@ mod tests {
     /// Reads devices, each an index, a model and whether its ← is down. Returns the numbers of the presses.
     fn numbers(pads: &mut Pads, devices: &[(usize, &str, bool)]) -> Vec<usize> {
         let read = |&(at, model, is_down): &(usize, &str, bool)| {
-            let buttons = (0..17).map(|button| is_down && button == LEFT[0]).collect();
+            let buttons = (0..17).map(|button| is_down && button == LEFT_BUTTONS[0]).collect();
             ((at, model.into()), Reading { buttons, ..Reading::default() })
         };
-        let changes = pads.read(&devices.iter().map(read).collect::<Vec<_>>());
+        let changes = pads.apply(&devices.iter().map(read).collect::<Vec<_>>());
         changes.into_iter().filter_map(|(_, number)| number).collect()
     }
 
@@ -377,8 +385,8 @@ mod tests {
         for (count, axis) in [(2, 0), (5, 3), (6, 4), (8, 0), (8, 6)] {
             assert_eq!(of_axis(count, axis, [0.0, -1.0, 0.004, 1.0]), [Left, Right], "{axis}");
         }
-        assert_eq!(of_axis(10, HAT, [1.286, 0.714, 3.286, -0.429]), [Left, Right]);
-        assert_eq!(of_axis(10, HAT, [0.0, -1.0, 1.286, 0.143]), [], "up and down");
+        assert_eq!(of_axis(10, HAT_AXIS, [1.286, 0.714, 3.286, -0.429]), [Left, Right]);
+        assert_eq!(of_axis(10, HAT_AXIS, [0.0, -1.0, 1.286, 0.143]), [], "up and down");
         assert_eq!(of_axis(6, 4, [-1.0; 4]), [], "a trigger at rest");
         assert_eq!(of_axis(2, 0, [1.0; 4]), [], "a pedal at rest");
         assert_eq!(of_axis(2, 0, [0.1, -0.3, 0.3, 0.0]), [], "a stick that drifts");

@@ -27,66 +27,77 @@ struct KeyDown {
     repeat: bool,
     /// Whether Ctrl, Alt or Meta is held, so that the key is a shortcut of the browser or the
     /// system.
-    shortcut: bool,
+    is_shortcut: bool,
     /// Whether the key writes a visible character, with which Firefox may begin a search.
-    writes: bool,
+    is_printable: bool,
     focus: Focus,
 }
 
 /// What arrows mean to the element that has the focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Focus {
-    /// Nothing.
-    Free,
-    /// They move the cursor in a text, or change a choice that was reached with the keyboard.
-    Field,
-    /// They would change a choice that was clicked. A person who clicks and then presses an arrow wants to play.
+    /// The element has no use for the arrows.
+    IgnoresArrows,
+    /// The arrows move the cursor in a text, or change a field that the person reached with the keyboard.
+    NeedsArrows,
+    /// A radio button or a `select` that has the focus because it was clicked. The browser would let the arrows change
+    /// its value, but a person who clicks a setting and then presses an arrow wants to play.
     ClickedChoice,
 }
 
 impl KeyDown {
-    /// Reads a browser event. `by_pointer` says whether the focus was last moved with a pointer.
+    /// Reads a browser event. `is_focus_from_pointer` says whether the focus was last moved with a pointer.
     #[must_use]
-    fn read(event: &KeyboardEvent, letters: fn() -> bool, by_pointer: bool) -> Self {
+    fn read(
+        event: &KeyboardEvent,
+        wants_a_and_d: fn() -> bool,
+        is_focus_from_pointer: bool,
+    ) -> Self {
         let target = event.target();
         let target = target.as_ref().and_then(JsCast::dyn_ref);
         Self {
-            direction: direction_of(event, letters),
+            direction: direction_of(event, wants_a_and_d),
             code: code_of(event),
             repeat: event.repeat(),
-            shortcut: event.ctrl_key() || event.alt_key() || event.meta_key(),
-            writes: event.key().trim().chars().count() == 1,
-            focus: target.map_or(Focus::Free, |target| Focus::of(target, by_pointer)),
+            is_shortcut: event.ctrl_key() || event.alt_key() || event.meta_key(),
+            is_printable: event.key().trim().chars().count() == 1,
+            focus: target
+                .map_or(Focus::IgnoresArrows, |target| Focus::of(target, is_focus_from_pointer)),
         }
     }
 }
 
 /// Casts a `keydown` event to a `KeyboardEvent`. `None` if the event comes from autofill, which sends it without a key,
-/// or belongs to an input method, which needs the arrows to choose among its candidates.
-pub(super) fn key_for_the_page(event: &Event) -> Option<&KeyboardEvent> {
+/// or belongs to an input method editor (IME), which needs the arrows to choose among its candidates.
+pub(super) fn as_key_outside_ime(event: &Event) -> Option<&KeyboardEvent> {
     // Only this key code identifies the key that starts a composition and, in Safari, the key that ends it.
-    const OF_INPUT_METHOD: u32 = 229;
+    const IME_KEY_CODE: u32 = 229;
     let key = event.dyn_ref::<KeyboardEvent>()?;
-    if key.is_composing() || key.key_code() == OF_INPUT_METHOD {
+    if key.is_composing() || key.key_code() == IME_KEY_CODE {
         return None;
     }
     Some(key)
 }
 
 /// Whether a key is Enter or Space, which is what an accessibility switch sends, and no part of a shortcut.
-pub(super) fn is_switch(key: &KeyboardEvent) -> bool {
+pub(super) fn is_enter_or_space(key: &KeyboardEvent) -> bool {
     matches!(key.key().as_str(), "Enter" | " ")
         && !(key.ctrl_key() || key.alt_key() || key.meta_key())
 }
 
-fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Direction> {
-    direction(&event.key(), &code_of(event), event.key_code(), letters)
+fn direction_of(event: &KeyboardEvent, wants_a_and_d: fn() -> bool) -> Option<Direction> {
+    direction(&event.key(), &code_of(event), event.key_code(), wants_a_and_d)
 }
 
-/// The direction of a key, from whichever fields the event has. `letters` returns whether A and D count too. They match
-/// both by label and by their position on an English keyboard, because other layouts put A and D far apart or have no
-/// Latin letters.
-fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Option<Direction> {
+/// The direction of a key, from whichever fields the event has. `wants_a_and_d` returns whether A and D count too. They
+/// match both by label and by their position on an English keyboard, because other layouts put A and D far apart or
+/// have no Latin letters.
+fn direction(
+    key: &str,
+    code: &str,
+    key_code: u32,
+    wants_a_and_d: fn() -> bool,
+) -> Option<Direction> {
     match (key, code, key_code) {
         ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., LEFT_KEY_CODE) => {
             Some(Direction::Left)
@@ -95,9 +106,9 @@ fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Opt
             Some(Direction::Right)
         }
         // The order lets a key's label win over its position: the Neo layout has its A where English has D.
-        ("a" | "A", ..) if letters() => Some(Direction::Left),
-        ("d" | "D", ..) | (_, "KeyD", _) if letters() => Some(Direction::Right),
-        (_, "KeyA", _) if letters() => Some(Direction::Left),
+        ("a" | "A", ..) if wants_a_and_d() => Some(Direction::Left),
+        ("d" | "D", ..) | (_, "KeyD", _) if wants_a_and_d() => Some(Direction::Right),
+        (_, "KeyA", _) if wants_a_and_d() => Some(Direction::Left),
         _ => None,
     }
 }
@@ -109,16 +120,21 @@ fn code_of(event: &KeyboardEvent) -> String {
 }
 
 impl Focus {
-    /// Classifies the element with the focus. `by_pointer` says whether it was clicked, and not reached with Tab.
-    fn of(target: &Element, by_pointer: bool) -> Self {
-        let is = |selector| target.matches(selector).unwrap_or(false);
-        if is("input[type=radio], select") {
-            return if by_pointer { Self::ClickedChoice } else { Self::Field };
+    /// Classifies the element with the focus. `is_focus_from_pointer` says whether it was clicked, and not reached with
+    /// Tab.
+    fn of(target: &Element, is_focus_from_pointer: bool) -> Self {
+        let matches = |selector| target.matches(selector).unwrap_or(false);
+        if matches("input[type=radio], select") {
+            return if is_focus_from_pointer { Self::ClickedChoice } else { Self::NeedsArrows };
         }
         // Editable text always needs the arrows. Other fields, such as a number, get them only if reached with Tab.
-        let has_cursor = is("input:not([type=checkbox]), textarea");
-        let is_text = is(":read-write:not([type=number])");
-        if is_text || (has_cursor && !by_pointer) { Self::Field } else { Self::Free }
+        let has_cursor = matches("input:not([type=checkbox]), textarea");
+        let is_text = matches(":read-write:not([type=number])");
+        if is_text || (has_cursor && !is_focus_from_pointer) {
+            Self::NeedsArrows
+        } else {
+            Self::IgnoresArrows
+        }
     }
 }
 
@@ -131,27 +147,28 @@ struct Verdict {
     prevent_default: bool,
 }
 
-/// The keys that are down with their directions, a handful at most.
+/// The code and the direction of each key that is down, in the order in which the keys were pressed.
 #[derive(Clone, Debug, Default)]
 struct HeldKeys(Vec<(String, Direction)>);
 
 impl HeldKeys {
     /// Records that a key went down, and decides whether it is a press. `in_round` says whether a round runs.
     fn down(&mut self, key: KeyDown, in_round: bool) -> Verdict {
-        const NOTHING: Verdict = Verdict { press: None, prevent_default: false };
-        if key.shortcut || (key.focus == Focus::Field && !in_round) {
-            return NOTHING;
+        const IGNORE: Verdict = Verdict { press: None, prevent_default: false };
+        if key.is_shortcut || (key.focus == Focus::NeedsArrows && !in_round) {
+            return IGNORE;
         }
         let Some(direction) = key.direction else {
             // A finger that slips to the next letter must not start Firefox's search, which takes the focus.
-            let prevent_default = in_round && key.writes && key.focus != Focus::Field;
+            let prevent_default = in_round && key.is_printable && key.focus != Focus::NeedsArrows;
             return Verdict { press: None, prevent_default };
         };
 
         // Some systems repeat a held key without setting `repeat`. Only the last key repeats, so a `keydown` of an
         // earlier key is a new press whose `keyup` was lost.
-        let is_last = self.0.last().is_some_and(|held| is_same(held, &key.code, Some(direction)));
-        let is_new_press = !key.repeat && !is_last;
+        let is_last_held_key =
+            self.0.last().is_some_and(|held| is_same_key(held, &key.code, Some(direction)));
+        let is_new_press = !key.repeat && !is_last_held_key;
         if is_new_press {
             // Move the key to the end of the list.
             self.up(&key.code, Some(direction));
@@ -159,13 +176,13 @@ impl HeldKeys {
         }
 
         // The key must not scroll during a round, start a search, or change a choice that was clicked.
-        let prevent_default = in_round || key.writes || key.focus == Focus::ClickedChoice;
+        let prevent_default = in_round || key.is_printable || key.focus == Focus::ClickedChoice;
         Verdict { press: is_new_press.then_some(direction), prevent_default }
     }
 
-    /// A key came up.
+    /// Records that a key was released.
     fn up(&mut self, code: &str, direction: Option<Direction>) {
-        self.0.retain(|held| !is_same(held, code, direction));
+        self.0.retain(|held| !is_same_key(held, code, direction));
     }
 
     /// Forgets all held keys, for when their `keyup` events will not arrive.
@@ -188,7 +205,7 @@ impl HeldKeys {
 }
 
 /// Whether an event is about a key that is held: by the key's code, or by its direction if a code is missing.
-fn is_same(held: &(String, Direction), code: &str, direction: Option<Direction>) -> bool {
+fn is_same_key(held: &(String, Direction), code: &str, direction: Option<Direction>) -> bool {
     let (held_code, held_direction) = held;
     if held_code.is_empty() || code.is_empty() {
         Some(*held_direction) == direction
@@ -203,48 +220,49 @@ pub struct Keyboard {
 }
 
 impl Keyboard {
-    /// Calls `press` with the direction and the event's time stamp in milliseconds. While `in_round`
-    /// is set the keys do nothing but count. `letters` is asked whether A and D count too. Events that a
-    /// script made are ignored.
+    /// Calls `press` with the direction and the event's time stamp in milliseconds. While `in_round` is set, the keys
+    /// count even in a text field, and their default actions are prevented. `wants_a_and_d` returns whether A and D
+    /// count too. Events that a script made are ignored.
     #[must_use]
     pub fn listen(
         in_round: Rc<Cell<bool>>,
-        letters: fn() -> bool,
+        wants_a_and_d: fn() -> bool,
         press: impl Fn((Direction, f64)) + 'static,
     ) -> Self {
-        Self::listen_to(in_round, Event::is_trusted, letters, press)
+        Self::listen_to(in_round, Event::is_trusted, wants_a_and_d, press)
     }
 
-    /// Like `listen`, but for the events that `is_genuine` accepts. Tests need this for their synthetic events.
+    /// Like `listen`, but for the events that `accepts_event` accepts. Tests need this for their synthetic events.
     #[must_use]
     pub fn listen_to(
         in_round: Rc<Cell<bool>>,
-        is_genuine: fn(&Event) -> bool,
-        letters: fn() -> bool,
+        accepts_event: fn(&Event) -> bool,
+        wants_a_and_d: fn() -> bool,
         press: impl Fn((Direction, f64)) + 'static,
     ) -> Self {
         let window = crate::browser::window();
         let held = Rc::new(RefCell::new(HeldKeys::default()));
-        let by_pointer = Rc::new(Cell::new(false));
+        let is_focus_from_pointer = Rc::new(Cell::new(false));
 
         // In the capture phase, so that no element can stop the event. Not passive, so that
         // scrolling can be prevented.
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let down = {
             let held = Rc::clone(&held);
-            let by_pointer = Rc::clone(&by_pointer);
+            let is_focus_from_pointer = Rc::clone(&is_focus_from_pointer);
             move |event: &Event| {
-                let Some(key) = key_for_the_page(event) else { return };
-                if !is_genuine(event) {
+                let Some(key) = as_key_outside_ime(event) else { return };
+                if !accepts_event(event) {
                     return;
                 }
                 if key.key() == "Tab" {
-                    by_pointer.set(false);
+                    is_focus_from_pointer.set(false);
                 }
 
                 let is_vertical_arrow = matches!(key.key().as_str(), "ArrowUp" | "ArrowDown");
-                let key_down = KeyDown::read(key, letters, by_pointer.get());
-                // Hitting ↑ or ↓ by mistake must not change the choice either.
+                let key_down = KeyDown::read(key, wants_a_and_d, is_focus_from_pointer.get());
+                // A radio button or a `select` keeps the focus after a click. A player who then aims for ← or → and
+                // hits ↑ or ↓ would change that setting by accident. `HeldKeys::down` prevents the same for ← and →.
                 if is_vertical_arrow && key_down.focus == Focus::ClickedChoice {
                     event.prevent_default();
                 }
@@ -266,7 +284,7 @@ impl Keyboard {
                 if key.key() == "Meta" {
                     held.borrow_mut().clear();
                 } else {
-                    held.borrow_mut().up(&code_of(key), direction_of(key, letters));
+                    held.borrow_mut().up(&code_of(key), direction_of(key, wants_a_and_d));
                 }
                 held.borrow().move_paddles();
             }
@@ -281,7 +299,7 @@ impl Keyboard {
             EventListener::new_with_options(&window, "keydown", options, down),
             EventListener::new_with_options(&window, "keyup", options, up),
             EventListener::new(&window, "blur", blur),
-            EventListener::new(&window, "pointerdown", move |_| by_pointer.set(true)),
+            EventListener::new(&window, "pointerdown", move |_| is_focus_from_pointer.set(true)),
         ];
         Self { _listeners: listeners }
     }
@@ -296,14 +314,14 @@ mod tests {
             direction: Some(Direction::Right),
             code: "ArrowRight".into(),
             repeat: false,
-            shortcut: false,
-            writes: false,
-            focus: Focus::Free,
+            is_shortcut: false,
+            is_printable: false,
+            focus: Focus::IgnoresArrows,
         }
     }
 
     #[test]
-    fn the_keys_marked_a_and_d_count_on_every_layout() {
+    fn the_keys_marked_wants_a_and_d_on_every_layout() {
         use Direction::{Left, Right};
         for (layout, key, code, expected) in [
             ("French", "a", "KeyQ", Some(Left)),
@@ -351,13 +369,13 @@ mod tests {
     #[test]
     fn a_letter_that_plays_starts_no_search_nor_does_any_letter_in_a_round() {
         let is_prevented = |direction, focus, in_round| {
-            let letter = KeyDown { direction, focus, writes: true, ..right() };
+            let letter = KeyDown { direction, focus, is_printable: true, ..right() };
             HeldKeys::default().down(letter, in_round).prevent_default
         };
-        assert!(is_prevented(Some(Direction::Right), Focus::Free, false));
-        assert!(!is_prevented(Some(Direction::Right), Focus::Field, false));
-        assert!(is_prevented(None, Focus::Free, true));
-        assert!(!is_prevented(None, Focus::Free, false));
+        assert!(is_prevented(Some(Direction::Right), Focus::IgnoresArrows, false));
+        assert!(!is_prevented(Some(Direction::Right), Focus::NeedsArrows, false));
+        assert!(is_prevented(None, Focus::IgnoresArrows, true));
+        assert!(!is_prevented(None, Focus::IgnoresArrows, false));
     }
 
     #[test]
@@ -370,7 +388,7 @@ mod tests {
 
     #[test]
     fn arrows_in_a_text_field_count_only_while_a_round_runs() {
-        let typing = KeyDown { focus: Focus::Field, ..right() };
+        let typing = KeyDown { focus: Focus::NeedsArrows, ..right() };
         assert_eq!(HeldKeys::default().down(typing.clone(), false).press, None);
         assert_eq!(HeldKeys::default().down(typing, true).press, Some(Direction::Right));
     }
@@ -408,7 +426,7 @@ mod tests {
     #[test]
     fn shortcuts_and_other_keys_are_ignored() {
         let nothing = Verdict { press: None, prevent_default: false };
-        let back = KeyDown { shortcut: true, ..right() };
+        let back = KeyDown { is_shortcut: true, ..right() };
         assert_eq!(HeldKeys::default().down(back, true), nothing);
         let letter = KeyDown { direction: None, code: "KeyA".into(), ..right() };
         assert_eq!(HeldKeys::default().down(letter, true), nothing);

@@ -22,104 +22,112 @@ pub(crate) struct OneKey {
 #[derive(Default)]
 struct State {
     /// The side of the last press.
-    side: Option<Direction>,
+    last_side: Option<Direction>,
     /// The key that is down. Some systems repeat a held key without setting `repeat`.
-    held: Option<String>,
+    held_key: Option<String>,
     /// Whether the focus was last moved with a pointer.
-    by_pointer: bool,
+    is_focus_from_pointer: bool,
 }
 
 impl OneKey {
-    /// Calls `press` for each Space and Enter while `is_wanted` returns true. While `in_round` is set, these keys count
-    /// even if a button of the page has the focus.
+    /// Calls `on_press` for each Space and Enter while `is_wanted` returns true. While `in_round` is set, these keys
+    /// count even if a button of the page has the focus.
     pub(crate) fn listen(
         in_round: Rc<Cell<bool>>,
         is_wanted: fn() -> bool,
-        press: impl Fn(Press) + 'static,
+        on_press: impl Fn(Press) + 'static,
     ) -> Self {
         let state = Rc::new(RefCell::new(State::default()));
-        let listen = |kind, act: Box<Handler>| {
+        let listen = |kind, handler: Box<Handler>| {
             let state = Rc::clone(&state);
             let options =
                 EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
             EventListener::new_with_options(&browser::window(), kind, options, move |event| {
-                act(&state, event);
+                handler(&state, event);
             })
         };
 
-        let down = move |state: &RefCell<State>, event: &Event| {
-            let Some(key) = keyboard::key_for_the_page(event) else { return };
+        let handle_key_down = move |state: &RefCell<State>, event: &Event| {
+            let Some(key) = keyboard::as_key_outside_ime(event) else { return };
             if key.key() == "Tab" {
-                state.borrow_mut().by_pointer = false;
+                state.borrow_mut().is_focus_from_pointer = false;
             }
-            let is_switch = event.is_trusted() && keyboard::is_switch(key) && is_wanted();
-            if !is_switch || is_for_control(event, in_round.get(), state.borrow().by_pointer) {
+            let is_play_key = event.is_trusted() && keyboard::is_enter_or_space(key) && is_wanted();
+            if !is_play_key
+                || is_for_control(event, in_round.get(), state.borrow().is_focus_from_pointer)
+            {
                 return;
             }
             event.prevent_default();
 
-            let pressed = state.borrow_mut().down(key.key(), key.repeat());
+            let pressed = state.borrow_mut().handle_key_down(key.key(), key.repeat());
             let Some(side) = pressed else { return };
-            press((side, event.time_stamp()));
+            on_press((side, event.time_stamp()));
             for paddle in [Direction::Left, Direction::Right] {
                 paddles::set_held(paddle, paddle == side);
             }
         };
-        let up = |state: &RefCell<State>, event: &Event| {
+        let handle_key_up = |state: &RefCell<State>, event: &Event| {
             // `blur` is not a keyboard event. It releases the key too, because the `keyup` may never arrive.
-            let is_release = event.dyn_ref::<KeyboardEvent>().is_none_or(keyboard::is_switch);
+            let is_release =
+                event.dyn_ref::<KeyboardEvent>().is_none_or(keyboard::is_enter_or_space);
             if !is_release {
                 return;
             }
-            let released = state.borrow_mut().up();
+            let released = state.borrow_mut().handle_key_up();
             if let Some(side) = released {
-                // Firefox clicks a button when Space comes up.
+                // Firefox would click the focused button when Space is released, although the key counted as a press.
                 event.prevent_default();
                 paddles::set_held(side, false);
             }
         };
 
         let _listeners = [
-            listen("keydown", Box::new(down)),
-            listen("keyup", Box::new(up)),
-            listen("blur", Box::new(up)),
-            listen("pointerdown", Box::new(|state, _| state.borrow_mut().by_pointer = true)),
+            listen("keydown", Box::new(handle_key_down)),
+            listen("keyup", Box::new(handle_key_up)),
+            listen("blur", Box::new(handle_key_up)),
+            listen(
+                "pointerdown",
+                Box::new(|state, _| state.borrow_mut().is_focus_from_pointer = true),
+            ),
         ];
         Self { _listeners }
     }
 }
 
 impl State {
-    /// A key went down. Returns the side that it presses, unless it is only held.
-    fn down(&mut self, key: String, is_repeated: bool) -> Option<Direction> {
-        if is_repeated || self.held.as_ref() == Some(&key) {
+    /// Records a `keydown`. Returns the side to press, which alternates, or `None` if a held key is auto-repeating.
+    fn handle_key_down(&mut self, key: String, is_repeated: bool) -> Option<Direction> {
+        if is_repeated || self.held_key.as_ref() == Some(&key) {
             return None;
         }
-        self.held = Some(key);
-        let is_left_next = self.side != Some(Direction::Left);
-        self.side = Some(if is_left_next { Direction::Left } else { Direction::Right });
-        self.side
+        self.held_key = Some(key);
+        let is_left_next = self.last_side != Some(Direction::Left);
+        self.last_side = Some(if is_left_next { Direction::Left } else { Direction::Right });
+        self.last_side
     }
 
-    /// The key came up. Returns the side that it has held.
-    fn up(&mut self) -> Option<Direction> {
-        let was_held = self.held.is_some();
-        self.held = None;
-        if was_held { self.side } else { None }
+    /// Records that the key was released. Returns the side that it pressed, or `None` if no key was held.
+    fn handle_key_up(&mut self) -> Option<Direction> {
+        let was_held = self.held_key.is_some();
+        self.held_key = None;
+        if was_held { self.last_side } else { None }
     }
 }
 
-/// Whether the element with the focus needs the key. A button that was clicked keeps the focus, and must not take the
-/// switch from the player. A button that was reached with Tab gets the key. During a round, only a sheet or a question
-/// gets it.
-fn is_for_control(event: &Event, in_round: bool, by_pointer: bool) -> bool {
+/// Whether Enter or Space should go to the focused element instead of counting as a press.
+///
+/// A sheet or a question always gets the key. Outside a round, so does a form field, and a button or a hyperlink that
+/// was reached with Tab. A button that merely kept the focus after a click does not, or each attempt to play would
+/// click it again.
+fn is_for_control(event: &Event, in_round: bool, is_focus_from_pointer: bool) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let is_in = |selector| {
         target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
     };
-    let is_needed = is_in("input:not([type=checkbox], [type=radio]), select, textarea")
-        || (is_in("a, button, input") && !by_pointer);
-    is_in("dialog[open], .question") || (is_needed && !in_round)
+    let control_uses_key = is_in("input:not([type=checkbox], [type=radio]), select, textarea")
+        || (is_in("a, button, input") && !is_focus_from_pointer);
+    is_in("dialog[open], .question") || (control_uses_key && !in_round)
 }
 
 #[cfg(test)]
@@ -131,9 +139,12 @@ mod tests {
     fn one_key_presses_the_sides_in_turn_and_a_held_key_counts_once() {
         let mut state = State::default();
         for side in [Left, Right, Left] {
-            assert_eq!(state.down(" ".into(), false), Some(side));
-            assert_eq!([true, false].map(|repeat| state.down(" ".into(), repeat)), [None; 2]);
-            assert_eq!([state.up(), state.up()], [Some(side), None]);
+            assert_eq!(state.handle_key_down(" ".into(), false), Some(side));
+            assert_eq!(
+                [true, false].map(|repeat| state.handle_key_down(" ".into(), repeat)),
+                [None; 2]
+            );
+            assert_eq!([state.handle_key_up(), state.handle_key_up()], [Some(side), None]);
         }
     }
 }

@@ -9,26 +9,28 @@ use web_sys::Element;
 use crate::browser;
 
 thread_local! {
-    static IS_STILL: Cell<bool> = const { Cell::new(false) };
+    static IS_FROZEN: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Stops showing the paddles as pressed, for as long as frames take too long. After an input that changes the page,
-/// Chromium holds all messages back until it has painted the change.
-pub(crate) fn set_still(is_still: bool) {
-    IS_STILL.set(is_still);
+/// Sets whether the paddles are frozen, which means that presses still count but do not move them. They are frozen
+/// while frames take too long: after an input that changes the page, Chromium delays all network messages until it has
+/// painted the change.
+pub(crate) fn set_frozen(is_frozen: bool) {
+    IS_FROZEN.set(is_frozen);
 }
 
 /// Marks the paddle of this direction as held down, or as released.
-pub(super) fn set_held(direction: Direction, held: bool) {
+pub(super) fn set_held(direction: Direction, is_held: bool) {
     let name = match direction {
         Direction::Left => "data-held-left",
         Direction::Right => "data-held-right",
     };
-    browser::mark_root(name, held && !IS_STILL.get());
+    browser::toggle_root_attribute(name, is_held && !IS_FROZEN.get());
 }
 
-/// Marks a paddle while a finger is on it, because without a gesture it is not `:active`.
+/// Marks a paddle while a finger is on it. The style sheet can't use `:active`, which the browser does not set because
+/// the touch listeners prevent the default action.
 pub(super) fn set_touched(paddle: &Element, is_touched: bool) {
     // This fails only for an invalid attribute name.
-    let _ = paddle.toggle_attribute_with_force("data-touched", is_touched && !IS_STILL.get());
+    let _ = paddle.toggle_attribute_with_force("data-touched", is_touched && !IS_FROZEN.get());
 }

@@ -16,9 +16,9 @@ use crate::view_model::{self, Press, Seat, Seating};
 /// Listens until it is dropped.
 pub(crate) struct PressListeners {
     is_duel: bool,
-    /// While this is set, the keys do nothing but count.
+    /// Shared with the key listeners. While it is set, they prevent the keys' default actions, such as scrolling.
     in_round: Rc<Cell<bool>>,
-    paddles: [Callback<Press>; 2],
+    paddle_callbacks: [Callback<Press>; 2],
     gamepads: Gamepads,
     _keyboards: Vec<Keyboard>,
     _one_key: OneKey,
@@ -31,43 +31,51 @@ impl PressListeners {
         let in_round = Rc::default();
         // Makes the handler for a seat's keys and paddles. It notes that the seat is in use, so that a gamepad gets the
         // other seat.
-        let by_hand = |seat| {
+        let handler_for_seat = |seat| {
             let seating = Rc::clone(&seating);
             let on_press = on_press.clone();
             move |press| {
-                seating.borrow_mut().record_hands(seat);
+                seating.borrow_mut().record_key_or_paddle(seat);
                 on_press.emit((seat, press));
             }
         };
 
-        let own = by_hand(Seat::Second);
+        let on_own_press = handler_for_seat(Seat::Second);
         let _keyboards = if is_duel {
             Seat::ALL
-                .map(|seat| key_sets::of_seat(seat, Rc::clone(&in_round), by_hand(seat)))
+                .map(|seat| {
+                    key_sets::listen_for_seat(seat, Rc::clone(&in_round), handler_for_seat(seat))
+                })
                 .into()
         } else {
-            vec![Keyboard::listen(Rc::clone(&in_round), preferences::wants_extra_keys, own.clone())]
+            vec![Keyboard::listen(
+                Rc::clone(&in_round),
+                preferences::wants_extra_keys,
+                on_own_press.clone(),
+            )]
         };
-        let _one_key = OneKey::listen(Rc::clone(&in_round), preferences::wants_one_key, own);
-        let paddles = Seat::ALL.map(|seat| by_hand(seat).into());
+        let _one_key =
+            OneKey::listen(Rc::clone(&in_round), preferences::wants_one_key, on_own_press);
+        let paddle_callbacks = Seat::ALL.map(|seat| handler_for_seat(seat).into());
 
         let on_press = on_press.clone();
         let gamepads = Gamepads::new(move |(gamepad, press)| {
             let seat =
-                if is_duel { seating.borrow_mut().of_gamepad(gamepad) } else { Seat::Second };
+                if is_duel { seating.borrow_mut().assign_gamepad(gamepad) } else { Seat::Second };
             on_press.emit((seat, press));
         });
-        Self { is_duel, in_round, paddles, gamepads, _keyboards, _one_key }
+        Self { is_duel, in_round, paddle_callbacks, gamepads, _keyboards, _one_key }
     }
 
     /// For each of [`Seat::ALL`], the callback of its paddles.
-    pub(crate) const fn paddles(&self) -> &[Callback<Press>; 2] {
-        &self.paddles
+    pub(crate) const fn paddle_callbacks(&self) -> &[Callback<Press>; 2] {
+        &self.paddle_callbacks
     }
 
     /// Tells the listeners whether a round runs, and whether gamepads are wanted. Call this with each new snapshot.
     pub(crate) fn follow(&self, snapshot: &Snapshot) {
-        // Players often press on when the time is up; that must not scroll the page.
+        // The tally counts as part of the round: players often keep pressing after the time is up, and those keys must
+        // not scroll the page.
         let is_tally = matches!(snapshot.phase, Phase::Tally { .. });
         self.in_round.set(view_model::is_running(snapshot) || is_tally);
         self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());

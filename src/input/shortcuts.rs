@@ -17,8 +17,8 @@ pub(crate) fn listen(
     let window = browser::window();
     let keydown = move |event: &Event| {
         on_gesture();
-        let Some(event) = keyboard::key_for_the_page(event) else { return };
-        remote_control::steer(event);
+        let Some(event) = keyboard::as_key_outside_ime(event) else { return };
+        remote_control::move_focus(event);
         if let Some(shortcut) = Shortcut::of_key(&event.key(), event.repeat()) {
             on_shortcut(shortcut);
         }

@@ -32,7 +32,7 @@ pub(crate) struct GameMenuProps {
 pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let words = use_words();
     let GameMenuProps { snapshot, invitation, reaction_switch, children, on_control } = props;
-    let page = Page::of(snapshot).heading_of();
+    let page = Page::of(snapshot).section();
     let is_host = snapshot.is_host();
     // If all others have left, the result page already shows this button beside that message.
     let can_end = is_host

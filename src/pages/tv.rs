@@ -42,7 +42,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
         Phase::Result { .. } => result(words, snapshot, scorecard),
         Phase::Podium { .. } => podium(words, snapshot, scorecard),
     };
-    let page = Page::of(snapshot).heading_of();
+    let page = Page::of(snapshot).section();
     let line = match page {
         Page::Playing if view_model::is_swapped(snapshot) => Some(words.sides_swapped().into()),
         Page::Playing => None,

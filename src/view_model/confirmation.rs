@@ -2,7 +2,7 @@
 
 use game::{Connection, Control};
 
-use super::effect::{Company, Shown};
+use super::effect::{GameMode, Shown};
 
 pub(crate) fn must_confirm(shown: &Shown, control: &Control) -> bool {
     let hosted = shown.snapshot().filter(|it| it.is_host() && shown.is_in_match());
@@ -20,7 +20,7 @@ pub(crate) fn is_needed_by_others(shown: &Shown) -> bool {
     // A page that is cut off does not know who is still there.
     let is_informed = snapshot.connection == Connection::Connected { server: true };
     let mut others = snapshot.players.iter().filter(|player| player.id != snapshot.me);
-    shown.company() != Company::Bots
+    shown.mode() != GameMode::Practice
         && shown.is_in_match()
         && (snapshot.is_host() || snapshot.player(snapshot.me).is_some_and(|me| me.plays))
         && others.any(|player| player.connected || !is_informed)
@@ -40,8 +40,8 @@ mod tests {
     const RESULT: Phase = Phase::Result { winners: Vec::new(), last: false };
 
     /// What the host of a game of two is shown.
-    fn hosted(company: Company, phase: Phase, is_ben_there: bool) -> Shown {
-        let mut shown = Shown::new(company);
+    fn hosted(mode: GameMode, phase: Phase, is_ben_there: bool) -> Shown {
+        let mut shown = Shown::new(mode);
         let mut game = snapshot(&[("Ana", 1), ("Ben", 1)]);
         game.players[1].connected = is_ben_there;
         shown.show(Rc::new(Snapshot { phase, ..game }.into()));
@@ -59,7 +59,7 @@ mod tests {
             (RESULT, true),
             (Phase::Podium { winners: Vec::new() }, false),
         ] {
-            let shown = hosted(Company::Online, phase, true);
+            let shown = hosted(GameMode::Online, phase, true);
             assert_eq!(lasting.each_ref().map(|it| must_confirm(&shown, it)), [asks; 4]);
             assert!(!must_confirm(&shown, &Control::Next));
             assert!(!must_confirm(&shown, &Control::CloseDoor(true)));
@@ -68,9 +68,8 @@ mod tests {
 
     #[test]
     fn back_asks_only_if_other_people_are_affected() {
-        let asks =
-            |company, is_ben_there| is_needed_by_others(&hosted(company, RESULT, is_ben_there));
-        assert!(asks(Company::Online, true) && asks(Company::Partner, true));
-        assert!(!asks(Company::Bots, true) && !asks(Company::Online, false));
+        let asks = |mode, is_ben_there| is_needed_by_others(&hosted(mode, RESULT, is_ben_there));
+        assert!(asks(GameMode::Online, true) && asks(GameMode::Duel, true));
+        assert!(!asks(GameMode::Practice, true) && !asks(GameMode::Online, false));
     }
 }

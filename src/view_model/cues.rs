@@ -12,8 +12,8 @@ use super::round::sounds::{Note, beat, notes};
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Cue {
     Play(&'static [Note]),
-    /// The answer to a press of this player.
-    Answer(Feedback),
+    /// The sound and the vibration for a press of this player.
+    PressFeedback(Feedback),
 }
 
 /// What a new snapshot is compared with.
@@ -32,7 +32,7 @@ impl Cues {
         self.rhythm = self.rhythm.after(old, new);
         let news = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided));
         let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
-        tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::Answer)).collect()
+        tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::PressFeedback)).collect()
     }
 }
 
@@ -73,6 +73,9 @@ mod tests {
         let mut cues = Cues::default();
         let [_, pressed, later] = [playing(900, 1, 0), playing(800, 2, 0), playing(700, 2, 0)]
             .map(|it| cues.follow(&it.into()));
-        assert!(matches!((&*pressed, &*later), ([Cue::Answer(_)], [])), "{pressed:?}, {later:?}");
+        assert!(
+            matches!((&*pressed, &*later), ([Cue::PressFeedback(_)], [])),
+            "{pressed:?}, {later:?}"
+        );
     }
 }

@@ -24,8 +24,8 @@ use super::shared::player::colour_to_take;
 /// Something that the game page does.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Effect<'event> {
-    /// Take this colour, because a player who came earlier has the same one.
-    TakeColour(Colour),
+    /// Change this player's colour to the given one, because a player who joined earlier has the current one.
+    ChangeColour(Colour),
     /// Give a new game the settings that its host chose last.
     RestoreSettings,
     /// Start the match of a practice or of a duel.
@@ -36,15 +36,15 @@ pub(crate) enum Effect<'event> {
     /// this player did not play, and no best score is to be shown.
     RecordScore(Option<Score>),
     /// Put this into the live region, for a screen reader.
-    Announce(News),
+    AnnounceToScreenReader(News),
     /// Show a player's reaction for some seconds.
     React(PlayerId, Reaction),
-    /// Say for some seconds that an interrupted connection is complete again.
-    SayConnectedAgain,
-    /// Say for some seconds what has happened.
-    SayEvent(&'event GameEvent),
-    /// The game has a new link: put it into the page's address, and say so.
-    ReplaceLink(Invitation),
+    /// Show a toast that an interrupted connection is restored.
+    ToastReconnected,
+    /// Show a toast that describes the event.
+    ToastEvent(&'event GameEvent),
+    /// The game has a new invitation: put it into the page's address, and show a toast.
+    ReplaceInvitation(Invitation),
     /// The player has left the game: keep its identity for a return by the link, and show the landing page.
     Leave(GameId),
     /// Log that a message of another player was refused, for developers.
@@ -59,22 +59,22 @@ pub(crate) struct Score {
     pub(crate) balanced: u64,
 }
 
-/// The opponents of a game.
+/// Whom the player plays against.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Company {
+pub(crate) enum GameMode {
     /// People at other devices.
     #[default]
     Online,
     /// Bots and ghosts in this tab.
-    Bots,
+    Practice,
     /// A second person at this device.
-    Partner,
+    Duel,
 }
 
 /// The state that a new snapshot is compared with: what the game page has shown so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shown {
-    company: Company,
+    mode: GameMode,
     view: Option<Rc<GameView>>,
     connection: ConnectionHistory,
     /// The last round whose result was shown.
@@ -90,13 +90,13 @@ pub(crate) struct Shown {
 impl Shown {
     /// The state before the first snapshot of a game.
     #[must_use]
-    pub(crate) fn new(company: Company) -> Self {
-        Self { company, ..Self::default() }
+    pub(crate) fn new(mode: GameMode) -> Self {
+        Self { mode, ..Self::default() }
     }
 
     #[must_use]
-    pub(crate) const fn company(&self) -> Company {
-        self.company
+    pub(crate) const fn mode(&self) -> GameMode {
+        self.mode
     }
 
     /// The snapshot that is shown; `None` before the first.
@@ -121,7 +121,7 @@ impl Shown {
     }
 
     pub(super) fn is_in_match(&self) -> bool {
-        matches!(self.page().heading_of(), Page::Playing | Page::Result)
+        matches!(self.page().section(), Page::Playing | Page::Result)
     }
 
     /// The host who has ended the last match early, until the next match begins.
@@ -163,39 +163,39 @@ impl Shown {
         }
         let mut effects = Vec::new();
         if let Some(colour) = colour_to_take(new) {
-            effects.push(Effect::TakeColour(colour));
+            effects.push(Effect::ChangeColour(colour));
         }
-        let needs_no_lobby = match self.company {
-            Company::Online => false,
-            Company::Bots => true,
-            Company::Partner => new.players.iter().all(has_tried_both_sides),
+        let needs_no_lobby = match self.mode {
+            GameMode::Online => false,
+            GameMode::Practice => true,
+            GameMode::Duel => new.players.iter().all(has_tried_both_sides),
         };
         if needs_no_lobby && new.start == StartGate::Ready {
             effects.push(Effect::StartMatch);
             return effects;
         }
         effects.push(Effect::Draw);
-        if self.company == Company::Online && !self.has_begun && hosts_new_game(new) {
+        if self.mode == GameMode::Online && !self.has_begun && hosts_new_game(new) {
             effects.push(Effect::RestoreSettings);
         }
         if Page::of(new) == Page::Result && self.scored != Some(new.round_id()) {
             effects.push(Effect::RecordScore(score(new)));
         }
         if let Some(news) = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided)) {
-            effects.push(Effect::Announce(news));
+            effects.push(Effect::AnnounceToScreenReader(news));
         } else if old.is_some_and(|old| was_ended_early(old, new)) {
-            effects.push(Effect::Announce(News::MatchEnded));
+            effects.push(Effect::AnnounceToScreenReader(News::MatchEnded));
         } else {
             effects.extend(self.new_verdict(view));
         }
         if old.is_some_and(|old| old.invitation != new.invitation) {
-            effects.push(Effect::ReplaceLink(new.invitation));
+            effects.push(Effect::ReplaceInvitation(new.invitation));
         }
         if new.connection == Connection::Ended(Ending::Left) {
             effects.push(Effect::Leave(new.invitation.game));
         }
         if self.connection.is_restored_by(new.connection) {
-            effects.push(Effect::SayConnectedAgain);
+            effects.push(Effect::ToastReconnected);
         }
         effects
     }
@@ -226,13 +226,13 @@ impl Shown {
     ) -> Option<Effect<'event>> {
         match event {
             GameEvent::Room(Event::Refused { reason: RefusalReason::Outdated, .. }) => {
-                Some(Effect::SayEvent(event))
+                Some(Effect::ToastEvent(event))
             }
             GameEvent::Room(Event::Refused { reason, .. }) => Some(Effect::LogRefusal(*reason)),
             // Before the first snapshot the page shows none of the players.
             _ if self.view.is_none() => None,
             GameEvent::Reacted { player, reaction } => Some(Effect::React(*player, *reaction)),
-            event => Some(Effect::SayEvent(event)),
+            event => Some(Effect::ToastEvent(event)),
         }
     }
 }
@@ -248,7 +248,7 @@ fn hosts_new_game(snapshot: &Snapshot) -> bool {
 
 /// The announcement of a result or the podium, if the snapshot has one.
 fn announce_winners(snapshot: &Snapshot) -> Option<Effect<'static>> {
-    news(None, snapshot).filter(|news| news.names_winners()).map(Effect::Announce)
+    news(None, snapshot).filter(|news| news.names_winners()).map(Effect::AnnounceToScreenReader)
 }
 
 /// This player's score of the round that the snapshot is about; `None` if it did not play.
@@ -306,7 +306,7 @@ mod tests {
         let corrected = GameView { corrected: outcomes, ..snapshot.clone().into() };
         assert_eq!(
             shown.effects(&corrected),
-            [Effect::Draw, Effect::Announce(News::RoundOver { won: false })]
+            [Effect::Draw, Effect::AnnounceToScreenReader(News::RoundOver { won: false })]
         );
         shown.show(corrected.into());
         assert_eq!(shown.effects(&snapshot.into()), [Effect::Draw]);
@@ -314,7 +314,7 @@ mod tests {
 
     #[test]
     fn a_result_is_announced_when_it_becomes_final_and_not_before() {
-        let won = Effect::Announce(News::RoundOver { won: true });
+        let won = Effect::AnnounceToScreenReader(News::RoundOver { won: true });
         let undecided = Rc::new(GameView { is_undecided: true, ..result().into() });
         let mut shown = Shown::default();
         assert!(!shown.effects(&undecided).contains(&won));
@@ -328,7 +328,7 @@ mod tests {
         let lobby = Snapshot { match_no: 2, round: 0, ..guest(Phase::Lobby) };
         assert_eq!(
             effects(&[playing.clone(), lobby.clone()]),
-            [Effect::Announce(News::MatchEnded)]
+            [Effect::AnnounceToScreenReader(News::MatchEnded)]
         );
         let mut shown = Shown::default();
         let names = [&playing, &lobby, &lobby, &playing].map(|snapshot| {
@@ -339,9 +339,9 @@ mod tests {
     }
 
     /// The effects of the last of these snapshots, after the others were shown.
-    fn all_effects(snapshots: &[Snapshot], company: Company) -> Vec<Effect<'static>> {
+    fn all_effects(snapshots: &[Snapshot], mode: GameMode) -> Vec<Effect<'static>> {
         let (last, before) = snapshots.split_last().unwrap();
-        let mut shown = Shown::new(company);
+        let mut shown = Shown::new(mode);
         for snapshot in before {
             shown.show(Rc::new(snapshot.clone().into()));
         }
@@ -350,7 +350,7 @@ mod tests {
 
     /// The effects in a game with people, apart from drawing.
     fn effects(snapshots: &[Snapshot]) -> Vec<Effect<'static>> {
-        let mut effects = all_effects(snapshots, Company::Online);
+        let mut effects = all_effects(snapshots, GameMode::Online);
         effects.retain(|effect| *effect != Effect::Draw);
         effects
     }
@@ -362,17 +362,17 @@ mod tests {
     #[test]
     fn a_changed_snapshot_is_drawn_and_an_equal_one_is_not() {
         let lobby = guest(Phase::Lobby);
-        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Online), [Effect::Draw]);
-        assert_eq!(all_effects(&[lobby.clone(), lobby.clone()], Company::Online), []);
+        assert_eq!(all_effects(slice::from_ref(&lobby), GameMode::Online), [Effect::Draw]);
+        assert_eq!(all_effects(&[lobby.clone(), lobby.clone()], GameMode::Online), []);
         let changed = Snapshot { pot: 9, ..lobby.clone() };
-        assert_eq!(all_effects(&[lobby, changed], Company::Online), [Effect::Draw]);
+        assert_eq!(all_effects(&[lobby, changed], GameMode::Online), [Effect::Draw]);
     }
 
     #[test]
     fn a_colour_that_an_earlier_player_has_is_changed() {
         let mut lobby = guest(Phase::Lobby);
         lobby.players[1].colour = lobby.players[0].colour;
-        assert_eq!(effects(&[lobby]), [Effect::TakeColour(Colour::from(1))]);
+        assert_eq!(effects(&[lobby]), [Effect::ChangeColour(Colour::from(1))]);
     }
 
     #[test]
@@ -387,16 +387,16 @@ mod tests {
         assert!(!restores(&[guest(Phase::Lobby)], &alone), "the friend is away for a moment");
         let chosen = Snapshot { settings: alone.settings.with_rounds(7), ..alone.clone() };
         assert!(!restores(&[], &chosen), "the page was reloaded");
-        assert!(!all_effects(&[alone], Company::Bots).contains(&Effect::RestoreSettings));
+        assert!(!all_effects(&[alone], GameMode::Practice).contains(&Effect::RestoreSettings));
     }
 
     #[test]
     fn a_practice_starts_without_showing_its_lobby() {
         let lobby = Snapshot { start: StartGate::Ready, ..guest(Phase::Lobby) };
-        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Bots), [Effect::StartMatch]);
+        assert_eq!(all_effects(slice::from_ref(&lobby), GameMode::Practice), [Effect::StartMatch]);
         assert_eq!(effects(slice::from_ref(&lobby)), [], "a host of people starts it by hand");
         let waiting = Snapshot { start: StartGate::Alone, ..lobby };
-        assert_eq!(all_effects(&[waiting], Company::Bots), [Effect::Draw]);
+        assert_eq!(all_effects(&[waiting], GameMode::Practice), [Effect::Draw]);
     }
 
     #[test]
@@ -404,16 +404,18 @@ mod tests {
         let mut lobby = Snapshot { start: StartGate::Ready, ..guest(Phase::Lobby) };
         lobby.players[0].warm_up = (1, 1);
         lobby.players[1].warm_up = (7, 0);
-        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Partner), [Effect::Draw]);
+        assert_eq!(all_effects(slice::from_ref(&lobby), GameMode::Duel), [Effect::Draw]);
         lobby.players[1].warm_up = (7, 1);
-        assert_eq!(all_effects(&[lobby], Company::Partner), [Effect::StartMatch]);
+        assert_eq!(all_effects(&[lobby], GameMode::Duel), [Effect::StartMatch]);
     }
 
     #[test]
     fn a_result_records_the_score_then_announces_the_winner() {
         let won = News::RoundOver { won: true };
-        let expected =
-            [Effect::RecordScore(Some(Score { secs: 15, balanced: 4 })), Effect::Announce(won)];
+        let expected = [
+            Effect::RecordScore(Some(Score { secs: 15, balanced: 4 })),
+            Effect::AnnounceToScreenReader(won),
+        ];
         let tally = guest(Phase::Tally { waiting_for: Vec::new() });
         assert_eq!(effects(&[tally, result()]), expected);
     }
@@ -422,7 +424,7 @@ mod tests {
     fn a_lost_round_is_announced() {
         let lost = guest(Phase::Result { winners: Vec::new(), last: false });
         let effects = effects(&[lost]);
-        assert!(effects.contains(&Effect::Announce(News::RoundOver { won: false })));
+        assert!(effects.contains(&Effect::AnnounceToScreenReader(News::RoundOver { won: false })));
     }
 
     #[test]
@@ -449,7 +451,7 @@ mod tests {
     fn the_countdown_is_announced() {
         let phase = Phase::Countdown { left: Duration::from_millis(2_900) };
         let three = News::Count(3);
-        let expected = [Effect::Announce(three)];
+        let expected = [Effect::AnnounceToScreenReader(three)];
         assert_eq!(effects(&[guest(Phase::Lobby), guest(phase)]), expected);
     }
 
@@ -459,7 +461,7 @@ mod tests {
         let lost = connected(Connection::Reconnecting);
         assert_eq!(effects(&[lost.clone(), complete.clone()]), []);
         let restored = effects(&[complete.clone(), lost, complete]);
-        assert_eq!(restored, [Effect::SayConnectedAgain]);
+        assert_eq!(restored, [Effect::ToastReconnected]);
     }
 
     #[test]
@@ -475,7 +477,7 @@ mod tests {
         let mut shown = Shown::default();
         assert_eq!(shown.effect_of_event(&joined), None);
         shown.show(Rc::new(guest(Phase::Lobby).into()));
-        assert_eq!(shown.effect_of_event(&joined), Some(Effect::SayEvent(&joined)));
+        assert_eq!(shown.effect_of_event(&joined), Some(Effect::ToastEvent(&joined)));
     }
 
     #[test]

@@ -67,7 +67,7 @@ impl From<Snapshot> for GameView {
 
 impl GameView {
     /// Whether the two views differ in their snapshots at most.
-    pub(crate) fn has_details_of(&self, other: &Self) -> bool {
+    pub(crate) fn eq_ignoring_snapshot(&self, other: &Self) -> bool {
         let Self {
             snapshot: _,
             obstacle,

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use crate::components::shared::icon::{LEFT, RIGHT, icon};
 use crate::components::use_words;
 use crate::input::fingers;
-use crate::view_model::{Fingers, Sighting};
+use crate::view_model::{FingerEvent, Fingers};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct PaddlesProps {
@@ -28,9 +28,9 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
     newest.replace(on_press.clone());
     let seen = fingers.clone();
     use_effect_with(pair.clone(), move |pair| {
-        let see = move |sighting: Sighting| {
-            if seen.borrow_mut().see(sighting) {
-                newest.borrow().emit((sighting.side, sighting.at_ms));
+        let see = move |finger_event: FingerEvent| {
+            if seen.borrow_mut().see(finger_event) {
+                newest.borrow().emit((finger_event.side, finger_event.at_ms));
             }
         };
         let listeners = pair.cast().and_then(|pair| fingers::listen(&pair, see));

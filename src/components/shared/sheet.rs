@@ -10,7 +10,7 @@ use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 use super::icon::{CLOSE, icon};
-use crate::browser::sheets::{self, open_sheet};
+use crate::browser::sheets::{self, topmost_open_sheet};
 use crate::components::use_words;
 
 #[derive(PartialEq, Properties)]
@@ -88,15 +88,15 @@ fn Keyed(ChildrenProps { children }: &ChildrenProps) -> Html {
 
 #[hook]
 fn use_open_sheet() -> Option<Element> {
-    let sheet = use_state_eq(open_sheet);
+    let sheet = use_state_eq(topmost_open_sheet);
     let setter = sheet.setter();
     use_effect_with(setter.clone(), |setter| {
         let setter = setter.clone();
-        let listeners = sheets::listen(move || setter.set(open_sheet()));
+        let listeners = sheets::listen(move || setter.set(topmost_open_sheet()));
         || drop(listeners)
     });
     // A sheet that goes away with its page sends no event.
-    use_effect(move || setter.set(open_sheet()));
+    use_effect(move || setter.set(topmost_open_sheet()));
     (*sheet).clone()
 }
 

@@ -13,31 +13,32 @@ use crate::input::keyboard::{self, Keyboard};
 use crate::view_model::Page;
 
 /// The button that continues. It does not match once it is pressed, so further keys can't undo a player's "ready".
-const BUTTON: &str = "main [aria-keyshortcuts=Enter]:not([aria-pressed=true])";
+const CONTINUE_BUTTON: &str = "main [aria-keyshortcuts=Enter]:not([aria-pressed=true])";
 
 /// Listens until it is dropped.
 pub(crate) struct ContinueKeys {
     overlay: Rc<Overlay>,
     /// Listens to ← and → during a round, its result and the podium.
-    _sides: Option<(Keyboard, Gamepads)>,
-    _enter: EventListener,
+    _direction_listeners: Option<(Keyboard, Gamepads)>,
+    _confirm_listener: EventListener,
 }
 
 impl ContinueKeys {
-    /// Listens for Enter and Space. `one_key` returns whether these keys also count as presses in a round.
-    pub(crate) fn new(one_key: fn() -> bool) -> Self {
+    /// Listens for Enter and Space. `is_one_key_mode` returns whether these keys also count as presses in a round.
+    pub(crate) fn new(is_one_key_mode: fn() -> bool) -> Self {
         let overlay = Overlay::new();
         let shared_overlay = Rc::clone(&overlay);
         let keydown = move |event: &Event| {
             if !is_confirmation(event) {
                 return;
             }
-            let continues =
-                shared_overlay.update_rules(|rules| rules.confirm(event.time_stamp(), one_key()));
+            let continues = shared_overlay
+                .update_rules(|rules| rules.handle_confirm(event.time_stamp(), is_one_key_mode()));
             if !continues {
                 return;
             }
-            // A control that has the focus gets the key, unless the key was taken as a press.
+            // If another control has the focus, Enter or Space must activate that control instead. The exception is a
+            // key that `OneKey` has already counted as a press, which it marks by preventing the default action.
             let is_for_control = !event.default_prevented()
                 && find(":is(a, button, input, select, textarea):focus").is_some();
             if is_for_control {
@@ -50,41 +51,44 @@ impl ContinueKeys {
         };
 
         let options = EventListenerOptions::enable_prevent_default();
-        let _enter =
+        let _confirm_listener =
             EventListener::new_with_options(&browser::window(), "keydown", options, keydown);
-        Self { overlay, _sides: None, _enter }
+        Self { overlay, _direction_listeners: None, _confirm_listener }
     }
 
-    /// Call this before a page is drawn. `extra_keys` returns whether A, D and gamepads play.
-    pub(crate) fn show(&mut self, page: Page, extra_keys: fn() -> bool) {
-        let is_new_page = self.overlay.show(page);
+    /// Tells the rules which page is about to be drawn, and listens to ← and → if that page needs them. `extra_keys`
+    /// returns whether A, D and gamepads count as presses.
+    pub(crate) fn set_page(&mut self, page: Page, extra_keys: fn() -> bool) {
+        let is_new_page = self.overlay.set_page(page);
         if !is_new_page {
             return;
         }
-        // The rules need the presses of the round too, because the rest is measured from the last one.
+        // The rules need the presses of the round too, because the quiet period starts at the last press.
         let listens = matches!(page, Page::Playing | Page::Tally | Page::Result | Page::Podium);
-        self._sides = if listens { Some(self.listen_to_sides(extra_keys)) } else { None };
+        self._direction_listeners =
+            if listens { Some(self.listen_to_directions(extra_keys)) } else { None };
     }
 
     /// Passes ←, → and a gamepad's confirming buttons to the rules, and continues when the rules say so.
-    fn listen_to_sides(&self, extra_keys: fn() -> bool) -> (Keyboard, Gamepads) {
+    fn listen_to_directions(&self, extra_keys: fn() -> bool) -> (Keyboard, Gamepads) {
         let overlay = Rc::clone(&self.overlay);
         let on_press = move |press| {
-            let continues = overlay.update_rules(|rules| rules.press(press));
+            let continues = overlay.update_rules(|rules| rules.handle_press(press));
             if continues {
                 click_continue();
             }
         };
         let overlay = Rc::clone(&self.overlay);
         let on_confirm = move || {
-            let continues = overlay.update_rules(|rules| rules.confirm(clock::time_stamp(), false));
+            let continues =
+                overlay.update_rules(|rules| rules.handle_confirm(clock::time_stamp(), false));
             if continues {
                 click_continue();
             }
         };
 
         let keyboard = Keyboard::listen(Rc::default(), extra_keys, on_press.clone());
-        let gamepads = Gamepads::new(move |(_, press)| on_press(press)).confirming(on_confirm);
+        let gamepads = Gamepads::new(move |(_, press)| on_press(press)).with_confirm(on_confirm);
         gamepads.set_wanted(extra_keys());
         (keyboard, gamepads)
     }
@@ -92,12 +96,13 @@ impl ContinueKeys {
 
 /// Whether Enter or Space went down.
 fn is_confirmation(event: &Event) -> bool {
-    keyboard::key_for_the_page(event).is_some_and(|key| keyboard::is_switch(key) && !key.repeat())
+    keyboard::as_key_outside_ime(event)
+        .is_some_and(|key| keyboard::is_enter_or_space(key) && !key.repeat())
 }
 
 /// Clicks the button that continues, unless a sheet or a question is in front of it. Returns whether it did.
 fn click_continue() -> bool {
-    let Some(button) = find(BUTTON) else { return false };
+    let Some(button) = find(CONTINUE_BUTTON) else { return false };
     if find("dialog[open], .question").is_some() {
         return false;
     }

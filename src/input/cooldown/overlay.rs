@@ -1,5 +1,5 @@
-//! Shows the progress of the *rest*, the time without input that the [`Rules`] require after a round. Until the rest is
-//! over, invisible *shields* cover the places where the player was tapping.
+//! Shows the progress of the *quiet period*, the time without input that the [`Rules`] require after a round. Until the
+//! quiet period is over, invisible *shields* cover the places where the player was tapping.
 
 use core::cell::RefCell;
 use std::rc::{Rc, Weak};
@@ -14,8 +14,8 @@ use super::rules::{Rules, Shield, Taps};
 use crate::browser::{self, clock};
 use crate::view_model::Page;
 
-/// The attribute of the root element by which the style sheet shows the rest.
-const RESTING: &str = "data-resting";
+/// The attribute of the root element by which the style sheet shows the quiet period.
+const QUIET_PERIOD_ATTRIBUTE: &str = "data-resting";
 
 /// The time between two steps of the bar that fills up, in milliseconds.
 const STEP_MS: u32 = 40;
@@ -50,9 +50,9 @@ impl Overlay {
         })
     }
 
-    /// Call this before a page is drawn, while the document still holds the previous one. Returns whether the page
-    /// changes.
-    pub(super) fn show(&self, page: Page) -> bool {
+    /// Tells the rules which page is about to be drawn, and puts up the shields if a round has just ended. Call this
+    /// while the document still holds the previous page. Returns whether `page` differs from the previous page.
+    pub(super) fn set_page(&self, page: Page) -> bool {
         let mut state = self.state.borrow_mut();
         let now_ms = clock::time_stamp();
         if state.rules.page() == Some(page) {
@@ -64,7 +64,7 @@ impl Overlay {
         if was_in_round && !state.rules.is_in_round() {
             // The round has ended. Its paddles are still in the document, so they can be measured.
             let taps = core::mem::take(&mut state.taps);
-            let shields = taps.shields(paddles(), now_ms);
+            let shields = taps.shields(paddle_areas(), now_ms);
             state.shields = shields.into_iter().filter_map(ShieldElement::new).collect();
         }
 
@@ -74,16 +74,18 @@ impl Overlay {
         true
     }
 
-    /// Applies `input` to the [`Rules`], and returns its result. Outside a round, redraws the progress of the rest.
-    pub(super) fn update_rules<T>(&self, input: impl FnOnce(&mut Rules) -> T) -> T {
-        let result = input(&mut self.state.borrow_mut().rules);
+    /// Applies `update` to the [`Rules`], and returns its result. Outside a round, redraws the progress of the quiet
+    /// period.
+    pub(super) fn update_rules<T>(&self, update: impl FnOnce(&mut Rules) -> T) -> T {
+        let result = update(&mut self.state.borrow_mut().rules);
         if !self.state.borrow().rules.is_in_round() {
             self.draw();
         }
         result
     }
 
-    /// Restarts the rest for a tap that counts in a round, or that hits a shield afterwards. Ignores other taps.
+    /// Restarts the quiet period for a tap that counts in a round, or that hits a shield afterwards. During a round,
+    /// also records the tap for placing the shields. Ignores other taps.
     fn handle_tap(&self, event: &Event) {
         let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok())
         else {
@@ -95,37 +97,39 @@ impl Overlay {
         if self.state.borrow().rules.is_in_round() {
             let touch =
                 event.dyn_ref::<PointerEvent>().filter(|pointer| pointer.pointer_type() == "touch");
-            let place_beside_paddles = if is_in(".paddle") {
+            let position_outside_paddles = if is_in(".paddle") {
                 None
             } else if let Some(touch) = touch
                 && is_in("[data-taps-anywhere]")
             {
-                // In a round against bots, a finger also counts beside the paddles.
+                // In a round against bots, a finger also counts outside the paddles.
                 Some([touch.client_x(), touch.client_y()].map(f64::from))
             } else {
                 return;
             };
-            self.state.borrow_mut().taps.record(at_ms, place_beside_paddles);
+            self.state.borrow_mut().taps.record(at_ms, position_outside_paddles);
         } else if !is_in(".shield") {
             return;
         }
-        self.update_rules(|rules| rules.hit(at_ms));
+        self.update_rules(|rules| rules.record_round_input(at_ms));
     }
 
-    /// Updates the progress bar of the rest, and repeats every [`STEP_MS`]. When the rest is over, removes the shields.
+    /// Updates the progress bar of the quiet period, and repeats every [`STEP_MS`]. When the quiet period is over,
+    /// removes the shields.
     fn draw(&self) {
         let mut state = self.state.borrow_mut();
         let blocks_input = state.rules.has_continue_button() || !state.shields.is_empty();
-        let rest = if blocks_input { state.rules.rest(clock::time_stamp()) } else { None };
-        browser::mark_root(RESTING, rest.is_some());
-        let Some(progress) = rest else {
+        let quiet_progress =
+            if blocks_input { state.rules.quiet_progress(clock::time_stamp()) } else { None };
+        browser::toggle_root_attribute(QUIET_PERIOD_ATTRIBUTE, quiet_progress.is_some());
+        let Some(progress) = quiet_progress else {
             state.shields.clear();
             return;
         };
 
         if let Ok(Some(bar)) = browser::document().query_selector(".rest progress") {
             // This fails only for an invalid attribute name.
-            let _ = bar.set_attribute("value", &whole(100.0 * progress).to_string());
+            let _ = bar.set_attribute("value", &truncate(100.0 * progress).to_string());
         }
         let this = self.this.clone();
         let step = move || {
@@ -139,11 +143,11 @@ impl Overlay {
 
 impl Drop for Overlay {
     fn drop(&mut self) {
-        browser::mark_root(RESTING, false);
+        browser::toggle_root_attribute(QUIET_PERIOD_ATTRIBUTE, false);
     }
 }
 
-/// An invisible element above the page, which takes the taps at its place until it is dropped.
+/// An invisible element above the page, which swallows the taps at its place until it is dropped.
 struct ShieldElement(HtmlElement);
 
 impl ShieldElement {
@@ -153,7 +157,7 @@ impl ShieldElement {
         let element: HtmlElement = document.create_element("div").ok()?.unchecked_into();
         element.set_class_name("shield");
         for (name, pixels) in [("left", left), ("top", top), ("width", width), ("height", height)] {
-            element.style().set_property(name, &format!("{}px", whole(pixels))).ok()?;
+            element.style().set_property(name, &format!("{}px", truncate(pixels))).ok()?;
         }
         document.body()?.append_child(&element).ok()?;
         Some(Self(element))
@@ -167,7 +171,7 @@ impl Drop for ShieldElement {
 }
 
 /// The places of the paddles in the document.
-fn paddles() -> Vec<Shield> {
+fn paddle_areas() -> Vec<Shield> {
     let Ok(list) = browser::document().query_selector_all(".paddle") else { return Vec::new() };
     let place = |index| {
         let area = list.item(index)?.unchecked_into::<Element>().get_bounding_client_rect();
@@ -183,6 +187,6 @@ fn paddles() -> Vec<Shield> {
 
 /// A number without its fraction. The code that formats floats would add kilobytes to the download.
 #[expect(clippy::cast_possible_truncation, reason = "the cast saturates")]
-const fn whole(number: f64) -> i32 {
+const fn truncate(number: f64) -> i32 {
     number as i32
 }

@@ -1,7 +1,8 @@
 //! Decides whether a player wants to leave a result, or is merely still pressing after the end of the round.
 //!
-//! A key or a tap that counts in a round can leave the page only after a *rest*: [`REST_MS`] without such input. Each
-//! page needs the rest only once. All other input works as soon as the page is [`NEW_PAGE_MS`] old.
+//! *Round input* is a key or a tap of a kind that counts as a press in a round. It can leave the page only after a
+//! *quiet period*: [`QUIET_PERIOD_MS`] without round input, during which the page says "Rest your hands". Each page
+//! needs the quiet period only once. All other input works as soon as the page is [`REACTION_TIME_MS`] old.
 
 mod shields;
 
@@ -10,11 +11,11 @@ use game::Direction;
 pub(super) use self::shields::{Shield, Taps};
 use crate::view_model::{Page, Press};
 
-/// A new page takes no input for this many milliseconds, which a person needs to notice it.
-pub(crate) const NEW_PAGE_MS: u32 = 700;
+/// A new page ignores input for this many milliseconds, which a person needs to notice it.
+pub(crate) const REACTION_TIME_MS: u32 = 700;
 
-/// The length of the rest in milliseconds. A player may hesitate for a second when the page changes.
-const REST_MS: f64 = 2_000.0;
+/// The length of the quiet period in milliseconds. A player may hesitate for a second when the page changes.
+const QUIET_PERIOD_MS: f64 = 2_000.0;
 
 /// Decides whether an input continues to the next page. Times are in milliseconds.
 #[derive(Clone, Copy, Debug, Default)]
@@ -22,10 +23,10 @@ pub(crate) struct Rules {
     /// The page, and when it appeared.
     page: Option<(Page, f64)>,
     /// The time of the last input of a kind that counts in a round.
-    last_ms: Option<f64>,
-    /// Whether such an input has come after a rest on this page.
-    has_rested: bool,
-    /// The side that was pressed since the rest. A press of the other side continues.
+    last_round_input_ms: Option<f64>,
+    /// Whether such an input has come after a quiet period on this page.
+    is_quiet_period_over: bool,
+    /// The side that was pressed since the quiet period. A press of the other side continues.
     first_side: Option<Direction>,
 }
 
@@ -35,14 +36,18 @@ impl Rules {
         self.page.map(|(page, _)| page)
     }
 
-    /// Starts over for a new page. The time of the last input stays, because a rest can span two pages.
+    /// Starts over for a new page. The time of the last input stays, because a quiet period can span two pages.
     pub(crate) fn page_appears(&mut self, page: Page, now_ms: f64) {
-        *self = Self { page: Some((page, now_ms)), last_ms: self.last_ms, ..Self::default() };
+        *self = Self {
+            page: Some((page, now_ms)),
+            last_round_input_ms: self.last_round_input_ms,
+            ..Self::default()
+        };
     }
 
     /// Whether the page is one of a round, from the countdown to the tally.
     pub(crate) fn is_in_round(&self) -> bool {
-        self.page().map(Page::heading_of) == Some(Page::Playing)
+        self.page().map(Page::section) == Some(Page::Playing)
     }
 
     /// Whether the page has a button that keys can press.
@@ -50,30 +55,32 @@ impl Rules {
         matches!(self.page(), Some(Page::Result | Page::Podium))
     }
 
-    /// How much of the rest has passed, from 0 to 1; `None` if the page waits for no rest.
-    pub(crate) fn rest(&self, now_ms: f64) -> Option<f64> {
-        if self.has_rested || self.is_in_round() {
+    /// How much of the quiet period has passed, from 0 to 1; `None` if the page waits for no quiet period.
+    pub(crate) fn quiet_progress(&self, now_ms: f64) -> Option<f64> {
+        if self.is_quiet_period_over || self.is_in_round() {
             return None;
         }
-        let idle_ms = (now_ms - self.last_ms?).max(0.0);
-        let progress = idle_ms / REST_MS;
+        let idle_ms = (now_ms - self.last_round_input_ms?).max(0.0);
+        let progress = idle_ms / QUIET_PERIOD_MS;
         (progress < 1.0).then_some(progress)
     }
 
-    /// Records an input of a kind that counts in a round, which restarts an unfinished rest. Returns whether the rest
-    /// on this page is over.
-    pub(crate) fn hit(&mut self, at_ms: f64) -> bool {
-        if self.is_noticed(at_ms) && self.rest(at_ms).is_none() {
-            self.has_rested = true;
+    /// Records an input of a kind that counts in a round, which restarts an unfinished quiet period. Returns whether
+    /// the quiet period on this page is over.
+    pub(crate) fn record_round_input(&mut self, at_ms: f64) -> bool {
+        if self.has_had_time_to_react(at_ms) && self.quiet_progress(at_ms).is_none() {
+            self.is_quiet_period_over = true;
         }
-        self.last_ms = Some(self.last_ms.map_or(at_ms, |last_ms| last_ms.max(at_ms)));
-        self.has_rested
+        // An event's time stamp may be older than an input that was already recorded, so keep the later time.
+        self.last_round_input_ms =
+            Some(self.last_round_input_ms.map_or(at_ms, |last_ms| last_ms.max(at_ms)));
+        self.is_quiet_period_over
     }
 
-    /// Records a press. Returns whether the player wants to continue, which takes both ← and → after the rest.
-    pub(crate) fn press(&mut self, (side, at_ms): Press) -> bool {
-        let has_rested = self.hit(at_ms);
-        if !has_rested {
+    /// Records a press. Returns whether the player wants to continue, which takes both ← and → after the quiet period.
+    pub(crate) fn handle_press(&mut self, (side, at_ms): Press) -> bool {
+        let is_quiet_period_over = self.record_round_input(at_ms);
+        if !is_quiet_period_over {
             return false;
         }
         let completes_pair = self.first_side.is_some_and(|first| first != side);
@@ -86,15 +93,20 @@ impl Rules {
     }
 
     /// Handles Enter, Space or a gamepad's confirming button. Returns whether the player wants to continue. A key that
-    /// `counts_in_round` needs the rest, and any other only needs a page that the player has had time to notice.
-    pub(crate) fn confirm(&mut self, at_ms: f64, counts_in_round: bool) -> bool {
-        let is_deliberate = if counts_in_round { self.hit(at_ms) } else { self.is_noticed(at_ms) };
+    /// `counts_in_round` needs the quiet period, and any other only needs a page that the player has had time to
+    /// notice.
+    pub(crate) fn handle_confirm(&mut self, at_ms: f64, counts_in_round: bool) -> bool {
+        let is_deliberate = if counts_in_round {
+            self.record_round_input(at_ms)
+        } else {
+            self.has_had_time_to_react(at_ms)
+        };
         is_deliberate && self.has_continue_button()
     }
 
     /// Whether the round is over, and the player has had time to see that.
-    fn is_noticed(&self, at_ms: f64) -> bool {
-        let is_old = |(_, shown_ms)| at_ms - shown_ms >= f64::from(NEW_PAGE_MS);
+    fn has_had_time_to_react(&self, at_ms: f64) -> bool {
+        let is_old = |(_, shown_ms)| at_ms - shown_ms >= f64::from(REACTION_TIME_MS);
         !self.is_in_round() && self.page.is_some_and(is_old)
     }
 }
@@ -142,38 +154,40 @@ mod tests {
     fn result() -> Rules {
         let mut rules = Rules::default();
         rules.page_appears(Page::Playing, -9_000.0);
-        rules.press((Left, -8_000.0));
-        rules.press((Right, 0.0));
+        rules.handle_press((Left, -8_000.0));
+        rules.handle_press((Right, 0.0));
         rules.page_appears(Page::Result, 0.0);
         rules
     }
 
     #[test]
-    fn keys_that_run_on_start_nothing_in_any_rhythm_without_a_rest() {
+    fn keys_that_run_on_start_nothing_in_any_rhythm_without_a_quiet_period() {
         for gaps_ms in RHYTHMS {
-            assert!(!goes_on(gaps_ms, Rules::press), "the sides with gaps of {gaps_ms:?}");
-            let confirm = |rules: &mut Rules, (_, at_ms)| rules.confirm(at_ms, true);
-            assert!(!goes_on(gaps_ms, confirm), "the one key with gaps of {gaps_ms:?}");
+            assert!(!goes_on(gaps_ms, Rules::handle_press), "the sides with gaps of {gaps_ms:?}");
+            let handle_confirm = |rules: &mut Rules, (_, at_ms)| rules.handle_confirm(at_ms, true);
+            assert!(!goes_on(gaps_ms, handle_confirm), "the one key with gaps of {gaps_ms:?}");
         }
     }
 
     #[test]
-    fn the_rest_takes_two_seconds_whatever_the_gaps_of_the_round_and_a_press_begins_it_again() {
+    fn the_quiet_period_takes_two_seconds_after_any_round_and_a_press_restarts_it() {
         let mut rules = result();
-        let rest = |rules: &Rules| [1_000.0, 2_000.0, 3_500.0].map(|at| rules.rest(at));
-        assert_eq!(rest(&rules), [Some(0.5), None, None]);
-        assert!(!rules.press((Left, 1_400.0)) && !rules.press((Right, 1_500.0)));
-        assert_eq!(rest(&rules), [Some(0.0), Some(0.25), None]);
+        let quiet_progress =
+            |rules: &Rules| [1_000.0, 2_000.0, 3_500.0].map(|at| rules.quiet_progress(at));
+        assert_eq!(quiet_progress(&rules), [Some(0.5), None, None]);
+        assert!(!rules.handle_press((Left, 1_400.0)) && !rules.handle_press((Right, 1_500.0)));
+        assert_eq!(quiet_progress(&rules), [Some(0.0), Some(0.25), None]);
     }
 
     #[test]
-    fn after_the_rest_both_sides_go_on_once_at_any_pace() {
+    fn after_the_quiet_period_both_sides_go_on_once_at_any_pace() {
         for gap_ms in [50.0, 1_500.0, 5_000.0] {
             let mut rules = result();
             let presses = [(Right, 0.0), (Right, 1.0), (Left, 2.0), (Right, 3.0)];
-            let answers = presses.map(|(side, gaps)| rules.press((side, 2_000.0 + gaps * gap_ms)));
+            let answers =
+                presses.map(|(side, gaps)| rules.handle_press((side, 2_000.0 + gaps * gap_ms)));
             assert_eq!(answers, [false, false, true, false], "gaps of {gap_ms} ms");
-            assert_eq!(rules.rest(2_000.0 + 3.0 * gap_ms), None);
+            assert_eq!(rules.quiet_progress(2_000.0 + 3.0 * gap_ms), None);
         }
     }
 
@@ -181,24 +195,24 @@ mod tests {
     fn enter_works_once_the_page_is_noticed_however_often_it_or_a_side_was_hit() {
         let mut rules = result();
         let answers = [300.0, 699.0, 700.0].map(|at_ms| {
-            rules.press((Left, at_ms));
-            rules.confirm(at_ms, false)
+            rules.handle_press((Left, at_ms));
+            rules.handle_confirm(at_ms, false)
         });
         assert_eq!(answers, [false, false, true]);
     }
 
     #[test]
-    fn the_one_key_needs_the_rest() {
+    fn the_one_key_needs_the_quiet_period() {
         let mut rules = result();
-        let answers = [800.0, 2_300.0, 4_300.0].map(|at_ms| rules.confirm(at_ms, true));
+        let answers = [800.0, 2_300.0, 4_300.0].map(|at_ms| rules.handle_confirm(at_ms, true));
         assert_eq!(answers, [false, false, true]);
     }
 
     #[test]
-    fn a_player_who_end_up_as_the_round_ends_skips_nothing() {
+    fn a_player_who_starts_pressing_as_the_round_ends_skips_nothing() {
         let mut rules = result();
         rules.page_appears(Page::Podium, 9_000.0);
         let presses = [(Left, 9_500.0), (Right, 9_800.0), (Left, 10_100.0)];
-        assert_eq!(presses.map(|it| rules.press(it)), [false; 3]);
+        assert_eq!(presses.map(|it| rules.handle_press(it)), [false; 3]);
     }
 }

@@ -166,7 +166,7 @@ fn from_top(value: u64, height: u64) -> u64 {
     TOP_TO_BOTTOM - value.min(height).saturating_mul(TOP_TO_BOTTOM) / height
 }
 
-/// The marks of an axis up to `most`: multiples of the smallest round step that gives at most `count` marks.
+/// The marks of an axis up to `max`: multiples of the smallest round step that gives at most `count` marks.
 fn marks(max: u64, count: u64) -> impl Iterator<Item = u64> {
     // 1, 2, 5, 10, 20, 50, …
     let mut step = 1;

@@ -7,7 +7,7 @@ use crate::view_model::shared::page::Page;
 /// Whether two snapshots in a row show that the host has ended the match early. A page that has missed the rest of a
 /// match can't tell how the match ended, and claims nothing.
 pub(crate) fn was_ended_early(before: &Snapshot, after: &Snapshot) -> bool {
-    let was_running = Page::of(before).heading_of() == Page::Playing
+    let was_running = Page::of(before).section() == Page::Playing
         || matches!(before.phase, Phase::Result { last: false, .. });
     let rounds = after.settings.rounds();
     was_running
@@ -32,7 +32,7 @@ pub(crate) fn follow_up(control: &Control, snapshot: &Snapshot) -> Option<Contro
 }
 
 fn is_first_round(snapshot: &Snapshot) -> bool {
-    snapshot.round == 1 && Page::of(snapshot).heading_of() == Page::Playing
+    snapshot.round == 1 && Page::of(snapshot).section() == Page::Playing
 }
 
 #[cfg(test)]

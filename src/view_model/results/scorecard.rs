@@ -35,8 +35,8 @@ impl Scorecard {
     /// The scorecard of a match whose rounds are all played, or that was ended. It is empty before that, and if a
     /// single round says all.
     pub(crate) fn of(state: &GameState, snapshot: &Snapshot) -> Self {
-        let is_over = snapshot.next_round_kind().is_none()
-            && Page::of(snapshot).heading_of() != Page::Playing;
+        let is_over =
+            snapshot.next_round_kind().is_none() && Page::of(snapshot).section() != Page::Playing;
         if !is_over || snapshot.outcomes.len() < 2 {
             return Self::default();
         }

@@ -46,7 +46,7 @@ pub(crate) struct Seating {
 
 impl Seating {
     /// The keys or the paddles of a seat were pressed. A gamepad moves to the other seat if that is still unused.
-    pub(crate) fn record_hands(&mut self, seat: Seat) {
+    pub(crate) fn record_key_or_paddle(&mut self, seat: Seat) {
         self.pressed[seat as usize] = self.pressed[0].max(self.pressed[1]) + 1;
         let is_unused = |&it: &Seat| self.pressed[it as usize] == 0 && self.gamepads_in(it) == 0;
         if let Some(unused) = Seat::ALL.into_iter().find(is_unused) {
@@ -58,7 +58,7 @@ impl Seating {
 
     /// The seat of a gamepad that has pressed. A new one gets a seat without a gamepad, and of two such seats the one
     /// whose keys and paddles have rested longer.
-    pub(crate) fn of_gamepad(&mut self, number: usize) -> Seat {
+    pub(crate) fn assign_gamepad(&mut self, number: usize) -> Seat {
         if let Some(&(_, seat)) = self.gamepads.iter().find(|(known, _)| *known == number) {
             return seat;
         }
@@ -94,7 +94,7 @@ impl Duellist {
 
 /// Adapts the host's snapshot for a screen that both players read. As on a hosting display, `me` is not a player, so no
 /// page calls either player "you" or records a personal best.
-pub(crate) fn share_screen(snapshot: &mut Snapshot) {
+pub(crate) fn adapt_for_shared_screen(snapshot: &mut Snapshot) {
     snapshot.me = PlayerId::from_random(u64::MAX);
     snapshot.host = Some(snapshot.me);
 }
@@ -114,9 +114,9 @@ mod tests {
     fn seats_after(hands: &[Seat]) -> [Seat; 2] {
         let mut seating = Seating::default();
         for &seat in hands {
-            seating.record_hands(seat);
+            seating.record_key_or_paddle(seat);
         }
-        [0, 1].map(|number| seating.of_gamepad(number))
+        [0, 1].map(|number| seating.assign_gamepad(number))
     }
 
     #[test]
@@ -130,10 +130,10 @@ mod tests {
     #[test]
     fn a_gamepad_makes_way_for_the_keys_of_its_half_unless_both_halves_are_in_use() {
         let mut seating = Seating::default();
-        assert_eq!(seating.of_gamepad(0), First);
-        seating.record_hands(First);
-        assert_eq!(seating.of_gamepad(0), Second);
-        seating.record_hands(Second);
-        assert_eq!(seating.of_gamepad(0), Second);
+        assert_eq!(seating.assign_gamepad(0), First);
+        seating.record_key_or_paddle(First);
+        assert_eq!(seating.assign_gamepad(0), Second);
+        seating.record_key_or_paddle(Second);
+        assert_eq!(seating.assign_gamepad(0), Second);
     }
 }

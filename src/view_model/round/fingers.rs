@@ -14,7 +14,7 @@ const SAME_LIFT_MS: f64 = 25.0;
 const CLICK_MS: f64 = 600.0;
 
 /// The maximum number of fingers that are tracked. A new finger then replaces the oldest, whose end event was lost.
-const FINGERS: usize = 16;
+const MAX_FINGERS: usize = 16;
 
 /// The kind of event that reports a finger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,19 +25,19 @@ pub(crate) enum Stream {
 
 /// The phase of a touch that an event reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Moment {
+pub(crate) enum TouchPhase {
     Start,
-    Rest,
+    Held,
     End,
 }
 
 /// What an event says about one finger.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Sighting {
+pub(crate) struct FingerEvent {
     pub(crate) stream: Stream,
     /// The finger's id in that stream. A later finger may reuse it.
     pub(crate) id: i32,
-    pub(crate) moment: Moment,
+    pub(crate) phase: TouchPhase,
     pub(crate) side: Direction,
     /// The event's time stamp.
     pub(crate) at_ms: f64,
@@ -66,16 +66,16 @@ pub(crate) struct Fingers {
 }
 
 impl Fingers {
-    /// Records a sighting. Returns `true` if it is the finger's first, which counts as a press.
-    pub(crate) fn see(&mut self, sighting: Sighting) -> bool {
-        let Sighting { stream, id, moment, side, at_ms } = sighting;
+    /// Records an event of a finger. Returns `true` if it is the finger's first, which counts as a press.
+    pub(crate) fn see(&mut self, finger_event: FingerEvent) -> bool {
+        let FingerEvent { stream, id, phase, side, at_ms } = finger_event;
         let stream = stream as usize;
         self.last_ms = Some(at_ms);
         self.fingers.retain(|finger| {
             let is_down = finger.traces.iter().any(|trace| matches!(trace, Trace::Down(_)));
             is_down || finger.lifted_ms.is_some_and(|then| at_ms - then < SAME_LIFT_MS)
         });
-        if moment == Moment::Start {
+        if phase == TouchPhase::Start {
             // The end of an earlier finger with this number was lost.
             self.fingers.retain(|finger| finger.traces[stream] != Trace::Down(id));
         }
@@ -83,7 +83,7 @@ impl Fingers {
         let is_other_half = |finger: &Finger| {
             let has_gone = finger
                 .lifted_ms
-                .is_some_and(|then| moment == Moment::Start || at_ms - then >= SAME_LIFT_MS);
+                .is_some_and(|then| phase == TouchPhase::Start || at_ms - then >= SAME_LIFT_MS);
             finger.side == side && finger.traces[stream] == Trace::Unseen && !has_gone
         };
         let fingers = || self.fingers.iter();
@@ -91,7 +91,7 @@ impl Fingers {
         let at = known.unwrap_or_else(|| self.add(side));
         let finger = &mut self.fingers[at];
         finger.traces[stream] = Trace::Down(id);
-        if moment == Moment::End {
+        if phase == TouchPhase::End {
             finger.traces[stream] = Trace::Lifted;
             finger.lifted_ms = Some(at_ms);
         }
@@ -104,7 +104,7 @@ impl Fingers {
     }
 
     fn add(&mut self, side: Direction) -> usize {
-        if self.fingers.len() == FINGERS {
+        if self.fingers.len() == MAX_FINGERS {
             self.fingers.remove(0);
         }
         self.fingers.push(Finger { side, traces: [Trace::Unseen; 2], lifted_ms: None });
@@ -117,23 +117,23 @@ mod tests {
     use super::*;
 
     /// The events of one tap in the order of browsers, each with its delay.
-    const TAP: [(Stream, Moment, f64); 6] = [
-        (Stream::Pointer, Moment::Start, 0.0),
-        (Stream::Touch, Moment::Start, 0.0),
-        (Stream::Pointer, Moment::Rest, 20.0),
-        (Stream::Touch, Moment::Rest, 20.0),
-        (Stream::Pointer, Moment::End, 60.0),
-        (Stream::Touch, Moment::End, 60.0),
+    const TAP: [(Stream, TouchPhase, f64); 6] = [
+        (Stream::Pointer, TouchPhase::Start, 0.0),
+        (Stream::Touch, TouchPhase::Start, 0.0),
+        (Stream::Pointer, TouchPhase::Held, 20.0),
+        (Stream::Touch, TouchPhase::Held, 20.0),
+        (Stream::Pointer, TouchPhase::End, 60.0),
+        (Stream::Touch, TouchPhase::End, 60.0),
     ];
 
     /// The presses of a tap of which only the events in the set of bits `kept` arrive.
     fn tap(fingers: &mut Fingers, number: u8, side: Direction, kept: u8) -> usize {
         let events = (0..).zip(TAP).filter(|(at, _)| kept >> at & 1 == 1);
-        let presses = events.filter(|&(_, (stream, moment, delay))| {
+        let presses = events.filter(|&(_, (stream, phase, delay))| {
             // Android gives each touch the lowest free number, and each pointer a new one.
             let id = if stream == Stream::Touch { 0 } else { number.into() };
             let at_ms = f64::from(number) * 100.0 + delay;
-            fingers.see(Sighting { stream, id, moment, side, at_ms })
+            fingers.see(FingerEvent { stream, id, phase, side, at_ms })
         });
         presses.count()
     }
@@ -159,7 +159,7 @@ mod tests {
         for number in 0..100 {
             assert_eq!(tap(&mut fingers, number, Direction::Right, 0b11), 1);
         }
-        assert!(fingers.fingers.len() <= FINGERS);
+        assert!(fingers.fingers.len() <= MAX_FINGERS);
     }
 
     #[test]

@@ -1,23 +1,24 @@
 //! Decides when a page is drawn, by the rule that messages come before pictures.
 //!
-//! After each frame, drawing rests for a multiple of what the frame cost. A change waits for the end of the rest, and
-//! one frame then shows everything that has arrived. An *urgent* change is one that the player acts on: an own press, or
-//! the clock with its lights. It does not wait for a rest, but only for a frame that is [overdrawn](LONG_FRAME).
+//! After each frame, drawing is throttled: it stops for a multiple of what the frame cost. A change waits for the end
+//! of this delay, and one frame then shows everything that has arrived. An *urgent* change is one that the player acts
+//! on: the player's own press, or the clock with its lights. It skips the delay, and waits only if an unfinished frame
+//! has exceeded [`FRAME_BUDGET`].
 
 use core::time::Duration;
 
 use protocol::time::Instant;
 
-/// The rest after a frame, as a multiple of the frame's cost. This alone would leave two thirds of the thread to
-/// messages. They get less when frames are urgent, or so slow that [`MAX_REST`] applies.
-const REST: u32 = 2;
+/// The throttle delay after a frame, as a multiple of the frame's cost. This alone would leave two thirds of the thread
+/// to messages. They get less when frames are urgent, or so slow that [`MAX_THROTTLE_DELAY`] applies.
+const THROTTLE_FACTOR: u32 = 2;
 
 /// With fewer than five pictures a second, a player could no longer follow the race.
-const MAX_REST: Duration = Duration::from_millis(200);
+const MAX_THROTTLE_DELAY: Duration = Duration::from_millis(200);
 
-/// A frame that takes longer is overdrawn. This is less than the time between two fast taps, whose frames would
+/// A frame that takes longer is over budget. This is less than the time between two fast taps, whose frames would
 /// otherwise leave no gap for a message.
-const LONG_FRAME: Duration = Duration::from_millis(50);
+const FRAME_BUDGET: Duration = Duration::from_millis(50);
 
 /// What the page's thread does between two frames.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,7 +28,7 @@ enum Activity {
     Idle,
     /// The browser paints the frame that began at this time, and runs the tasks that were waiting.
     Finishing(Instant),
-    Resting,
+    Throttled,
 }
 
 /// The frames of a page. Its owner requests a frame from the browser whenever [`Self::wants_frame`] is true.
@@ -37,7 +38,7 @@ pub(crate) struct FrameSchedule {
     /// Whether the page may have changed since the last frame.
     is_stale: bool,
     wants_frame: bool,
-    is_overdrawn: bool,
+    is_over_budget: bool,
     last_cost: Duration,
 }
 
@@ -45,10 +46,10 @@ pub(crate) struct FrameSchedule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FrameWork {
     /// The frame needs a new snapshot.
-    pub(crate) refreshes: bool,
+    pub(crate) needs_new_view: bool,
     /// The owner must call [`FrameSchedule::finish_frame`] after the tasks that are waiting now. This is false if that
     /// call is still due from an earlier frame.
-    pub(crate) awaits_finish: bool,
+    pub(crate) must_report_finish: bool,
 }
 
 impl FrameSchedule {
@@ -57,8 +58,8 @@ impl FrameSchedule {
     }
 
     /// Whether drawing has held messages back for so long that even the answer to a press must wait for them.
-    pub(crate) const fn is_overdrawn(&self) -> bool {
-        self.is_overdrawn
+    pub(crate) const fn is_over_budget(&self) -> bool {
+        self.is_over_budget
     }
 
     /// The page may have changed.
@@ -71,24 +72,24 @@ impl FrameSchedule {
     pub(crate) fn urgent_change(&mut self, now: Instant) {
         self.is_stale = true;
         match self.activity {
-            Activity::Finishing(began) if now.saturating_since(began) > LONG_FRAME => {
-                self.is_overdrawn = true;
+            Activity::Finishing(began) if now.saturating_since(began) > FRAME_BUDGET => {
+                self.is_over_budget = true;
             }
             _ => self.wants_frame = true,
         }
     }
 
-    /// The browser has granted the frame. A rest that was running is over.
+    /// The browser has granted the frame. This ends any throttle delay.
     pub(crate) fn begin_frame(&mut self, now: Instant) -> FrameWork {
-        let awaits_finish = !matches!(self.activity, Activity::Finishing(_));
-        if awaits_finish {
+        let must_report_finish = !matches!(self.activity, Activity::Finishing(_));
+        if must_report_finish {
             self.activity = Activity::Finishing(now);
         }
         self.wants_frame = false;
-        FrameWork { refreshes: core::mem::take(&mut self.is_stale), awaits_finish }
+        FrameWork { needs_new_view: core::mem::take(&mut self.is_stale), must_report_finish }
     }
 
-    /// The tasks that waited for the frame are done. Returns the time after which to call [`Self::end_rest`].
+    /// The tasks that waited for the frame are done. Returns the time after which to call [`Self::end_throttle`].
     ///
     /// The frame's cost runs until now, so it grows with a slow processor, a large screen and a flood of messages alike.
     /// The cheaper of the last two frames counts, so that a single slow frame does not make a movement stutter.
@@ -96,13 +97,13 @@ impl FrameSchedule {
         let Activity::Finishing(began) = self.activity else { return Duration::ZERO };
         let cost = now.saturating_since(began);
         let cost_before = core::mem::replace(&mut self.last_cost, cost);
-        self.activity = Activity::Resting;
-        self.is_overdrawn = cost > LONG_FRAME;
-        cost.min(cost_before).saturating_mul(REST).min(MAX_REST)
+        self.activity = Activity::Throttled;
+        self.is_over_budget = cost > FRAME_BUDGET;
+        cost.min(cost_before).saturating_mul(THROTTLE_FACTOR).min(MAX_THROTTLE_DELAY)
     }
 
-    /// The rest is over. `is_moving` says whether the canvas needs another frame even without a change.
-    pub(crate) fn end_rest(&mut self, is_moving: bool) {
+    /// The throttle delay is over. `is_moving` says whether the canvas needs another frame even without a change.
+    pub(crate) fn end_throttle(&mut self, is_moving: bool) {
         self.activity = Activity::Idle;
         self.wants_frame |= self.is_stale || is_moving;
     }
@@ -121,11 +122,14 @@ mod tests {
         let mut schedule = FrameSchedule::default();
         schedule.change();
         assert!(schedule.wants_frame());
-        assert_eq!(schedule.begin_frame(at(0)), FrameWork { refreshes: true, awaits_finish: true });
+        assert_eq!(
+            schedule.begin_frame(at(0)),
+            FrameWork { needs_new_view: true, must_report_finish: true }
+        );
         schedule
     }
 
-    fn rests_ms<const N: usize>(costs_ms: [u64; N]) -> [u128; N] {
+    fn throttle_delays_ms<const N: usize>(costs_ms: [u64; N]) -> [u128; N] {
         let mut schedule = FrameSchedule::default();
         costs_ms.map(|cost| {
             schedule.begin_frame(at(0));
@@ -135,23 +139,23 @@ mod tests {
 
     #[test]
     fn a_slow_device_gets_fewer_frames_from_its_second_one_on_and_recovers_at_once() {
-        assert_eq!(rests_ms([30, 30, 900, 900, 2]), [0, 60, 60, 200, 4]);
+        assert_eq!(throttle_delays_ms([30, 30, 900, 900, 2]), [0, 60, 60, 200, 4]);
     }
 
     #[test]
     fn one_slow_frame_costs_a_fast_device_no_further_one() {
-        assert_eq!(rests_ms([2, 2, 80, 2]), [0, 4, 4, 4]);
+        assert_eq!(throttle_delays_ms([2, 2, 80, 2]), [0, 4, 4, 4]);
     }
 
     #[test]
-    fn the_changes_of_other_players_wait_for_the_end_of_the_rest() {
+    fn the_changes_of_other_players_wait_for_the_end_of_the_throttle_delay() {
         let mut schedule = finishing();
         schedule.change();
         schedule.finish_frame(at(30));
         schedule.change();
         assert!(!schedule.wants_frame());
-        schedule.end_rest(false);
-        assert!(schedule.wants_frame() && schedule.begin_frame(at(100)).refreshes);
+        schedule.end_throttle(false);
+        assert!(schedule.wants_frame() && schedule.begin_frame(at(100)).needs_new_view);
     }
 
     #[test]
@@ -159,14 +163,14 @@ mod tests {
         for is_moving in [false, true] {
             let mut schedule = finishing();
             schedule.finish_frame(at(5));
-            schedule.end_rest(is_moving);
+            schedule.end_throttle(is_moving);
             assert_eq!(schedule.wants_frame(), is_moving);
-            assert!(!schedule.begin_frame(at(16)).refreshes);
+            assert!(!schedule.begin_frame(at(16)).needs_new_view);
         }
     }
 
     #[test]
-    fn an_own_press_does_not_wait_for_a_rest() {
+    fn an_own_press_does_not_wait_for_the_throttle_delay() {
         let mut schedule = finishing();
         schedule.finish_frame(at(90));
         schedule.urgent_change(at(91));
@@ -177,24 +181,27 @@ mod tests {
     fn fast_taps_get_frames_until_messages_have_waited_for_too_long() {
         let mut schedule = finishing();
         schedule.urgent_change(at(50));
-        assert!(schedule.wants_frame() && !schedule.is_overdrawn());
-        assert!(!schedule.begin_frame(at(50)).awaits_finish, "the first frame is not finished");
+        assert!(schedule.wants_frame() && !schedule.is_over_budget());
+        assert!(
+            !schedule.begin_frame(at(50)).must_report_finish,
+            "the first frame is not finished"
+        );
 
         schedule.urgent_change(at(51));
-        assert!(!schedule.wants_frame() && schedule.is_overdrawn());
+        assert!(!schedule.wants_frame() && schedule.is_over_budget());
         schedule.finish_frame(at(70));
-        schedule.end_rest(false);
+        schedule.end_throttle(false);
         assert!(schedule.wants_frame(), "the press is drawn after the messages");
     }
 
     #[test]
     fn the_paddles_move_again_after_the_first_short_frame() {
         let mut schedule = FrameSchedule::default();
-        let overdrawn = [51, 400, 50].map(|cost| {
+        let over_budget = [51, 400, 50].map(|cost| {
             schedule.begin_frame(at(0));
             schedule.finish_frame(at(cost));
-            schedule.is_overdrawn()
+            schedule.is_over_budget()
         });
-        assert_eq!(overdrawn, [true, true, false]);
+        assert_eq!(over_budget, [true, true, false]);
     }
 }

@@ -114,7 +114,7 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
 /// Whether the document may show a new snapshot a little later than the canvas does. In a running round it may, unless
 /// there is something that a player must act on, or a hint about a score of 0 has become wrong.
 #[must_use]
-pub(crate) fn can_wait(old: &Snapshot, new: &Snapshot) -> bool {
+pub(crate) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
     let is_playing = |it| Page::of(it) == Page::Playing;
     let has_score = |it: &Snapshot| it.player(it.me).is_some_and(|me| me.balanced > 0);
     is_playing(old)
@@ -479,14 +479,17 @@ mod tests {
 
     #[test]
     fn counts_can_wait_for_the_document_but_the_clock_and_the_light_can_not() {
-        assert!(can_wait(&playing(2_900), &Snapshot { pot: 9, ..playing(2_100) }));
-        assert!(!can_wait(&playing(2_100), &playing(2_000)));
-        assert!(!can_wait(&snapshot(&[]), &snapshot(&[("Ana", 0)])), "a lobby has no canvas");
+        assert!(can_defer_render(&playing(2_900), &Snapshot { pot: 9, ..playing(2_100) }));
+        assert!(!can_defer_render(&playing(2_100), &playing(2_000)));
+        assert!(
+            !can_defer_render(&snapshot(&[]), &snapshot(&[("Ana", 0)])),
+            "a lobby has no canvas"
+        );
         let settings = snapshot(&[]).settings.with_party(true);
         let of_final = |left| Snapshot { settings, round: settings.rounds(), ..playing(left) };
         let amber = 15_000 - millis(of_final(15_000).light().unwrap().left);
         assert_eq!(next_change(&of_final(amber + 1)), Some(Duration::from_millis(1)));
-        assert!(!can_wait(&of_final(amber + 1), &of_final(amber)));
+        assert!(!can_defer_render(&of_final(amber + 1), &of_final(amber)));
     }
 
     #[test]
@@ -514,6 +517,6 @@ mod tests {
         let phase = Phase::Playing { left: Duration::from_secs(9) };
         let [none, one, two] =
             [0, 1, 2].map(|it| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", it)]) });
-        assert!(!can_wait(&none, &one) && can_wait(&one, &two));
+        assert!(!can_defer_render(&none, &one) && can_defer_render(&one, &two));
     }
 }

@@ -61,7 +61,7 @@ impl Race {
     /// The race after a new snapshot. A player keeps its lane for as long as it has one.
     #[must_use]
     pub(crate) fn after(self, before: Option<&Snapshot>, after: &Snapshot) -> Self {
-        if !matches!(Page::of(after).heading_of(), Page::Playing) {
+        if !matches!(Page::of(after).section(), Page::Playing) {
             return Self::default();
         }
         let round = Some(after.round_id());

@@ -57,9 +57,10 @@ impl Page {
         }
     }
 
-    /// Maps the countdown and the tally to `Playing`, because all pages of a round share one heading.
+    /// The group of pages that share a heading: `Playing` for all pages of a round, including the countdown and the
+    /// tally. Any other page is a section of its own.
     #[must_use]
-    pub(crate) fn heading_of(self) -> Self {
+    pub(crate) fn section(self) -> Self {
         match self {
             Self::Countdown | Self::Tally => Self::Playing,
             other => other,

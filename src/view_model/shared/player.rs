@@ -25,7 +25,7 @@ pub(crate) fn has_won(snapshot: &Snapshot, winners: &[PlayerId], player: PlayerI
 
 /// Keeps players with equal balanced counts in the row order of `shown` while a round runs. Their ranks change with
 /// almost every press, because the smaller difference between P and N breaks the tie, but that is not overtaking.
-pub(crate) fn keep_rows(snapshot: &mut Snapshot, shown: &Snapshot) {
+pub(crate) fn keep_row_order(snapshot: &mut Snapshot, shown: &Snapshot) {
     if !matches!(snapshot.phase, Phase::Playing { .. }) {
         return;
     }
@@ -257,7 +257,7 @@ pub(crate) mod tests {
         };
         let names = |shown: &Snapshot, mut new: Snapshot| -> String {
             new.players.sort_by_key(|player| Reverse(player.balanced));
-            keep_rows(&mut new, shown);
+            keep_row_order(&mut new, shown);
             new.players.iter().map(|player| player.name.as_str()).collect()
         };
         let mut shown = playing(&[("Ana", 3), ("Ben", 2), ("Cid", 2)]);

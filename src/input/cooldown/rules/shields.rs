@@ -1,17 +1,17 @@
-//! The parts of the window in which taps have counted in a round. They take no taps until the player has
-//! [rested](super).
+//! *Shields* cover the parts of the window where the player was tapping during a round. They swallow taps until the
+//! [quiet period](super) is over.
 
 use std::collections::VecDeque;
 
-use super::REST_MS;
+use super::QUIET_PERIOD_MS;
 
 /// How far a shield reaches beyond its paddle, in pixels. That closes the gap between the two paddles.
-const MARGIN: f64 = 8.0;
+const PADDLE_MARGIN: f64 = 8.0;
 
-/// How far a shield reaches from a tap beside the paddles, in pixels. A thumb that taps blindly wanders that far.
-const REACH: f64 = 60.0;
+/// How far a shield reaches from a tap outside the paddles, in pixels. A thumb that taps blindly wanders that far.
+const TAP_MARGIN: f64 = 60.0;
 
-/// The maximum number of taps beside the paddles that are kept: a few for each thumb.
+/// The maximum number of taps outside the paddles that are kept: a few for each thumb.
 const MAX_TAPS: usize = 8;
 
 /// A rectangle in the window, in pixels.
@@ -25,45 +25,46 @@ pub(crate) struct Shield {
 
 impl Shield {
     /// The rectangle, extended by this many pixels on each side.
-    fn grown(self, by: f64) -> Self {
-        let width = self.width + 2.0 * by;
-        let height = self.height + 2.0 * by;
-        Self { left: self.left - by, top: self.top - by, width, height }
+    fn grown(self, margin: f64) -> Self {
+        let width = self.width + 2.0 * margin;
+        let height = self.height + 2.0 * margin;
+        Self { left: self.left - margin, top: self.top - margin, width, height }
     }
 }
 
 /// The last taps that have counted in a round. Times are in milliseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Taps {
-    last_ms: Option<f64>,
-    /// The place and the time of taps beside the paddles, which count in a round against bots.
-    beside: VecDeque<([f64; 2], f64)>,
+    last_tap_ms: Option<f64>,
+    /// The place and the time of taps outside the paddles, which count in a round against bots.
+    outside_paddles: VecDeque<([f64; 2], f64)>,
 }
 
 impl Taps {
-    /// Records a tap that has counted: on a paddle, or at a place `beside` the paddles.
-    pub(crate) fn record(&mut self, at_ms: f64, beside: Option<[f64; 2]>) {
-        self.last_ms = Some(at_ms);
-        if let Some(place) = beside {
-            self.beside.push_back((place, at_ms));
+    /// Records a tap that counted as a press. `position_outside_paddles` is `None` for a tap on a paddle.
+    pub(crate) fn record(&mut self, at_ms: f64, position_outside_paddles: Option<[f64; 2]>) {
+        self.last_tap_ms = Some(at_ms);
+        if let Some(place) = position_outside_paddles {
+            self.outside_paddles.push_back((place, at_ms));
         }
-        if self.beside.len() > MAX_TAPS {
-            self.beside.pop_front();
+        if self.outside_paddles.len() > MAX_TAPS {
+            self.outside_paddles.pop_front();
         }
     }
 
-    /// The areas to cover when a round ends: the paddles, and a square around each recent tap beside them. Empty if the
-    /// player has not tapped for [`REST_MS`].
+    /// The areas to cover when a round ends: the paddles, and a square around each recent tap outside them. Empty if
+    /// the player has not tapped for [`QUIET_PERIOD_MS`].
     pub(crate) fn shields(&self, paddles: Vec<Shield>, now_ms: f64) -> Vec<Shield> {
-        let is_recent = |at_ms: f64| now_ms - at_ms < REST_MS;
-        if !self.last_ms.is_some_and(is_recent) {
+        let is_recent = |at_ms: f64| now_ms - at_ms < QUIET_PERIOD_MS;
+        if !self.last_tap_ms.is_some_and(is_recent) {
             return Vec::new();
         }
 
-        let recent_taps = self.beside.iter().filter(|&&(_, at_ms)| is_recent(at_ms));
-        let around_taps = recent_taps
-            .map(|&([left, top], _)| Shield { left, top, width: 0.0, height: 0.0 }.grown(REACH));
-        let around_paddles = paddles.into_iter().map(|paddle| paddle.grown(MARGIN));
+        let recent_taps = self.outside_paddles.iter().filter(|&&(_, at_ms)| is_recent(at_ms));
+        let around_taps = recent_taps.map(|&([left, top], _)| {
+            Shield { left, top, width: 0.0, height: 0.0 }.grown(TAP_MARGIN)
+        });
+        let around_paddles = paddles.into_iter().map(|paddle| paddle.grown(PADDLE_MARGIN));
         around_paddles.chain(around_taps).collect()
     }
 }
