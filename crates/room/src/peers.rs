@@ -2,8 +2,8 @@
 //! much more it may send. It turns received bytes into messages with verified signatures.
 
 mod contact;
-mod greeting;
 mod handshake;
+mod handshake_state;
 mod keep_alive;
 mod liveness;
 mod peer;

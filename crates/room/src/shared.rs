@@ -9,7 +9,7 @@
 // | file | owns |
 // | --- | --- |
 // | `value.rs` | the state, its encoding and its size |
-// | `readings.rs` | the application's clock |
+// | `logical_clock.rs` | the application's clock |
 // | `keeping.rs` | storing the state on the device and on the server |
 // | `stream.rs` | replicating the state over one link, in parts |
 // | `directory.rs` | the `RoomState`, and which members it forgets |
@@ -28,9 +28,9 @@ mod error;
 mod frame;
 mod keeping;
 pub mod limits;
+mod logical_clock;
 mod pace;
 mod people;
-mod readings;
 mod roster;
 mod session;
 mod start;
@@ -67,8 +67,8 @@ use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, StoreRequest as Errand};
+use logical_clock::LogicalClock;
 use people::People;
-use readings::LogicalClock;
 use roster::Roster;
 #[doc(hidden)]
 pub use session::Draft;

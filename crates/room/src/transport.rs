@@ -26,8 +26,8 @@
 //! | `duplicates.rs` | the second copies of live messages |
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
-//! | `hearing.rs` | whether the peer is heard, and on which path |
-//! | `shell.rs` | the queue of outputs for the shell and the session |
+//! | `path_health.rs` | whether the peer is heard, and on which path |
+//! | `outbox.rs` | the queue of outputs for the shell and the session |
 //! | `clock.rs` | the time of all these, which stands still while the page is stalled |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].
@@ -36,13 +36,13 @@ pub mod cipher;
 mod clock;
 mod direct;
 mod duplicates;
-mod hearing;
 mod io;
 pub mod limits;
 mod link;
 mod opening;
+mod outbox;
+mod path_health;
 mod routing;
-mod shell;
 mod socket;
 mod stream;
 #[cfg(test)]

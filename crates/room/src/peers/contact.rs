@@ -6,7 +6,7 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use super::greeting::Handshake;
+use super::handshake_state::Handshake;
 use super::peer::Peer;
 use super::rate_limits::RateLimits;
 use super::unverified::Unverified;

@@ -19,7 +19,7 @@ use protocol::peer::{Hello, Message};
 use protocol::time::Instant;
 
 use super::contact::{Contact, Progress};
-use super::greeting::Handshake;
+use super::handshake_state::Handshake;
 use super::{Peer, Peers};
 use crate::connections::{Binding, Connections, Link};
 use crate::identity::Identity;

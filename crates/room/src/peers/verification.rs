@@ -11,7 +11,7 @@ use protocol::peer::{Hello, Message};
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
-use super::greeting::Handshake;
+use super::handshake_state::Handshake;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::state::RoomState;

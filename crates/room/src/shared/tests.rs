@@ -2,9 +2,9 @@
 
 mod keeping;
 mod links;
+mod logical_clock;
 mod people;
 mod quiet;
-mod readings;
 mod released;
 mod roster;
 mod saves;

@@ -17,7 +17,7 @@ use protocol::transport::Note;
 
 use super::io::WebRtc;
 use super::limits;
-use super::shell::Outbox;
+use super::outbox::Outbox;
 
 /// The number of the first attempt.
 pub(super) const FIRST_ATTEMPT: u32 = 1;

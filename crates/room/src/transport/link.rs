@@ -20,9 +20,9 @@ use protocol::transport::{Content, Header, Note, Packet, Record, Route};
 use super::cipher::Cipher;
 use super::direct::{self, Direct};
 use super::duplicates::{Duplicates, Path};
-use super::hearing::PathHealth;
 use super::limits;
-use super::shell::Outbox;
+use super::outbox::Outbox;
+use super::path_health::PathHealth;
 use super::stream::Stream;
 
 /// The maximum length of a ping. Longer messages need not be decoded to look for one.

@@ -15,7 +15,7 @@ use super::direct::{self, Direct};
 use super::io::WebRtc;
 use super::limits;
 use super::link::Link;
-use super::shell::Outbox;
+use super::outbox::Outbox;
 
 /// A link that is being opened.
 #[derive(Debug)]

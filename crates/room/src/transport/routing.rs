@@ -20,7 +20,7 @@ use super::io::{Incoming, Report, WebRtc};
 use super::limits;
 use super::link::{Context, Link};
 use super::opening::OpeningLink;
-use super::shell::Outbox;
+use super::outbox::Outbox;
 use super::socket::{Socket, SocketChange};
 
 /// The transport of one session. See the [module](super)'s documentation.

@@ -16,7 +16,7 @@ use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::limits;
-use super::shell::Outbox;
+use super::outbox::Outbox;
 
 /// A socket that is being opened to take over from the current one.
 #[derive(Clone, Copy, Debug)]

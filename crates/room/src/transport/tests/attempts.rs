@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::transport::direct::Direct;
-use crate::transport::shell::Outbox;
+use crate::transport::outbox::Outbox;
 
 /// The present attempt fails. Returns whether the next attempt begins within seconds.
 fn fails_and_tries_soon(page: &mut Page) -> bool {
