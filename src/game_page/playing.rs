@@ -183,7 +183,7 @@ impl Playing {
         self.records.challenge(&self.identity.profile)
     }
 
-    /// The round against bots or a ghost whose result is shown, if there is one.
+    /// The practice round that has just ended, if the page is showing its result.
     pub(super) fn finished_round(&self) -> Option<FinishedRound> {
         if self.shown.mode() != GameMode::Practice || self.shown.page() != Page::Result {
             return None;

@@ -204,7 +204,8 @@ impl Writer {
         Delta { rounds: Vec::from([entries]), ..Delta::default() }
     }
 
-    /// Appends the commitment, the revealed count and, if revealed, the seal to `entries`.
+    /// Appends what the other players may see to `entries`: the commitment, the count without the presses that are
+    /// still hidden, and the seal once the count is sealed.
     pub(crate) fn write(&self, entries: &mut RoundDelta) {
         let [positive, negative] = self.revealed_presses;
         entries.commitments.push(self.commitment);

@@ -678,12 +678,12 @@ impl Election {
 
     /// This player's position towards `sender`, whose claim has arrived on `link`.
     fn position(&self, link: LinkId, sender: PlayerId, context: &Context) -> Position {
-        // Rule 5: a rival that claims again after it was outbid takes itself for the incumbent too. If this host has
-        // lost the socket of its host address, the rival may really hold the first address by now.
-        let may_have_lost_address = !context.connections.has_host_socket()
+        // Rule 5: a rival that claims again after it was outbid believes that it is the incumbent. If this host has
+        // lost its socket to the server, the rival may be right, because it may hold the first host address by now.
+        let may_rival_be_incumbent = !context.connections.has_host_socket()
             && matches!(&self.state, State::Host(hosting) if hosting.contests.has_outbid(sender));
         match self.role() {
-            Role::Host if !may_have_lost_address && self.is_incumbent_against(link, context) => {
+            Role::Host if !may_rival_be_incumbent && self.is_incumbent_against(link, context) => {
                 Position::Incumbent
             }
             Role::Host => Position::Host,

@@ -14,7 +14,7 @@ use crate::event::GameEvent;
 use crate::guard::Delivery;
 
 /// `Err` has the reason for which an owner refuses a message.
-type Routed = Result<(), RefusalReason>;
+type RoutingResult = Result<(), RefusalReason>;
 
 impl Game {
     /// Passes a peer's message to the owner that handles it.
@@ -23,7 +23,7 @@ impl Game {
         room: &mut Room,
         link: LinkId,
         message: &mut Message,
-    ) -> Routed {
+    ) -> RoutingResult {
         let (view, out) = room.split();
         match message {
             Message::Delta(delta) => {
@@ -123,7 +123,7 @@ impl Game {
         link: LinkId,
         sections: &[Section],
         everything: bool,
-    ) -> Routed {
+    ) -> RoutingResult {
         match self.replication.answer_pull(link, sections, everything, &room.view()) {
             Some(parts) => room.send_answer(link, parts)?,
             None => room.close(self, link),
@@ -139,7 +139,7 @@ impl Game {
         stage: StageTag,
         proved: &[(LiveCount, [Element; 2])],
         unproved: &[LiveCount],
-    ) -> Routed {
+    ) -> RoutingResult {
         let delta = self.replication.receive_counts(stage, proved, unproved, &room.view())?;
         let Some(mut delta) = delta else { return Ok(()) };
         let result = self.receive_delta(room, Origin::unasked(link, Delivery::Live), &mut delta);
@@ -149,7 +149,12 @@ impl Game {
     }
 
     /// Checks and merges a peer's delta, according to the peer's role. False proofs are charged to the peer.
-    fn receive_delta(&mut self, room: &mut Room, origin: Origin, delta: &mut Delta) -> Routed {
+    fn receive_delta(
+        &mut self,
+        room: &mut Room,
+        origin: Origin,
+        delta: &mut Delta,
+    ) -> RoutingResult {
         let has_false_proof = match room.role().relation_to(origin.link) {
             Relation::Host => self.merge_from_host(room, origin.link, delta),
             Relation::Guest => self.merge_from_guest(room, origin, delta)?,

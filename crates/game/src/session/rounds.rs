@@ -62,7 +62,7 @@ pub(super) struct Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    /// The context of a room and a replica, and the room's outbox.
+    /// Borrows the context from `room` and `replication`, and returns it together with the room's outbox.
     pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
         let is_waking = room.is_waking();
         let has_server = room.has_server();
@@ -237,8 +237,8 @@ impl Rounds {
         }
     }
 
-    /// Takes the next step of the running round that is due. This replica commits to its hash chains first, and seals
-    /// its count after the round's end. A host also lets further players in, and finally calls the result.
+    /// Takes the next step of the running round that is due. In order: a host amends the round, such as to admit late
+    /// players; this replica commits to its hash chains; it seals its count after the end; a host calls the result.
     fn poll_round(&mut self, span: Span, context: &Context, out: &mut Outbox) -> Option<Event> {
         if let Some(event) = self.amend_round(span, context) {
             return Some(event);
@@ -248,11 +248,12 @@ impl Rounds {
         }
 
         // Wake whenever the page must show something else, and when the count must be closed.
+        // This player's times differ from the stage's only if partitioned groups began the round at different times.
         let own_span = context.replication.own_span().unwrap_or(span);
         let closes_at = span.ends_at + limits::SEAL_GRACE;
-        let party_change = self.next_party_change(own_span, context);
+        let party_rule_change = self.next_party_rule_change(own_span, context);
         for game_time in
-            [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(party_change)
+            [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(party_rule_change)
         {
             let at = context.clock.local(game_time);
             if at > context.now {
@@ -315,7 +316,7 @@ impl Rounds {
     /// The next time at which the leader's late start ends, the traffic light changes or this player's penalty ends.
     /// The session wakes then, so that the page shows the change at once. `None` in a classic match, or if no change is
     /// left.
-    fn next_party_change(&self, span: Span, context: &Context) -> Option<GameTime> {
+    fn next_party_rule_change(&self, span: Span, context: &Context) -> Option<GameTime> {
         let settings = context.state().stage()?.settings;
         if !settings.party() {
             return None;

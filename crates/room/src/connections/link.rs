@@ -20,9 +20,9 @@ use crate::output::Command;
 pub(crate) struct Binding {
     pub(crate) side: Side,
     /// The hash of this side's first session description.
-    pub(crate) own: PartHash,
+    pub(crate) own_description: PartHash,
     /// The hash of the peer's first session description.
-    pub(crate) peers: PartHash,
+    pub(crate) peers_description: PartHash,
     /// The player that the peer's address names; `None` for a host address.
     pub(crate) player: Option<PlayerId>,
 }
@@ -32,7 +32,11 @@ impl Binding {
     /// and can't test guesses of the invite code against this side's proof.
     pub(crate) fn with_secret(self, secret: &Secret) -> Self {
         let keyed = |part: PartHash| hash(Purpose::Transcript, &[b"secret", &secret.0, &part]);
-        Self { own: keyed(self.own), peers: keyed(self.peers), ..self }
+        Self {
+            own_description: keyed(self.own_description),
+            peers_description: keyed(self.peers_description),
+            ..self
+        }
     }
 }
 
@@ -190,8 +194,8 @@ impl Link {
         self.is_open = true;
         Some(Binding {
             side: self.side,
-            own: self.own_description.unwrap_or_default(),
-            peers: self.peers_description.unwrap_or_default(),
+            own_description: self.own_description.unwrap_or_default(),
+            peers_description: self.peers_description.unwrap_or_default(),
             player: self.address.player(),
         })
     }

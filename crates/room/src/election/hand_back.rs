@@ -76,18 +76,18 @@ impl Hosting {
     /// Rule 6: asks a [better host](better_host) to take over, unless the application is urgent.
     pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) {
         let now = context.now;
-        let is_back = |former: &FormerHost| {
-            context.peers.iter().any(|(_, peer)| former.is_back(peer.replica(), now))
+        let is_back_in_time = |former: &FormerHost| {
+            context.peers.iter().any(|(_, peer)| former.is_back_in_time(peer.replica(), now))
         };
-        let returned = self.former.filter(is_back);
+        let returned = self.former.filter(is_back_in_time);
         if context.conditions.is_urgent {
             // No hand-over happens now. Keep extending the deadlines of a former host that has returned in time, so
             // that it can still take over when the urgency ends.
             if let Some(former) = returned {
                 let deadline = now + limits::HAND_BACK_TIME;
                 self.former = Some(FormerHost {
-                    reloaded_deadline: deadline,
-                    same_page_deadline: deadline,
+                    deadline_after_reload: deadline,
+                    deadline_without_reload: deadline,
                     ..former
                 });
             }
@@ -130,9 +130,9 @@ fn better_host(returned: Option<FormerHost>, context: &Context) -> Option<Player
 pub(super) struct FormerHost {
     replica: Replica,
     /// The deadline for its return if its page was reloaded.
-    reloaded_deadline: Instant,
+    deadline_after_reload: Instant,
     /// The deadline for its return if its page was not reloaded.
-    same_page_deadline: Instant,
+    deadline_without_reload: Instant,
 }
 
 impl FormerHost {
@@ -149,17 +149,17 @@ impl FormerHost {
         let max_absence = if has_failed_before { Duration::ZERO } else { limits::SHORT_ABSENCE };
         Self {
             replica,
-            reloaded_deadline: now + limits::HAND_BACK_TIME,
-            same_page_deadline: now + max_absence,
+            deadline_after_reload: now + limits::HAND_BACK_TIME,
+            deadline_without_reload: now + max_absence,
         }
     }
 
     /// Whether `peer` is the former host, and has returned in time.
-    pub(super) fn is_back(&self, peer: Replica, now: Instant) -> bool {
+    pub(super) fn is_back_in_time(&self, peer: Replica, now: Instant) -> bool {
         let is_reloaded =
             peer.player == self.replica.player && peer.incarnation > self.replica.incarnation;
         let is_same_page = peer == self.replica;
-        (is_reloaded && now < self.reloaded_deadline)
-            || (is_same_page && now < self.same_page_deadline)
+        (is_reloaded && now < self.deadline_after_reload)
+            || (is_same_page && now < self.deadline_without_reload)
     }
 }

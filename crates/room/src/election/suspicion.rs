@@ -73,7 +73,7 @@ impl Suspicion {
         let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= context.now);
         if link != host_link {
             // A standby link may be needed soon if the host is suspected, so a direct one is then tested more often.
-            let is_host_suspected = host.is_some_and(|host| is_past(host.suspicious_from()));
+            let is_host_suspected = host.is_some_and(|host| is_past(host.silence_suspicious_at()));
             if is_host_suspected && !context.peers.is_relayed(link) {
                 return PingPace::WhenQuiet(limits::PING_RETRY);
             }
@@ -91,7 +91,7 @@ impl Suspicion {
             } else {
                 PingPace::Watch(limits::LONE_WATCH_QUIET)
             }
-        } else if was_asked || host.is_some_and(|host| is_past(host.overdue_from())) {
+        } else if was_asked || host.is_some_and(|host| is_past(host.pong_overdue_at())) {
             // An overdue pong is reason enough to start confirming: the successor's question may be on its way.
             PingPace::Confirm
         } else {
@@ -129,7 +129,7 @@ impl Suspicion {
         }
 
         if let Some(asker) = self.asked_by
-            && is_due_or_schedule(host.confirmed_from(), context.now, out)
+            && is_due_or_schedule(host.silence_confirmed_at(), context.now, out)
         {
             self.asked_by = None;
             let is_still_linked = context.peers.get(asker).is_some();
@@ -154,7 +154,7 @@ impl Suspicion {
             return None;
         }
         let suspected_from =
-            if host.is_relayed() { self.long_silence_from(host) } else { host.overdue_from() };
+            if host.is_relayed() { self.long_silence_at(host) } else { host.pong_overdue_at() };
         let ask_at = suspected_from.map(|at| at.max(self.next_question_at));
         if !is_due_or_schedule(ask_at, context.now, out) {
             return None;
@@ -178,8 +178,8 @@ impl Suspicion {
     }
 
     /// As the successor: the time from which packet loss can hardly explain the host's silence.
-    fn long_silence_from(&self, host: &Liveness) -> Option<Instant> {
-        let confirmed = host.confirmed_from()?;
+    fn long_silence_at(&self, host: &Liveness) -> Option<Instant> {
+        let confirmed = host.silence_confirmed_at()?;
         if !host.is_relayed() {
             return Some(confirmed);
         }
@@ -193,7 +193,7 @@ impl Suspicion {
     /// have stalled since.
     fn is_silence_certain(&self, host: &Liveness, now: Instant) -> bool {
         let known_until = if host.is_relayed() { self.last_echo_at } else { now };
-        self.long_silence_from(host).is_some_and(|at| at <= known_until)
+        self.long_silence_at(host).is_some_and(|at| at <= known_until)
     }
 
     /// Handles another guest's report that the host of `term` is silent. For the successor, the report is a witness's
@@ -218,7 +218,7 @@ impl Suspicion {
             let is_lost = if involves_relay {
                 self.is_silence_certain(host, context.now)
             } else {
-                host.suspicious_from().is_some_and(|at| at <= context.now)
+                host.silence_suspicious_at().is_some_and(|at| at <= context.now)
             };
             return is_lost.then_some(Finding::HostLost);
         }
@@ -248,7 +248,7 @@ pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec
     let host = host_link.and_then(|link| context.peers.get(link));
     let host_has_lied = host_link.is_some_and(|link| context.peers.has_refused_messages_from(link));
     let due_at = match host {
-        Some(host) if !host_has_lied => host.liveness().suspicious_from(),
+        Some(host) if !host_has_lied => host.liveness().silence_suspicious_at(),
         _ => Some(context.now),
     };
     if due_at.is_none() {
@@ -258,18 +258,25 @@ pub(super) fn due_claims(role: Role, context: &Context, out: &mut Outbox) -> Vec
 
     let mut claims = Vec::new();
     for (link, peer) in context.peers.iter().filter(|(_, peer)| peer.claims_to_host()) {
-        // When the successor breaks with a lying host, that host names a new successor. So the peer of a link that this
-        // guest has dialled, its standby link, still counts as the successor.
-        let is_successor_of = |host: &Peer| {
-            context.presence().successor(host.player()) == Some(peer.player())
-                || (host_has_lied && context.connections.get(link).is_some_and(Link::is_offerer))
-        };
-        if let Some(claim) = peer.claim()
-            && Some(claim.term) > context.state.host_term()
-            && context.state.is_member(peer.player())
-            && host.is_none_or(is_successor_of)
-            && is_due_or_schedule(due_at, context.now, out)
-        {
+        let Some(claim) = peer.claim() else { continue };
+        let is_newer = Some(claim.term) > context.state.host_term();
+        if !is_newer || !context.state.is_member(peer.player()) {
+            continue;
+        }
+
+        // While this guest still has a host, only the successor may replace that host.
+        if let Some(host) = host {
+            let is_successor = context.presence().successor(host.player()) == Some(peer.player());
+            // A successor leaves a lying host before it claims, and the host then names another successor. This guest
+            // recognises the former successor by the standby link, which is the link that this guest has dialled.
+            let is_standby_link = context.connections.get(link).is_some_and(Link::is_offerer);
+            let was_successor = host_has_lied && is_standby_link;
+            if !is_successor && !was_successor {
+                continue;
+            }
+        }
+
+        if is_due_or_schedule(due_at, context.now, out) {
             claims.push((link, claim));
         }
     }

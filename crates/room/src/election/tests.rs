@@ -169,7 +169,10 @@ fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
     let former = FormerHost::new(replica(0), None, now);
     let reloaded = Replica { incarnation: 1, ..replica(0) };
     for (it, time) in [(replica(0), limits::SHORT_ABSENCE), (reloaded, limits::HAND_BACK_TIME)] {
-        assert!(former.is_back(it, now + time - MICRO) && !former.is_back(it, now + time));
+        assert!(
+            former.is_back_in_time(it, now + time - MICRO)
+                && !former.is_back_in_time(it, now + time)
+        );
     }
 }
 

@@ -134,9 +134,10 @@ impl Membership {
 
         let was_alone = self.presence.is_alone(self.me);
         if was_alone {
+            // Somebody has reached this host, so the players that it has lost may come back now too.
             self.awaited.wait_for_lost(context.now);
-            // Save at once. After a reload from a save in which it was alone, this player would start hosting without a
-            // search, although a guest has taken over.
+            // Otherwise a reload could restore a save in which this player was alone. It would then start hosting
+            // without a search, even if a guest had taken over during the reload.
             out.saving.save_at_once();
         }
         let turnover = self.set_presence(players, context, out);

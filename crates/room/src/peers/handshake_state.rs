@@ -16,7 +16,7 @@ use crate::connections::Binding;
 pub(crate) struct Handshake {
     started_at: Instant,
     binding: Binding,
-    own_hello: PartHash,
+    own_hello_hash: PartHash,
     peers_hello: Option<Box<Hello>>,
     restart_key: Option<Statement>,
     has_sent_proof: bool,
@@ -26,11 +26,11 @@ pub(crate) struct Handshake {
 
 impl Handshake {
     /// A handshake in which this side sends its hello now.
-    pub(crate) fn new(binding: Binding, own_hello: &Hello, now: Instant) -> Self {
+    pub(crate) fn new(binding: Binding, own_hello_hash: &Hello, now: Instant) -> Self {
         Self {
             started_at: now,
             binding,
-            own_hello: hash_hello(own_hello),
+            own_hello_hash: hash_hello(own_hello_hash),
             peers_hello: None,
             restart_key: None,
             has_sent_proof: false,
@@ -112,16 +112,16 @@ impl Handshake {
         let peers_hello = hash_hello(self.peers_hello.as_ref()?);
         let transcript = match self.binding.side {
             Side::Offerer => Transcript {
-                offer: self.binding.own,
-                answer: self.binding.peers,
-                offerers_hello: self.own_hello,
+                offer: self.binding.own_description,
+                answer: self.binding.peers_description,
+                offerers_hello: self.own_hello_hash,
                 answerers_hello: peers_hello,
             },
             Side::Answerer => Transcript {
-                offer: self.binding.peers,
-                answer: self.binding.own,
+                offer: self.binding.peers_description,
+                answer: self.binding.own_description,
                 offerers_hello: peers_hello,
-                answerers_hello: self.own_hello,
+                answerers_hello: self.own_hello_hash,
             },
         };
         Some(transcript.statement(signer))

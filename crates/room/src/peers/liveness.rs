@@ -187,7 +187,7 @@ impl Liveness {
             }
 
             // Ping quickly until enough pings are under way to confirm the silence.
-            PingPace::Confirm if is_silent && self.confirmed_from().is_none() => {
+            PingPace::Confirm if is_silent && self.silence_confirmed_at().is_none() => {
                 after_last_ping(limits::CONFIRMING_INTERVAL)
             }
             PingPace::Clock | PingPace::Confirm if self.awaits_pong() => {
@@ -224,18 +224,18 @@ impl Liveness {
     }
 
     /// The time at which a pong becomes overdue; `None` if the peer was heard since the last ping.
-    pub(crate) fn overdue_from(&self) -> Option<Instant> {
+    pub(crate) fn pong_overdue_at(&self) -> Option<Instant> {
         Some(self.silent_since? + self.measured.timeout().max(min_pong_wait()))
     }
 
     /// The time at which the peer's silence becomes suspicious: several pongs are overdue, or the silence is confirmed.
     /// `None` if the peer was heard since the last ping.
-    pub(crate) fn suspicious_from(&self) -> Option<Instant> {
+    pub(crate) fn silence_suspicious_at(&self) -> Option<Instant> {
         if self.is_relayed {
-            return self.confirmed_from();
+            return self.silence_confirmed_at();
         }
-        let retries_overdue = self.overdue_from()? + min_pong_wait();
-        match self.confirmed_from() {
+        let retries_overdue = self.pong_overdue_at()? + min_pong_wait();
+        match self.silence_confirmed_at() {
             Some(confirmed) => Some(confirmed.min(retries_overdue)),
             None => Some(retries_overdue),
         }
@@ -244,7 +244,7 @@ impl Liveness {
     /// The time from which packet loss can hardly explain the peer's silence, because the pongs for
     /// [`limits::CONFIRMING_PINGS`] pings would normally have arrived. `None` if fewer pings were sent since the peer
     /// was last heard. On the relay one ping is enough.
-    pub(crate) fn confirmed_from(&self) -> Option<Instant> {
+    pub(crate) fn silence_confirmed_at(&self) -> Option<Instant> {
         let silent_since = self.silent_since?;
         if self.is_relayed {
             return Some(silent_since + limits::RELAYED_SUSPICION);
@@ -312,7 +312,7 @@ mod tests {
     #[test]
     fn silence_counts_from_the_first_ping_since_the_peer_was_heard() {
         let mut peer = Liveness::new(at(0));
-        assert_eq!((peer.deadline(), peer.suspicious_from()), (None, None));
+        assert_eq!((peer.deadline(), peer.silence_suspicious_at()), (None, None));
         peer.record_ping(1, at(1_000));
         peer.record_ping(2, at(1_500));
         assert_eq!(peer.deadline(), Some(at(1_000) + limits::PING_TIMEOUT));
@@ -332,7 +332,7 @@ mod tests {
             }
             peer.record_message(at(40_000));
             peer.record_ping(40, at(40_000));
-            let times = [peer.overdue_from(), peer.suspicious_from()];
+            let times = [peer.pong_overdue_at(), peer.silence_suspicious_at()];
             times.map(|time| time.unwrap().saturating_since(at(40_000)).as_millis())
         };
         assert_eq!([2, 100, 480].map(after_ms), [[175, 350], [175, 350], [480, 655]]);
@@ -355,8 +355,8 @@ mod tests {
             after_ms(due)
         };
         let pings = (41..51).map(ping).collect();
-        assert_eq!(peer.suspicious_from(), peer.confirmed_from());
-        (pings, peer.confirmed_from().map(after_ms))
+        assert_eq!(peer.silence_suspicious_at(), peer.silence_confirmed_at());
+        (pings, peer.silence_confirmed_at().map(after_ms))
     }
 
     #[test]

@@ -20,7 +20,7 @@ use crate::role::Role;
 use crate::status::Ending;
 
 /// `Err` has the reason for which a message is refused.
-type Routed = Result<(), RefusalReason>;
+type RoutingResult = Result<(), RefusalReason>;
 
 /// From a link to a message.
 impl Room {
@@ -155,7 +155,7 @@ impl Room {
         app: &mut dyn Application,
         link: LinkId,
         message: &mut Message,
-    ) -> Routed {
+    ) -> RoutingResult {
         let out = &mut self.outbox;
         match *message {
             Message::Hello(ref hello) => {
@@ -226,7 +226,7 @@ impl Room {
 
     /// Uses the host's pong as a sample of the room's clock. If either clock has jumped, samples are refused until
     /// the link is closed; the next link then synchronises the clock afresh.
-    fn receive_pong(&mut self, link: LinkId, nonce: u32, time: RoomTime) -> Routed {
+    fn receive_pong(&mut self, link: LinkId, nonce: u32, time: RoomTime) -> RoutingResult {
         let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.role()) else {
             return Ok(());
         };

@@ -167,7 +167,7 @@ fn write_key(key: RoomKey) {
 /// Changes the page's address without navigating or adding an entry to the history.
 fn replace_url(url: &str) {
     if let Ok(history) = web::window().history() {
-        // Some browsers refuse hundreds of changes in a minute. The room works all the same.
+        // Some browsers rate-limit this call. The room works even if the address is not updated.
         let _ = history.replace_state_with_url(
             &history.state().unwrap_or(JsValue::NULL),
             "",

@@ -69,6 +69,7 @@ impl Broadcast {
             return None;
         }
         let index = (self.last_group + 1) % self.groups.len();
+        // Each count is queued for every group, and this group has waited longest, so the others need no check.
         if self.groups[index].pending_counts.is_empty() {
             return None;
         }

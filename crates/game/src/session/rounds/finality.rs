@@ -52,7 +52,7 @@ struct ShownScores {
     waiting_since: Instant,
     hash: SealHash,
     /// Whether the scores have exactly the presses that the host had when it called the stage.
-    has_announced_presses: bool,
+    matches_announced_presses: bool,
     /// How many players the last round had.
     player_count: usize,
     /// The other players of that round whose counts have no seal.
@@ -155,6 +155,7 @@ impl Finality {
     }
 
     /// Summarises the scores at a result or on the podium, and updates the list of unsealed counts in `gaps`.
+    /// A guest compares the hash in the summary with the hash that its host declares.
     fn summarise(&mut self, record: &StageRecord, context: &Context) -> ShownScores {
         let state = context.state();
         let mut scored_rounds = (1..=record.round.round_no)
@@ -188,7 +189,7 @@ impl Finality {
             last_round,
             waiting_since,
             hash: SealHash::of_scores(&plain_bytes(&(last_round, standings, scores.per_head()))),
-            has_announced_presses: scores.presses() == record.presses,
+            matches_announced_presses: scores.presses() == record.presses,
             player_count: players.len(),
             unsealed: players.into_iter().filter(is_other_and_unsealed).collect(),
         }
@@ -209,7 +210,8 @@ impl ShownScores {
                     .get(link)
                     .is_some_and(|host| !host.understands(Feature::FinalScores));
                 has_older_host
-                    && (self.has_announced_presses || context.replication.peer_has_same_state(link))
+                    && (self.matches_announced_presses
+                        || context.replication.peer_has_same_state(link))
             }
             Role::Neither => false,
         };

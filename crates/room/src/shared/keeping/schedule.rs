@@ -15,12 +15,12 @@ pub(super) struct Schedule {
     not_before: Instant,
     /// The wait after the next failure.
     backoff: Duration,
-    permission: Permission,
+    next_request: NextRequest,
 }
 
 /// What the next request may do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Permission {
+enum NextRequest {
     /// Before the first request and after a failure, the page does not know what the store lacks.
     ReadOnly,
     /// Write only if this page has changes of its own. Otherwise read first: other pages may have stored theirs.
@@ -36,7 +36,7 @@ impl Schedule {
             due: now,
             not_before: now,
             backoff: INITIAL_BACKOFF,
-            permission: Permission::ReadOnly,
+            next_request: NextRequest::ReadOnly,
         }
     }
 
@@ -61,11 +61,11 @@ impl Schedule {
 
     /// Whether the next request may write the unsent changes, given whether some of them are this page's own.
     pub(super) const fn may_write(&self, has_own_changes: bool) -> bool {
-        match self.permission {
-            Permission::ReadOnly => false,
+        match self.next_request {
+            NextRequest::ReadOnly => false,
             // A store without a timeout, which is the device, never waits for other pages to write their changes.
-            Permission::WriteOwn => has_own_changes || self.pacing.peer_timeout.is_zero(),
-            Permission::WriteAll => true,
+            NextRequest::WriteOwn => has_own_changes || self.pacing.peer_timeout.is_zero(),
+            NextRequest::WriteAll => true,
         }
     }
 
@@ -74,10 +74,10 @@ impl Schedule {
     pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_unsent: bool) {
         if has_unsent {
             self.due = now;
-            self.permission = Permission::WriteAll;
+            self.next_request = NextRequest::WriteAll;
         } else {
             self.due = now + IDLE_INTERVAL;
-            self.permission = Permission::WriteOwn;
+            self.next_request = NextRequest::WriteOwn;
         }
         if is_write {
             self.not_before = now + self.pacing.min_write_interval;
@@ -91,10 +91,10 @@ impl Schedule {
         if was_write || !has_unsent {
             self.backoff = INITIAL_BACKOFF;
         }
-        if self.permission == Permission::WriteAll && !has_unsent {
-            // The read has shown that the store has the waiting changes, so the planned write is not needed.
+        if self.next_request == NextRequest::WriteAll && !has_unsent {
+            // The store turns out to have all changes already, so the planned write is not needed.
             self.due = now + IDLE_INTERVAL;
-            self.permission = Permission::WriteOwn;
+            self.next_request = NextRequest::WriteOwn;
         }
     }
 
@@ -102,7 +102,7 @@ impl Schedule {
     pub(super) fn record_failure(&mut self, now: Instant) {
         self.due = now;
         self.not_before = now + self.backoff;
-        self.permission = Permission::ReadOnly;
+        self.next_request = NextRequest::ReadOnly;
         self.backoff = IDLE_INTERVAL.min(self.backoff * 2);
     }
 }

@@ -203,19 +203,21 @@ impl StoreAdapter {
             Some(cache) => cache,
             None => Cache::load(self.room).await,
         };
-        cache.list_cached_as_known(&mut request);
+        cache.add_ids_to_request(&mut request);
 
         let mut response = None;
         if let Ok(exchange) = Exchange::start(&request, access_token).map(Rc::new) {
+            // `shorten_request_timeout` needs this handle while the request is pending.
             self.exchange.replace(Rc::downgrade(&exchange));
             response = exchange.response().await;
         }
 
         if let Some(response) = &mut response {
+            // The user may have told the browser to forget the room during the request.
             if self.try_begin_write() {
                 cache.store(&request, response);
             }
-            cache.add_cached_pieces(response);
+            cache.complete_response(response);
         }
         self.cache.set(Some(cache));
         response

@@ -33,7 +33,7 @@ impl Cache {
 
     /// Lists the cached pieces as known, so that the server omits them. The session itself knows no piece before its
     /// first response.
-    pub(super) fn list_cached_as_known(&self, request: &mut Request) {
+    pub(super) fn add_ids_to_request(&self, request: &mut Request) {
         request.known.extend(self.unconfirmed.iter().map(|piece| piece.id));
     }
 
@@ -63,9 +63,9 @@ impl Cache {
         }
     }
 
-    /// Adds the cached pieces that the server still has, but has omitted because of [`Self::list_cached_as_known`]. A
+    /// Adds the cached pieces that the server still has, but has omitted because of [`Self::add_ids_to_request`]. A
     /// refusal may say nothing about which pieces are gone, so the cached pieces then wait for the next response.
-    pub(super) fn add_cached_pieces(&mut self, response: &mut Response) {
+    pub(super) fn complete_response(&mut self, response: &mut Response) {
         if response.refusal.is_none() {
             let copies = take(&mut self.unconfirmed).into_iter();
             response.pieces.extend(copies.filter(|piece| !response.gone.contains(&piece.id)));

@@ -41,7 +41,7 @@ const CLOSE_TIMEOUT_MS: u32 = 1_000;
 
 /// A connection, or an attempt at one. Dropping it closes the connection and stops its events.
 pub(super) struct Link {
-    shared: Rc<Shared>,
+    inner: Rc<Inner>,
     listeners: Vec<EventListener>,
 }
 
@@ -68,7 +68,7 @@ impl Connection {
 }
 
 /// The state that a link shares with its event listeners and pending tasks.
-struct Shared {
+struct Inner {
     id: LinkId,
     sink: Sink,
     connection: RtcPeerConnection,
@@ -87,7 +87,7 @@ struct Shared {
 impl Link {
     pub(super) fn new(id: LinkId, connection: Connection, sink: &Sink) -> Self {
         let Connection { peer: connection, offer, control, live } = connection;
-        let shared = Rc::new(Shared {
+        let inner = Rc::new(Inner {
             id,
             sink: Rc::clone(sink),
             control,
@@ -98,19 +98,19 @@ impl Link {
             has_reported_down: Cell::new(false),
             relayed: Cell::new(false),
         });
-        let listeners = shared.listen();
-        Self { shared, listeners }
+        let listeners = inner.listen();
+        Self { inner, listeners }
     }
 
     /// Creates an offer, and reports it. On an existing link the offer restarts ICE, to find a new path.
     pub(super) fn make_offer(&self) {
-        self.shared.clone().configure_and_describe(DescriptionKind::Offer);
+        self.inner.clone().configure_and_describe(DescriptionKind::Offer);
     }
 
     /// Makes an answer to an offer, and reports it.
     pub(super) fn make_answer(&self, offer: &Description) {
-        self.set_remote_description(DescriptionKind::Offer, &offer.sdp, |shared| {
-            shared.configure_and_describe(DescriptionKind::Answer);
+        self.set_remote_description(DescriptionKind::Offer, &offer.sdp, |inner| {
+            inner.configure_and_describe(DescriptionKind::Answer);
         });
     }
 
@@ -122,7 +122,7 @@ impl Link {
     pub(super) fn add_remote_candidate(&self, candidate: &Candidate) {
         let json = serde_json::to_string(candidate).expect("a candidate is plain data");
         let candidate = JSON::parse(&json).unwrap_or_default();
-        let added = promise(&self.shared.connection, "addIceCandidate", &[&candidate]);
+        let added = promise(&self.inner.connection, "addIceCandidate", &[&candidate]);
         // The link may still come up by other candidates if the browser refuses this one.
         let added = JsFuture::from(added);
         spawn(async { drop(added.await) });
@@ -130,13 +130,13 @@ impl Link {
 
     /// Sends a message. Tells the session if the live channel becomes congested, or if the control channel fails.
     pub(super) fn send(&self, channel: Channel, bytes: &[u8]) {
-        let shared = &self.shared;
-        match (channel, shared.channel(channel).send(bytes)) {
+        let inner = &self.inner;
+        match (channel, inner.channel(channel).send(bytes)) {
             (Channel::Live, SendOutcome::BecameCongested) => {
-                shared.report(Input::Congested { link: shared.id });
+                inner.report(Input::Congested { link: inner.id });
             }
             // The control channel is closed or too full to use. A failure on the live channel is just a lost message.
-            (Channel::Control, SendOutcome::Failed) => shared.report_down(),
+            (Channel::Control, SendOutcome::Failed) => inner.report_down(),
             _ => {}
         }
     }
@@ -144,26 +144,26 @@ impl Link {
     /// Whether the path goes through a TURN server. The browser's statistics are asynchronous, so this returns the
     /// result of the last finished query, and starts a new query.
     pub(super) fn is_relayed(&self) -> bool {
-        let shared = Rc::clone(&self.shared);
+        let inner = Rc::clone(&self.inner);
         spawn(async move {
-            let relayed = ice::is_relayed(&shared.connection).await;
-            shared.relayed.set(relayed.unwrap_or_default());
+            let relayed = ice::is_relayed(&inner.connection).await;
+            inner.relayed.set(relayed.unwrap_or_default());
         });
-        self.shared.relayed.get()
+        self.inner.relayed.get()
     }
 
     /// Closes the link once its sent messages are flushed. The link reports no more events.
     pub(super) fn close(mut self) -> ClosingLink {
         self.listeners.clear();
-        ClosingLink::new(&self.shared)
+        ClosingLink::new(&self.inner)
     }
 
     /// Calls `setRemoteDescription` before it returns, and calls `then` once that has succeeded.
-    fn set_remote_description(&self, kind: DescriptionKind, sdp: &str, then: fn(Rc<Shared>)) {
+    fn set_remote_description(&self, kind: DescriptionKind, sdp: &str, then: fn(Rc<Inner>)) {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
-        let done = promise(&self.shared.connection, "setRemoteDescription", &[&description]);
-        self.shared.when_done(JsFuture::from(done), move |shared, _| then(shared));
+        let done = promise(&self.inner.connection, "setRemoteDescription", &[&description]);
+        self.inner.when_done(JsFuture::from(done), move |inner, _| then(inner));
     }
 }
 
@@ -172,12 +172,12 @@ impl Drop for Link {
         // Only `Link::close` clears the listeners. In that case the connection must stay open until its `ClosingLink`
         // has flushed the last messages.
         if !self.listeners.is_empty() {
-            call::close(&self.shared.connection);
+            call::close(&self.inner.connection);
         }
     }
 }
 
-impl Shared {
+impl Inner {
     fn channel(&self, which: Channel) -> &DataChannel {
         match which {
             Channel::Control => &self.control,
@@ -189,30 +189,31 @@ impl Shared {
     fn listen(self: &Rc<Self>) -> Vec<EventListener> {
         let mut listeners = Vec::new();
         for which in Channel::ALL {
-            let shared = Rc::clone(self);
-            let on_event = move |event| shared.handle_channel_event(which, event);
+            let inner = Rc::clone(self);
+            let on_event = move |event| inner.handle_channel_event(which, event);
             listeners.extend(self.channel(which).listen(on_event));
         }
 
-        let shared = Rc::clone(self);
+        let inner = Rc::clone(self);
         listeners.push(EventListener::new(&self.connection, "icecandidate", move |event| {
             let event = event.dyn_ref::<RtcPeerConnectionIceEvent>();
-            // The last event has no candidate. It is ignored, because an empty candidate already marks the end.
+            // The candidate of the last event is `null`. That event is ignored, because the end of the candidates is
+            // also marked by a candidate whose string is empty.
             if let Some(candidate) = event.and_then(RtcPeerConnectionIceEvent::candidate)
                 && let Some(json) =
                     JSON::stringify(&candidate).ok().and_then(|json| json.as_string())
                 && let Ok(candidate) = serde_json::from_str(&json)
             {
-                shared.report(Input::Gathered { link: shared.id, candidate });
+                inner.report(Input::Gathered { link: inner.id, candidate });
             }
         }));
 
-        let shared = Rc::clone(self);
+        let inner = Rc::clone(self);
         listeners.push(EventListener::new(&self.connection, "connectionstatechange", move |_| {
             // `Disconnected` is not final: the connection may recover.
-            match shared.connection.connection_state() {
+            match inner.connection.connection_state() {
                 RtcPeerConnectionState::Failed | RtcPeerConnectionState::Closed => {
-                    shared.report_down();
+                    inner.report_down();
                 }
                 _ => {}
             }
@@ -270,7 +271,7 @@ impl Shared {
                 result => result,
             }
         };
-        self.when_done(configured, move |shared, ()| shared.create_local_description(kind));
+        self.when_done(configured, move |inner, ()| inner.create_local_description(kind));
     }
 
     /// Creates this side's offer or answer, sets it as the local description, and reports it to the session.
@@ -292,9 +293,9 @@ impl Shared {
             JsFuture::from(promise(&connection, "setLocalDescription", &[&description])).await?;
             property(&description, "sdp").as_string().ok_or(description)
         };
-        self.when_done(described, move |shared, sdp| {
+        self.when_done(described, move |inner, sdp| {
             let description = Description { kind: kind.name().into(), sdp };
-            shared.report(Input::Described { link: shared.id, description });
+            inner.report(Input::Described { link: inner.id, description });
         });
     }
 
@@ -304,13 +305,13 @@ impl Shared {
         work: impl Future<Output = Result<T, JsValue>> + 'static,
         then: impl FnOnce(Rc<Self>, T) + 'static,
     ) {
-        let shared = Rc::downgrade(self);
+        let inner = Rc::downgrade(self);
         spawn(async move {
             let outcome = work.await;
-            let Some(shared) = shared.upgrade() else { return };
+            let Some(inner) = inner.upgrade() else { return };
             match outcome {
-                Ok(value) => then(shared, value),
-                Err(_) => shared.report_down(),
+                Ok(value) => then(inner, value),
+                Err(_) => inner.report_down(),
             }
         });
     }
@@ -350,7 +351,7 @@ pub(super) struct ClosingLink {
 
 impl ClosingLink {
     /// Closes the control channel, which flushes its messages, and then the connection.
-    fn new(link: &Shared) -> Self {
+    fn new(link: &Inner) -> Self {
         let connection = link.connection.clone();
         let closed = Rc::new(Cell::new(false));
         let close = {

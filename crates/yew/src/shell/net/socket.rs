@@ -22,11 +22,11 @@ const OWN_SERVER: &str = "peerjs?key=peerjs";
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
 pub struct Socket {
-    shared: Rc<Shared>,
+    inner: Rc<Inner>,
     _listeners: [EventListener; 4],
 }
 
-struct Shared {
+struct Inner {
     id: SocketId,
     sink: Sink,
     frame_sink: FrameSink,
@@ -55,49 +55,48 @@ impl Socket {
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
 
-        let shared =
-            Rc::new(Shared { id, sink, frame_sink, socket, send_queue: RefCell::default() });
-        let on = |kind, handle: fn(&Shared, &JsValue)| {
-            let shared = Rc::clone(&shared);
-            let target = shared.socket.clone();
-            EventListener::new(&target, kind, move |event| handle(&shared, event))
+        let inner = Rc::new(Inner { id, sink, frame_sink, socket, send_queue: RefCell::default() });
+        let on = |kind, handle: fn(&Inner, &JsValue)| {
+            let inner = Rc::clone(&inner);
+            let target = inner.socket.clone();
+            EventListener::new(&target, kind, move |event| handle(&inner, event))
         };
         let listeners = [
-            on("open", |shared, _| shared.on_open()),
-            on("message", Shared::on_message),
+            on("open", |inner, _| inner.on_open()),
+            on("message", Inner::on_message),
             // `close` always follows an error, but possibly much later.
-            on("error", |shared, _| shared.report_closed()),
-            on("close", Shared::on_close),
+            on("error", |inner, _| inner.report_closed()),
+            on("close", Inner::on_close),
         ];
 
         // Replay what the server sent before these listeners existed.
         if let Some(early_message) = early_message {
-            shared.on_message(&early_message);
+            inner.on_message(&early_message);
         }
-        Ok(Self { shared, _listeners: listeners })
+        Ok(Self { inner, _listeners: listeners })
     }
 
     /// Sends a message, at once or as soon as the socket is open. If too many messages are waiting, reports the socket
     /// as closed instead.
     pub fn send(&self, envelope: &Envelope<Payload>) {
         let text = signal::encode(envelope);
-        if self.shared.socket.ready_state() != WebSocket::CONNECTING {
-            self.shared.send_text(&text);
+        if self.inner.socket.ready_state() != WebSocket::CONNECTING {
+            self.inner.send_text(&text);
             return;
         }
 
-        let mut send_queue = self.shared.send_queue.borrow_mut();
+        let mut send_queue = self.inner.send_queue.borrow_mut();
         if send_queue.len() < QUEUED_SIGNALS {
             send_queue.push(text);
         } else {
             drop(send_queue);
-            self.shared.report_closed();
+            self.inner.report_closed();
         }
     }
 
     /// Sends a relay frame if the socket is open. A live frame is dropped if it would wait behind a large backlog.
     pub(super) fn send_frame(&self, channel: Channel, bytes: &[u8]) {
-        let socket = &self.shared.socket;
+        let socket = &self.inner.socket;
         let would_arrive_late =
             channel == Channel::Live && socket.buffered_amount() as usize > SOCKET_BACKLOG_BYTES;
         if socket.ready_state() == WebSocket::OPEN && !would_arrive_late {
@@ -110,11 +109,11 @@ impl Socket {
 impl Drop for Socket {
     fn drop(&mut self) {
         // `close` throws only for an invalid code or reason, and none is given.
-        let _ = self.shared.socket.close();
+        let _ = self.inner.socket.close();
     }
 }
 
-impl Shared {
+impl Inner {
     fn on_open(&self) {
         for text in self.send_queue.take() {
             self.send_text(&text);
