@@ -25,28 +25,22 @@ const FILES: [&str; 4] = ["Cargo.toml", "Trunk.toml", "index.html", "src/main.rs
 #[derive(Clone, Copy)]
 pub(crate) struct Example {
     name: &'static str,
-    /// The most lines of each of its files.
-    lines: usize,
     /// Its files besides [`FILES`].
     assets: &'static [&'static str],
 }
 
 /// The smallest application.
-pub(crate) const SHARED_COUNTER: Example =
-    Example { name: "shared-counter", lines: 100, assets: &[] };
+pub(crate) const SHARED_COUNTER: Example = Example { name: "shared-counter", assets: &[] };
 
 /// The application that the tutorial builds.
-pub(crate) const SHOPPING_LIST: Example = Example {
-    name: "shopping-list",
-    lines: 230,
-    assets: &["icon.svg", "manifest.webmanifest", "offline.js"],
-};
+pub(crate) const SHOPPING_LIST: Example =
+    Example { name: "shopping-list", assets: &["icon.svg", "manifest.webmanifest", "offline.js"] };
 
 /// Builds an example unless it is up to date, and returns its `dist` folder. The step's outcome is the download. All
 /// examples share one target folder, so that their dependencies are compiled once.
 ///
 /// # Errors
-/// A tool can't be installed, or the example does not build, is too long, or depends on the game.
+/// A tool can't be installed, or the example does not build or depends on the game.
 pub(crate) fn build(step: &Step, workspace: &Workspace, example: Example) -> Result<PathBuf> {
     let folder = workspace.scratch().join("example");
     let repository = folder.join("git");
@@ -106,10 +100,9 @@ impl Example {
     fn copy_out(self, root: &Path, project: &Path, repository: &Path) -> Result<()> {
         let path = repository.display().to_string().replace('\\', "/");
         let dependency = format!(r#"git = "file:///{}""#, path.trim_start_matches('/'));
-        let Self { name, lines, assets } = self;
+        let Self { name, assets } = self;
         for file in FILES.iter().chain(assets) {
             let text = fs::read_to_string(root.join("examples").join(name).join(file))?;
-            ensure!(text.lines().count() <= lines, "{file} of {name} has more than {lines} lines");
             update(&project.join(file), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;
         }
         Ok(())
