@@ -20,8 +20,8 @@ const EXPIRE_MS = 7000;
 
 const offer = (dst, payload) => ({ type: 'OFFER', dst, payload });
 
-// Each scenario is a list of steps of clients a, b and c: [client, what, details].
-const scenarios = {
+// Each story is a list of steps of clients a, b and c: [client, what, details].
+const stories = {
   'a client is registered': [['a', 'connect', 'id=alice&token=t']],
   'parameters are missing': [
     ['a', 'connect', 'id=alice'],
@@ -138,7 +138,7 @@ async function record(name, steps) {
   http.closeAllConnections();
 }
 
-for (const [name, steps] of Object.entries(scenarios)) {
+for (const [name, steps] of Object.entries(stories)) {
   await record(name, steps);
 }
 process.exit();
