@@ -1,8 +1,8 @@
 //! The bytes of a piece: a delta as the device or the server stores it.
 //!
-//! A piece is the byte [`FORMAT`], a reading of the [application's clock](crate::shared::readings) as a varint, and the
-//! encoded delta. For the server, that is encrypted with XChaCha20-Poly1305 and follows its nonce. The piece's id is
-//! the associated data.
+//! A piece is the byte [`FORMAT`], a reading of the [application's clock](crate::shared::logical_clock) as a varint,
+//! and the encoded delta. For the server, that is encrypted with XChaCha20-Poly1305 and follows its nonce.
+//! The piece's id is the associated data.
 
 use alloc::vec::Vec;
 
