@@ -1,6 +1,7 @@
 //! The owner of the connections: the sockets to the signalling server, and each link from a dial at an address to
 //! open channels. Only it knows of session descriptions and ICE. It does not know who is at the other end.
 
+mod close_cause;
 mod connect;
 mod link;
 mod negotiation;
@@ -28,6 +29,7 @@ use crate::outbox::Outbox;
 use crate::output::Command;
 use crate::state::RoomState;
 use crate::token_bucket::TokenBucket;
+pub(crate) use close_cause::CloseCause;
 pub(crate) use link::{Binding, Failure, Link};
 use signalling::Signalling;
 
@@ -57,7 +59,7 @@ pub(crate) struct Connections {
     /// The rate limit on offers from each member.
     member_offer_limits: LiteMap<PlayerId, TokenBucket>,
     /// The links that are gone, until [`poll_closed`](Self::poll_closed) reports them.
-    closed: VecDeque<(LinkId, Failure)>,
+    closed: VecDeque<(LinkId, Failure, CloseCause)>,
 }
 
 impl Connections {
@@ -107,20 +109,20 @@ impl Connections {
     }
 
     /// Closes a link.
-    pub(crate) fn close(&mut self, id: LinkId, out: &mut Outbox) {
+    pub(crate) fn close(&mut self, id: LinkId, cause: CloseCause, out: &mut Outbox) {
         out.close(id);
-        self.lose(id);
+        self.lose(id, cause);
     }
 
     /// Forgets a link that is closed or lost, and queues it for [`poll_closed`](Self::poll_closed).
-    pub(crate) fn lose(&mut self, id: LinkId) {
+    pub(crate) fn lose(&mut self, id: LinkId, cause: CloseCause) {
         if let Some(link) = self.links.remove(&id) {
-            self.closed.push_back((id, link.failure()));
+            self.closed.push_back((id, link.failure(), cause));
         }
     }
 
     /// The next link that is gone, whoever has closed it.
-    pub(crate) fn poll_closed(&mut self) -> Option<(LinkId, Failure)> {
+    pub(crate) fn poll_closed(&mut self) -> Option<(LinkId, Failure, CloseCause)> {
         self.closed.pop_front()
     }
 
@@ -181,7 +183,7 @@ impl Connections {
                 link.is_pending() && !link.is_offerer() && !is_member
             };
             let oldest = self.find_all(&is_pending_from_stranger).first().copied()?;
-            self.close(oldest, out);
+            self.close(oldest, CloseCause::TooManyLinks, out);
         }
         self.last_id += 1;
         Some(LinkId(self.last_id))

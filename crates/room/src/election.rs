@@ -16,6 +16,7 @@ mod context;
 mod discovery;
 mod hand_back;
 mod io;
+mod log;
 mod refusals;
 mod standby;
 mod suspicion;
@@ -31,7 +32,8 @@ use protocol::peer::{DecodeError, Refusal};
 use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
-use crate::connections::Link;
+use self::log::ElectionLog;
+use crate::connections::{CloseCause, Link};
 use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -78,6 +80,19 @@ enum Cause {
     TermOver,
     /// The holder of the highest term has refused this guest with [`Refusal::NotHost`].
     HostDenied,
+}
+
+impl Cause {
+    const fn description(self) -> &'static str {
+        match self {
+            Self::Alone => "nobody else is in the room",
+            Self::FirstInLine(_) => "the host is gone, and this page is next in line (rule 4)",
+            Self::FoundNobody => "no other host was found (rule 1)",
+            Self::Asked => "the host has handed over (rule 6)",
+            Self::TermOver => "the host was removed, or has reloaded its page (rule 1)",
+            Self::HostDenied => "the host says that it no longer hosts",
+        }
+    }
 }
 
 /// Judges a claim. The first arm that matches decides. The numbers are those of the rules in `docs/ELECTION.md`.
@@ -140,6 +155,7 @@ pub(crate) struct Election {
     outbid_limit: TokenBucket,
     /// The events of the present step.
     events: Vec<Event>,
+    log: ElectionLog,
 }
 
 impl Election {
@@ -149,6 +165,7 @@ impl Election {
             replaced_by: None,
             outbid_limit: TokenBucket::new(term_rate, now),
             events: Vec::new(),
+            log: ElectionLog::new(),
         }
     }
 
@@ -171,7 +188,7 @@ impl Election {
             }
             (Input::MetStranger(link), _) => {
                 self.end_dial(link, DialEnd::Refused(Ending::Uninvited));
-                self.events.push(Event::Close(link));
+                self.events.push(Event::Close(link, CloseCause::Stranger));
             }
             (Input::Refused(link, refusal), _) => self.receive_refusal(link, refusal, context),
             (Input::Lost(lost), State::Guest(link, ..)) if lost.link == *link => {
@@ -182,7 +199,10 @@ impl Election {
             (Input::Suspect(asker, term), State::Guest(link, suspicion, _)) => {
                 let link = *link;
                 match suspicion.receive(asker, term, link, context) {
-                    Some(Finding::HostLost) => self.close(link, context),
+                    Some(Finding::HostLost) => {
+                        self.log.declared_host_lost(link, asker, context);
+                        self.close(link, CloseCause::HostLost, context);
+                    }
                     Some(Finding::PingHost) => self.events.push(Event::Probe(link)),
                     None => {}
                 }
@@ -191,18 +211,22 @@ impl Election {
             (Input::Echo, State::Guest(_, suspicion, _)) => suspicion.record_echo(context.now),
             // Rule 6: a host hands over by asking a guest to claim the next term.
             (Input::HandOver(player), State::Host(hosting)) => {
-                hosting.ask_to_host(player, context, out);
+                hosting.ask_to_host(player, "the user chose so", context, out, &mut self.log);
             }
             (Input::AskedToHost, _) => self.take_over(context),
             // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.
             (Input::Woke, State::Searching(_)) if !context.is_member() => {
-                self.become_searching(Discovery::new(context.now), context);
+                self.become_searching(Discovery::new(context.now), "this page woke up", context);
             }
             (Input::Resumed, State::Unloaded) if context.is_member() && context.is_alone() => {
                 self.become_host(Cause::Alone, known_term, context);
             }
             (Input::Resumed, State::Unloaded) => {
-                self.become_searching(Discovery::new(context.now), context);
+                self.become_searching(
+                    Discovery::new(context.now),
+                    "this page is shown again",
+                    context,
+                );
             }
             (Input::Tick, _) => self.advance(context, out),
             // These inputs mean nothing in the other states.
@@ -276,7 +300,7 @@ impl Election {
         let host_link = self.role().host_link();
         for link in context.peers.find_all(&is_silent) {
             if Some(link) != host_link {
-                self.events.push(Event::Close(link));
+                self.events.push(Event::Close(link, CloseCause::SilentAtTakeover));
             }
         }
 
@@ -294,20 +318,23 @@ impl Election {
         self.enter(State::Host(Hosting::new(former)), context);
 
         let number = known_term.map_or(0, |term| term.number).saturating_add(1);
+        self.log.became_host(number, cause.description(), context);
         self.events.push(Event::BecameHost(Term { number, host: context.me }));
         if known_term.is_some() {
             self.events.push(Event::HostChanged(context.me.player));
         }
     }
 
-    fn become_guest(&mut self, link: LinkId, context: &Context) {
+    fn become_guest(&mut self, link: LinkId, cause: &str, context: &Context) {
         if self.role() != Role::Guest(link) {
             self.enter(State::Guest(link, Suspicion::default(), Standby::default()), context);
+            self.log.became_guest(link, cause, context);
             self.events.push(Event::BecameGuest(link));
         }
     }
 
-    fn become_searching(&mut self, discovery: Discovery, context: &Context) {
+    fn become_searching(&mut self, discovery: Discovery, cause: &str, context: &Context) {
+        self.log.began_search(cause, context);
         self.enter(State::Searching(discovery), context);
     }
 
@@ -317,7 +344,7 @@ impl Election {
         let State::Searching(mut discovery) = previous else { return };
         for link in discovery.take_dials() {
             if context.connections.get(link).is_some_and(Link::is_pending) {
-                self.events.push(Event::Close(link));
+                self.events.push(Event::Close(link, CloseCause::SearchOver));
             }
         }
     }
@@ -394,6 +421,7 @@ impl Election {
             return false;
         }
 
+        self.log.outbid(rival, context);
         self.events.push(Event::Outbid(Term { number, host: context.me }));
         // Only the peers that don't follow this host are told at once. Followers get the term with the next delta.
         // Otherwise rivals that keep claiming could make this host exceed its followers' rate limit on claims.
@@ -415,6 +443,7 @@ impl Election {
         }
         if self.role().is_host() {
             self.replaced_by = Some((term.host, context.now));
+            self.log.stepped_down(term, context);
             self.events.push(Event::SteppedDown);
             // Rule 2: the guests follow the new host only when they hear that this player does.
             for link in context.peers.links() {
@@ -422,10 +451,21 @@ impl Election {
             }
         }
 
+        let cause = match self.role() {
+            Role::Host => "it takes over from this page (rule 5 or 6)",
+            Role::Guest(_) => {
+                "it has claimed a higher term, and the former host is silent or agrees (rule 2)"
+            }
+            Role::Neither => "it holds the highest term",
+        };
         // The newest link is the one that the new host is least likely to have lost.
         match context.peers.links_to_replica(term.host).pop() {
-            Some(link) => self.become_guest(link, context),
-            None => self.become_searching(context.search_for_living_host(), context),
+            Some(link) => self.become_guest(link, cause, context),
+            None => self.become_searching(
+                context.search_for_living_host(),
+                "no link leads to the holder of the highest term",
+                context,
+            ),
         }
     }
 
@@ -443,7 +483,7 @@ impl Election {
             context.state.host_term().is_some_and(|term| term.host == peer.replica());
         if is_peer_host {
             if is_chosen_link {
-                self.become_guest(link, context);
+                self.become_guest(link, "it holds the highest term", context);
             }
             return;
         }
@@ -463,7 +503,7 @@ impl Election {
         let host = peer.map(|peer| peer.replica);
         let host_links = host.map(|host| context.peers.links_to_replica(host)).unwrap_or_default();
         if let Some(other_link) = host_links.into_iter().rfind(|&other| other != link) {
-            self.become_guest(other_link, context);
+            self.become_guest(other_link, "the other link to it has closed", context);
             return;
         }
 
@@ -474,7 +514,11 @@ impl Election {
         let host_may_be_alive = context.is_waking && !is_left_alone;
         // Rule 1: only a member may take over.
         if !context.is_member() || host_may_be_alive {
-            self.become_searching(context.search_for_living_host(), context);
+            self.become_searching(
+                context.search_for_living_host(),
+                "its link closed, but it may still be there",
+                context,
+            );
             return;
         }
 
@@ -490,13 +534,14 @@ impl Election {
                 self.events.push(Event::HostVanished(host.player));
             }
         } else {
-            self.become_searching(Discovery::after_loss(succession, context.now), context);
+            let cause = "the host is gone, and another page is next in line (rule 4)";
+            self.become_searching(Discovery::after_loss(succession, context.now), cause, context);
         }
     }
 
     /// Closes a link. If it led to the host, handles the loss of the host at once.
-    fn close(&mut self, link: LinkId, context: &Context) {
-        self.events.push(Event::Close(link));
+    fn close(&mut self, link: LinkId, cause: CloseCause, context: &Context) {
+        self.events.push(Event::Close(link, cause));
         if self.role() == Role::Guest(link) {
             let host = context.peers.get(link);
             let lost = host.map(|host| LostPeer { replica: host.replica(), said_goodbye: false });
@@ -515,6 +560,7 @@ impl Election {
 
         let is_incumbent = self.is_incumbent_against(link, context);
         if let Some(ending) = refusals::ending(refusal, link, self.role(), is_incumbent, context) {
+            self.log.turned_away(link, refusal, context);
             self.events.push(Event::End(ending));
             return;
         }
@@ -523,7 +569,7 @@ impl Election {
         // the term without waiting for its turn.
         let is_denial =
             refusal == Refusal::NotHost && self.role() == Role::Guest(link) && context.is_member();
-        self.close(link, context);
+        self.close(link, CloseCause::RefusedByPeer(refusal), context);
         if is_denial && !self.role().is_host() {
             self.become_host(Cause::HostDenied, context.state.host_term(), context);
         }
@@ -549,27 +595,31 @@ impl Election {
             &mut State::Guest(link, ..)
                 if holder.is_some_and(|host| context.state.is_removed(host.player)) =>
             {
-                self.close(link, context);
+                self.close(link, CloseCause::Refused(RefusalReason::Removed), context);
             }
             // The highest term names this guest as the host. That happens if the guest once hosted, has since discarded
             // its state, and a dishonest host replays the guest's old claim. Others may follow that claim, so the guest
             // takes over.
             State::Guest(..) if holder == Some(context.me) => self.take_over(context),
             State::Guest(host_link, suspicion, standby) => {
+                let had_reported_silence = suspicion.has_reported_silence();
                 if let Some(event) = suspicion.advance(*host_link, context, out) {
                     self.events.push(event);
+                }
+                if suspicion.has_reported_silence() && !had_reported_silence {
+                    self.log.suspected_host(*host_link, context);
                 }
 
                 let (links_to_close, successor_address) = standby.advance(*host_link, context, out);
                 for link in links_to_close {
-                    self.events.push(Event::Close(link));
+                    self.events.push(Event::Close(link, CloseCause::FormerStandby));
                 }
                 if let Some(address) = successor_address {
                     self.events.push(Event::Dial(address));
                 }
             }
             State::Host(hosting) => {
-                hosting.advance(context, out);
+                hosting.advance(context, out, &mut self.log);
                 if let Some(successor) = hosting.poll_beacon(context, out) {
                     self.events.push(Event::Beacon(successor));
                 }
@@ -596,7 +646,12 @@ impl Election {
         let has_server = context.connections.has_server();
         match discovery.next_step(now, has_server) {
             Some(DiscoveryStep::Conclude) => {
-                match discovery.conclude(now, context.searcher(), has_server) {
+                let had_found_nobody = discovery.found_nobody();
+                let conclusion = discovery.conclude(now, context.searcher(), has_server);
+                if discovery.found_nobody() && !had_found_nobody {
+                    self.log.found_nobody(context);
+                }
+                match conclusion {
                     Conclusion::TryAgain => {}
                     // A newcomer that may host has a state of its own, so it works offline and keeps searching.
                     Conclusion::End(Ending::NoRoute) if context.conditions.newcomer_may_host => {}

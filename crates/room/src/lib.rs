@@ -50,6 +50,11 @@
 //!
 //! The items that only the game Seesaw and the browser's shell use are hidden from this documentation.
 //!
+//! # Logging
+//!
+//! A session logs its decisions with their causes through the [`log`] facade, under targets that begin with
+//! `seesaw_room`. The crate installs no logger. The lines are meant for people, and their wording may change.
+//!
 //! # Words
 //!
 //! | word | meaning |
@@ -78,6 +83,8 @@ mod input;
 mod keys;
 #[doc(hidden)]
 pub mod limits;
+#[doc(hidden)]
+pub mod logging;
 mod membership;
 #[cfg(feature = "mutants")]
 #[doc(hidden)]

@@ -384,3 +384,15 @@ pub const SAVE_INTERVAL: Duration = Duration::from_secs(1);
 /// A player who leaves and is back within this time has only loaded its page again, and nobody is told
 /// that it left.
 pub const RELOAD_TIME: Duration = Duration::from_secs(5);
+
+// The log.
+
+/// The rate limit on the log lines of one topic: 60 at once, and then one in three seconds, which is more than the
+/// shortest rounds need. Further lines are dropped, and the log says so.
+pub(crate) const LOG_LINES: Rate = Rate { burst: 60 * LOG_LINE_COST, per_second: 1 };
+
+/// How many tokens of [`LOG_LINES`] a line takes.
+pub(crate) const LOG_LINE_COST: u32 = 3;
+
+/// The shortest stall that is logged. Shorter ones are common on slow devices, and hardly ever cost a host its place.
+pub(crate) const LOGGED_STALL: Duration = Duration::from_millis(400);

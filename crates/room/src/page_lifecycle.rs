@@ -6,6 +6,7 @@ use protocol::time::Instant;
 
 use crate::input::Input;
 use crate::limits;
+use crate::logging::{Log, seconds};
 use crate::stall::StallDetector;
 
 /// The state of the page, as far as the session knows it.
@@ -16,6 +17,9 @@ pub(crate) struct PageLifecycle {
     last_timer_or_message_at: Instant,
     stall_detector: StallDetector,
     woke_at: Option<Instant>,
+    /// How long the present stall has lasted so far. Each of the user's actions during a stall reveals a part of it.
+    stall_so_far: Duration,
+    log: Log,
 }
 
 /// What the timing of a call from the shell reveals about the time since the previous call.
@@ -38,6 +42,8 @@ impl PageLifecycle {
             last_timer_or_message_at: now,
             stall_detector: StallDetector::default(),
             woke_at: None,
+            stall_so_far: Duration::ZERO,
+            log: Log::new("seesaw_room::page"),
         }
     }
 
@@ -66,11 +72,37 @@ impl PageLifecycle {
         let tick_due_at = wake.map(|at| at.max(previous_call));
         let stalled_for = self.stall_detector.record(now, tick_due_at, is_timer_or_message);
         let has_slept = wake.is_some_and(is_long_ago);
+        if has_slept && let Some(due_at) = tick_due_at {
+            let span = seconds(now.saturating_since(due_at));
+            self.log.warn(
+                now,
+                format_args!("this page runs again: it was frozen or asleep for at least {span}"),
+            );
+        } else {
+            self.stall_so_far += stalled_for;
+        }
+        if is_timer_or_message {
+            self.log_end_of_stall(now);
+        }
+
         CallTiming {
             may_have_missed_messages: is_resumed || is_long_ago(previous_call),
             stalled_for,
             has_slept,
             was_away: has_slept || is_resumed,
+        }
+    }
+
+    fn log_end_of_stall(&mut self, now: Instant) {
+        let stall = core::mem::take(&mut self.stall_so_far);
+        if stall >= limits::LOGGED_STALL {
+            self.log.info(
+                now,
+                format_args!(
+                    "this page stalled: it was too busy to read messages for {}",
+                    seconds(stall)
+                ),
+            );
         }
     }
 

@@ -24,6 +24,7 @@ use litemap::LiteMap;
 use protocol::extension::{Feature, Notice};
 use protocol::id::{PlayerId, Replica};
 use protocol::membership::Removal;
+use protocol::name::Name;
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
@@ -31,6 +32,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::role::Role;
+use crate::state::RoomState;
 use contact::Contact;
 pub(crate) use handshake::is_from_host;
 pub(crate) use keep_alive::in_millis;
@@ -57,6 +59,12 @@ impl Peers {
     #[must_use]
     pub fn get(&self, id: LinkId) -> Option<&Peer> {
         self.contacts.get(&id)?.peer()
+    }
+
+    /// The name of an established link's peer, for the log.
+    pub(crate) fn name<'a>(&'a self, id: LinkId, state: &'a RoomState) -> Option<&'a Name> {
+        let peer = self.get(id)?;
+        Some(state.profile(peer.player()).map_or(&peer.hello_name, |profile| &profile.name))
     }
 
     /// The established links with their peers, from the oldest.

@@ -16,6 +16,7 @@
 mod actions;
 mod application;
 mod events;
+mod link_log;
 mod messages;
 mod view;
 
@@ -35,6 +36,7 @@ use crate::connections::{self, Connections};
 use crate::election::{self, Election, Lost};
 use crate::identity::Identity;
 use crate::input::{Input, LinkId};
+use crate::logging::player_name;
 use crate::membership::{self, Membership};
 use crate::outbox::Outbox;
 use crate::output::Command;
@@ -45,6 +47,7 @@ use crate::state::RoomState;
 use crate::status::Ending;
 use crate::terms::{self, Terms};
 pub use application::{Application, Change, Received, Step};
+use link_log::LinkLog;
 pub use view::View;
 
 /// One page's connections, its knowledge of who is there and who hosts, and its estimate of the room's clock. A room
@@ -63,6 +66,7 @@ pub struct Room {
     terms: Terms,
     /// The closed links that have not been reported to the election yet.
     lost_links: VecDeque<Lost>,
+    link_log: LinkLog,
     outbox: Outbox,
 }
 
@@ -93,6 +97,10 @@ impl Room {
         let me = Replica { player, incarnation: config.incarnation };
         let Start { saved, time, has_old_state } = start;
         let term_rate = terms::rate(&app.conditions());
+        let origin =
+            if saved.is_some() { "from a saved session" } else { "without a saved session" };
+        log::info!("starting as {}, {origin}", player_name(Some(&config.profile.name)));
+
         let mut room = Self {
             identity: Identity {
                 room: id,
@@ -116,6 +124,7 @@ impl Room {
             election: Election::new(term_rate, now),
             terms: Terms::new(term_rate, now),
             lost_links: VecDeque::new(),
+            link_log: LinkLog::new(),
             outbox: Outbox::default(),
         };
 
@@ -324,7 +333,8 @@ impl Room {
     /// Closes the links that have timed out.
     fn close_overdue(&mut self, app: &mut dyn Application) {
         for link in self.peers.overdue(self.now, &self.connections) {
-            self.close(app, link);
+            let cause = self.peers.timeout_cause(self.now, link, &self.connections);
+            self.close_because(app, link, cause);
         }
     }
 

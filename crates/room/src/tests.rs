@@ -6,6 +6,7 @@ mod applications;
 mod connections;
 mod handshakes;
 mod hosts;
+mod logging;
 mod relay;
 mod returns;
 mod signatures;

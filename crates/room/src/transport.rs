@@ -22,16 +22,19 @@
 //! | `socket.rs` | the socket that carries frames, and its replacement when it falls silent |
 //! | `opening.rs` | a link until both ends have introduced themselves |
 //! | `link.rs` | a link after that: which path each message takes |
+//! | `webrtc_only.rs` | a link that can't use the relay |
 //! | `stream.rs` | the order of control messages across paths |
 //! | `duplicates.rs` | the second copies of live messages |
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
+//! | `candidates.rs` | the kinds of ICE candidate of an attempt, for the log |
 //! | `path_health.rs` | whether the peer is heard, and on which path |
 //! | `outbox.rs` | the queue of outputs for the shell and the session |
 //! | `clock.rs` | the time of all these, which stands still while the page is stalled |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].
 
+mod candidates;
 pub mod cipher;
 mod clock;
 mod direct;
@@ -47,6 +50,7 @@ mod socket;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod webrtc_only;
 
 pub(crate) use io::Report;
 pub use io::{Incoming, Output, WebRtc};

@@ -10,7 +10,7 @@ use protocol::time::Instant;
 
 use super::negotiation::RemoteCandidate;
 use super::signalling::{SIGN_OF_LIFE, ServerEvent};
-use super::{Connections, Event, Failure, Link};
+use super::{CloseCause, Connections, Event, Failure, Link};
 use crate::input::{LinkId, SocketId};
 use crate::limits;
 use crate::outbox::Outbox;
@@ -137,7 +137,9 @@ impl Connections {
                     RemoteCandidate::Add(candidate) => {
                         out.command(Command::TakeCandidate { link: id, candidate });
                     }
-                    RemoteCandidate::TooMany if link.is_negotiating() => self.close(id, out),
+                    RemoteCandidate::TooMany if link.is_negotiating() => {
+                        self.close(id, CloseCause::TooManyCandidates, out);
+                    }
                     // Browsers keep gathering candidates on an open link, so an excess there is only dropped.
                     RemoteCandidate::TooMany | RemoteCandidate::Buffered => {}
                 }
@@ -150,7 +152,7 @@ impl Connections {
                 let has_failed = |link: &Link| {
                     link.is_offerer() && link.address() == from && !link.is_answered()
                 };
-                self.close_where(&has_failed, out);
+                self.close_where(&has_failed, CloseCause::NobodyAtAddress, out);
             }
             _ => {}
         }
@@ -177,7 +179,7 @@ impl Connections {
         // The offer replaces an earlier one from the same address whose channels have not opened.
         let is_replaced =
             |other: &Link| !other.is_offerer() && other.address() == from && other.is_negotiating();
-        self.close_where(&is_replaced, out);
+        self.close_where(&is_replaced, CloseCause::OfferReplaced, out);
 
         let Some(id) = self.allocate_id(state, out) else { return };
         // The first description of a new link is always accepted.
@@ -199,9 +201,14 @@ impl Connections {
         bucket.take(now, 1)
     }
 
-    fn close_where(&mut self, should_close: &dyn Fn(&Link) -> bool, out: &mut Outbox) {
+    fn close_where(
+        &mut self,
+        should_close: &dyn Fn(&Link) -> bool,
+        cause: CloseCause,
+        out: &mut Outbox,
+    ) {
         for id in self.find_all(should_close) {
-            self.close(id, out);
+            self.close(id, cause, out);
         }
     }
 
@@ -219,7 +226,7 @@ impl Connections {
         for id in links {
             out.close(id);
             self.links.remove(&id);
-            self.closed.push_back((id, Failure::OfferLost));
+            self.closed.push_back((id, Failure::OfferLost, CloseCause::OfferLost));
         }
     }
 

@@ -157,7 +157,7 @@ impl Link {
     }
 
     /// Whether the channels are not open yet.
-    pub(super) fn is_negotiating(&self) -> bool {
+    pub(crate) fn is_negotiating(&self) -> bool {
         !self.is_open
     }
 

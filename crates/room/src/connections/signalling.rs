@@ -18,6 +18,7 @@ use protocol::time::Instant;
 
 use crate::input::SocketId;
 use crate::limits;
+use crate::logging::{Log, server_text};
 use crate::output::Command;
 use host::HostSockets;
 pub(super) use socket::SIGN_OF_LIFE;
@@ -56,6 +57,7 @@ pub(crate) struct Signalling {
     failures: u32,
     /// The sockets of the host, while this player hosts.
     host: Option<HostSockets>,
+    log: Log,
 }
 
 impl Signalling {
@@ -70,6 +72,7 @@ impl Signalling {
             reopen_at: None,
             failures: 0,
             host: None,
+            log: Log::new("seesaw_room::signalling"),
         };
         signalling.open_own_socket(now);
         signalling
@@ -223,8 +226,16 @@ impl Signalling {
             }
             Kind::IdTaken if !self.is_for_beacons(id) => self.handle_address_taken(now, id),
             Kind::IdTaken | Kind::Error => {
+                let reason = envelope.payload.and_then(|payload| payload.msg).unwrap_or_default();
+                self.log.warn(
+                    now,
+                    format_args!(
+                        "the server refused a signalling socket: {}",
+                        server_text(&reason)
+                    ),
+                );
                 self.client.close(id);
-                self.handle_closed(now, id);
+                self.forget_socket(now, id);
                 ServerEvent::Nothing
             }
             Kind::Heartbeat | Kind::Unknown => ServerEvent::Nothing,
@@ -236,8 +247,17 @@ impl Signalling {
         }
     }
 
-    /// Forgets a socket that was closed or could not be opened, and schedules the next attempt.
+    /// Handles the shell's report that a socket was closed or could not be opened.
     pub(crate) fn handle_closed(&mut self, now: Instant, id: SocketId) {
+        // Only the shell knows why an attempt has failed, so the shell logs the attempts.
+        if self.own_socket() == Some(id) && self.is_open() {
+            self.log.warn(now, format_args!("lost the signalling server; reconnecting"));
+        }
+        self.forget_socket(now, id);
+    }
+
+    /// Forgets a socket that is gone, and schedules the next attempt.
+    fn forget_socket(&mut self, now: Instant, id: SocketId) {
         if self.own_socket() == Some(id) {
             self.own_socket = None;
             self.failures = self.failures.saturating_add(1);
@@ -280,8 +300,16 @@ impl Signalling {
             self.client.send_heartbeat(socket, address);
         }
         for socket in silent {
+            if self.own_socket() == Some(socket) {
+                let cause = if self.is_open() {
+                    "the server no longer answers heartbeats"
+                } else {
+                    "it got no answer while opening"
+                };
+                self.log.warn(now, format_args!("signalling socket timed out: {cause}"));
+            }
             self.client.close(socket);
-            self.handle_closed(now, socket);
+            self.forget_socket(now, socket);
         }
     }
 
@@ -300,6 +328,7 @@ impl Signalling {
         let is_new_own_socket = self.own_socket() == Some(id) && self.registered != Some(id);
         if is_new_own_socket {
             self.registered = Some(id);
+            self.log.info(now, format_args!("connected to the signalling server"));
         }
 
         let Some(host) = &mut self.host else { return };
@@ -317,6 +346,10 @@ impl Signalling {
         if self.own_socket() == Some(id) {
             self.own_socket = None;
             self.reopen_at = Some(now + limits::TAKEN_RETRY);
+            self.log.warn(
+                now,
+                format_args!("signalling socket refused: another tab is connected as this player"),
+            );
             return ServerEvent::AddressTaken;
         }
 

@@ -31,7 +31,7 @@ fn the_oldest_attempt_of_a_stranger_makes_space_for_a_dial() {
     assert!(connections.dial(now, address(1), &state, &mut Outbox::default()).is_some());
     assert_eq!(
         connections.poll_closed(),
-        Some((strangers[0], Failure::NotOpened { answered: true }))
+        Some((strangers[0], Failure::NotOpened { answered: true }, CloseCause::TooManyLinks))
     );
     assert_eq!(connections.poll_closed(), None);
 }
@@ -41,11 +41,16 @@ fn a_link_is_reported_once_with_how_far_it_had_come() {
     let mut owners = Owners::new(0, 2);
     let dial = owners.connections.attempt(Side::Offerer, address(5), owners.now);
     signal(&mut owners, Kind::Expire, 5);
-    (0..2).for_each(|_| owners.connections.lose(LinkId(1)));
+    for _ in 0..2 {
+        owners.connections.lose(LinkId(1), CloseCause::Down);
+    }
     let closed: Vec<_> = core::iter::from_fn(|| owners.connections.poll_closed()).collect();
     assert_eq!(
         closed,
-        [(dial, Failure::NotOpened { answered: false }), (LinkId(1), Failure::BrokenOff)]
+        [
+            (dial, Failure::NotOpened { answered: false }, CloseCause::NobodyAtAddress),
+            (LinkId(1), Failure::BrokenOff, CloseCause::Down)
+        ]
     );
 }
 

@@ -1,6 +1,7 @@
 //! The election's read-only view of the rest of the session, and the queries on it.
 
 use alloc::vec::Vec;
+use core::fmt::Display;
 
 use protocol::id::{Address, PlayerId, Replica, RoomId};
 use protocol::stage::{Claim, Term};
@@ -11,7 +12,9 @@ use super::discovery::{Discovery, DiscoveryStep, Searcher};
 use crate::clock::Clock;
 use crate::conditions::Conditions;
 use crate::connections::Connections;
+use crate::input::LinkId;
 use crate::limits;
+use crate::logging::player_name;
 use crate::membership::{Membership, Presence};
 use crate::peers::{Peer, Peers};
 use crate::role::Role;
@@ -37,6 +40,16 @@ pub(crate) struct Context<'a> {
 impl Context<'_> {
     pub(super) fn presence(&self) -> &Presence {
         self.membership.presence()
+    }
+
+    /// A player's name, for the log.
+    pub(super) fn name(&self, player: PlayerId) -> impl Display {
+        player_name(self.state.profile(player).map(|profile| &profile.name))
+    }
+
+    /// The name of a link's peer, for the log.
+    pub(super) fn peer_name(&self, link: LinkId) -> impl Display {
+        player_name(self.peers.name(link, self.state))
     }
 
     pub(super) fn is_member(&self) -> bool {

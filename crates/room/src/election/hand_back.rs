@@ -8,6 +8,7 @@ use protocol::time::Instant;
 
 use super::contest::Contests;
 use super::context::Context;
+use super::log::ElectionLog;
 use crate::limits;
 use crate::outbox::Outbox;
 
@@ -43,10 +44,20 @@ impl Hosting {
     }
 
     /// Rule 6: asks a player to host. Does nothing if the player is not connected, or is a display.
-    pub(super) fn ask_to_host(&mut self, player: PlayerId, context: &Context, out: &mut Outbox) {
+    pub(super) fn ask_to_host(
+        &mut self,
+        player: PlayerId,
+        cause: &str,
+        context: &Context,
+        out: &mut Outbox,
+        log: &mut ElectionLog,
+    ) {
         if let Some(link) = context.peers.with_player(player)
             && !context.state.is_display(player)
         {
+            if self.asked_to_host != Some(player) {
+                log.asked_to_host(player, cause, context);
+            }
             self.asked_to_host = Some(player);
             out.send(link, Message::HandOver);
         }
@@ -74,7 +85,7 @@ impl Hosting {
     }
 
     /// Rule 6: asks a [better host](better_host) to take over, unless the application is urgent.
-    pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox) {
+    pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox, log: &mut ElectionLog) {
         let now = context.now;
         let is_back_in_time = |former: &FormerHost| {
             context.peers.iter().any(|(_, peer)| former.is_back_in_time(peer.replica(), now))
@@ -106,7 +117,10 @@ impl Hosting {
         let next_request = now + limits::HAND_BACK_INTERVAL;
         self.next_request_at = Some(next_request);
         out.wake_at(next_request);
-        self.ask_to_host(next_host, context, out);
+        let is_former_host = returned.is_some_and(|former| former.replica.player == next_host);
+        let cause =
+            if is_former_host { "the former host is back" } else { "this page is a display" };
+        self.ask_to_host(next_host, cause, context, out, log);
     }
 }
 

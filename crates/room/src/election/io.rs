@@ -5,7 +5,7 @@ use protocol::peer::Refusal;
 use protocol::stage::{Claim, Term};
 
 use super::case::Via;
-use crate::connections::Failure;
+use crate::connections::{CloseCause, Failure};
 use crate::input::LinkId;
 use crate::peers::LostPeer;
 use crate::status::Ending;
@@ -85,7 +85,7 @@ pub(crate) enum Event {
     Echo,
     /// Ping at once.
     Probe(LinkId),
-    Close(LinkId),
+    Close(LinkId, CloseCause),
     /// Tell a peer that this player does not host, and close its link.
     Dismiss(LinkId),
     /// Refuse a claim whose term number is implausibly high.

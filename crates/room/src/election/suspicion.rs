@@ -57,6 +57,8 @@ pub(super) struct Suspicion {
     last_beacon_at: Instant,
     /// When the last echo came.
     last_echo_at: Instant,
+    /// Whether this guest has told another one about the host's present silence.
+    has_reported_silence: bool,
 }
 
 /// What follows from another guest's suspicion.
@@ -99,6 +101,10 @@ impl Suspicion {
         }
     }
 
+    pub(super) const fn has_reported_silence(&self) -> bool {
+        self.has_reported_silence
+    }
+
     pub(super) const fn record_beacon(&mut self, now: Instant) {
         self.last_beacon_at = now;
     }
@@ -122,6 +128,7 @@ impl Suspicion {
         if host.silent_since().is_none() {
             // The host is there, so there is nothing to confirm.
             self.asked_by = None;
+            self.has_reported_silence = false;
             return None;
         }
         if is_successor(context) {
@@ -135,6 +142,7 @@ impl Suspicion {
             let is_still_linked = context.peers.get(asker).is_some();
             if is_still_linked {
                 out.send_live(asker, &Message::Suspect(term));
+                self.has_reported_silence = true;
             }
         }
         None
@@ -172,6 +180,7 @@ impl Suspicion {
             // The confirmation of a relayed witness counts only once this guest is certain itself.
             if link != host_link && (is_silence_certain || !peer.liveness().is_relayed()) {
                 out.send_live(link, &Message::Suspect(term));
+                self.has_reported_silence = true;
             }
         }
         None

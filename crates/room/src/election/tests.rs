@@ -191,8 +191,8 @@ fn a_second_link_to_the_host_is_no_rival_and_takes_the_place_of_the_first() {
     let second = owners.connect(0, &hello(0, Some(term(1, 0))), true);
     let mut election = Election::new(limits::TERMS, owners.now);
     let context = owners.election_context();
-    election.become_guest(first, &context);
+    election.become_guest(first, "it hosts", &context);
     assert_eq!(election.position(second, player(0), &context), Position::GuestOnOtherLink);
-    election.close(first, &context);
+    election.close(first, CloseCause::Down, &context);
     assert_eq!(election.role(), Role::Guest(second));
 }

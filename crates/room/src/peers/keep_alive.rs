@@ -12,7 +12,7 @@ use protocol::peer::Message;
 use protocol::time::{Instant, RoomTime};
 
 use super::{Peers, PingPace};
-use crate::connections::Connections;
+use crate::connections::{CloseCause, Connections};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::role::Role;
@@ -25,6 +25,23 @@ impl Peers {
             deadline.is_some_and(|at| at <= now)
         });
         overdue.map(|(id, _)| id).collect()
+    }
+
+    /// What an [overdue](Self::overdue) link has waited for in vain.
+    pub(crate) fn timeout_cause(
+        &self,
+        now: Instant,
+        id: LinkId,
+        connections: &Connections,
+    ) -> CloseCause {
+        if let Some(peer) = self.get(id) {
+            return CloseCause::Silent(now.saturating_since(peer.liveness.heard_at()));
+        }
+        match connections.get(id) {
+            Some(link) if !link.is_answered() => CloseCause::OfferUnanswered,
+            Some(link) if link.is_negotiating() => CloseCause::NoPath,
+            _ => CloseCause::HandshakeTimeout,
+        }
     }
 
     /// Pings the peer of a link if that is due at this pace, and schedules wake-ups for the next ping and the timeout.

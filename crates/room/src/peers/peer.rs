@@ -4,6 +4,7 @@ use proof::key::SignedBy;
 use protocol::extension::{Feature, Features};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
+use protocol::name::Name;
 use protocol::peer::Hello;
 use protocol::stage::Claim;
 use protocol::time::Instant;
@@ -14,6 +15,8 @@ use super::liveness::Liveness;
 #[derive(Clone, Debug)]
 pub struct Peer {
     replica: Replica,
+    /// The name in its hello. The log needs it until the state has the player's profile.
+    pub(super) hello_name: Name,
     /// Its request to join, from its hello.
     request: Option<SignedBy>,
     said_it_hosts: bool,
@@ -51,6 +54,7 @@ impl Peer {
         let hosts = hello.host_term().is_some_and(|term| term.host == replica);
         Self {
             replica,
+            hello_name: hello.profile.profile.name.clone(),
             request: hello.request,
             said_it_hosts: is_member && hosts,
             hosted_alone: hosts && !hello.has_guests,

@@ -9,6 +9,7 @@ use protocol::peer::Message;
 
 use super::Room;
 use super::application::Application;
+use crate::connections::CloseCause;
 use crate::election;
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -171,13 +172,14 @@ impl Room {
     pub fn refuse(&mut self, app: &mut dyn Application, link: LinkId, reason: RefusalReason) {
         self.election.record_own_refusal(link, reason);
         if let Some(refusal) = self.peers.refuse(self.now, link, reason, &mut self.outbox) {
-            self.dismiss(app, link, refusal);
+            self.dismiss(app, link, refusal, CloseCause::Refused(reason));
+        } else {
+            self.link_log.refused(self.now, link, self.peers.name(link, app.state()), reason);
         }
     }
 
     /// Closes a link. The election hears of it before the next [`Step`](crate::Step).
     pub fn close(&mut self, app: &mut dyn Application, link: LinkId) {
-        self.connections.close(link, &mut self.outbox);
-        self.collect_lost(app);
+        self.close_because(app, link, CloseCause::Application);
     }
 }

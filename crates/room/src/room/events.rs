@@ -9,6 +9,7 @@ use protocol::stage::{Claim, Term};
 
 use super::Room;
 use super::application::{Application, Change};
+use crate::connections::CloseCause;
 use crate::election::{self, Lost};
 use crate::input::LinkId;
 use crate::membership::{Membership, Turnover};
@@ -43,16 +44,32 @@ impl Room {
         }
     }
 
+    pub(super) fn close_because(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        cause: CloseCause,
+    ) {
+        self.connections.close(link, cause, &mut self.outbox);
+        self.collect_lost(app);
+    }
+
     /// Tells the peer why the link ends, and closes it.
-    pub(super) fn dismiss(&mut self, app: &mut dyn Application, link: LinkId, refusal: Refusal) {
+    pub(super) fn dismiss(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        refusal: Refusal,
+        cause: CloseCause,
+    ) {
         self.outbox.send(link, Message::Refused(refusal));
-        self.close(app, link);
+        self.close_because(app, link, cause);
     }
 
     /// Closes all links with the players whom a delta has removed.
     pub(super) fn dismiss_removed(&mut self, app: &mut dyn Application, delta: &Delta) {
         for link in self.peers.links_to_removed(&delta.removals) {
-            self.dismiss(app, link, Refusal::Removed);
+            self.dismiss(app, link, Refusal::Removed, CloseCause::Refused(RefusalReason::Removed));
         }
     }
 
@@ -69,7 +86,8 @@ impl Room {
 
     /// Removes closed links from the application and from `peers`, and queues them in `lost_links`.
     pub(super) fn collect_lost(&mut self, app: &mut dyn Application) {
-        while let Some((link, failure)) = self.connections.poll_closed() {
+        while let Some((link, failure, cause)) = self.connections.poll_closed() {
+            self.link_log.closed(self.now, link, self.peers.name(link, app.state()), cause);
             let peer = self.peers.remove(link);
             self.lost_links.push_back(Lost { link, failure, peer });
             app.handle_change(self, Change::Unlinked(link));
@@ -92,6 +110,13 @@ impl Room {
     /// Sends the pending changes and a goodbye on every link, and closes all links and sockets. `ending` is `None` if
     /// the page is closed or hidden, and may come back.
     pub(super) fn stop(&mut self, app: &mut dyn Application, ending: Option<Ending>) {
+        match ending {
+            // A removal can end a session twice within one input.
+            _ if self.ending().is_some() => {}
+            None => log::info!("closing all links: this page is leaving the room"),
+            Some(ending @ Ending::Left) => log::info!("session ended: {ending}"),
+            Some(ending) => log::warn!("session ended: {ending}"),
+        }
         app.handle_change(self, Change::Stopping);
         for link in self.peers.links() {
             app.handle_change(self, Change::Leaving(link));
@@ -157,8 +182,8 @@ impl Room {
             E::Beacon(player) => self.connections.send_beacon(now, player),
             E::Echo => self.connections.send_echo(),
             E::Probe(link) => self.peers.probe(link),
-            E::Close(link) => self.close(app, link),
-            E::Dismiss(link) => self.dismiss(app, link, Refusal::NotHost),
+            E::Close(link, cause) => self.close_because(app, link, cause),
+            E::Dismiss(link) => self.dismiss(app, link, Refusal::NotHost, CloseCause::NotHost),
             E::Refuse(link) => self.refuse(app, link, RefusalReason::HostOnly),
             E::End(ending) => self.end(app, ending),
         }

@@ -11,6 +11,7 @@ use super::Room;
 use super::application::{Application, Change, Received};
 use super::events::Enrolment;
 use crate::clock::ClockJump;
+use crate::connections::CloseCause;
 use crate::election::{Input, Via};
 use crate::input::LinkId;
 use crate::membership::{Decision, OwnRemoval, Turnover};
@@ -45,7 +46,7 @@ impl Room {
     pub(super) fn handle_link_down(&mut self, link: LinkId) {
         let is_deferred = self.peers.defer_loss(link);
         if !is_deferred {
-            self.connections.lose(link);
+            self.connections.lose(link, CloseCause::Down);
         }
     }
 
@@ -221,7 +222,7 @@ impl Room {
         if let Some(player) = self.peers.record_goodbye(link) {
             self.membership.record_goodbye(player, app.state());
         }
-        self.close(app, link);
+        self.close_because(app, link, CloseCause::Goodbye);
     }
 
     /// Uses the host's pong as a sample of the room's clock. If either clock has jumped, samples are refused until
@@ -264,6 +265,8 @@ impl Room {
             self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);
         let Some(restart_key) = restart_key else { return };
         self.connections.establish(link, restart_key);
+        let name = self.peers.name(link, app.state());
+        self.link_log.opened(self.now, link, name, self.peers.is_relayed(link));
         app.handle_change(self, Change::Linked(link));
 
         match arrival.decision {
@@ -296,7 +299,7 @@ impl Room {
         let (is_chosen_link, spare) =
             self.peers.choose_link(link, self.identity.me.player, &self.connections);
         for spare_link in spare {
-            self.close(app, spare_link);
+            self.close_because(app, spare_link, CloseCause::Duplicate);
         }
         is_chosen_link
     }

@@ -80,6 +80,13 @@ impl ErrorQueue {
     /// Queues an error for the shell, unless the error is active already.
     pub(super) fn report(&mut self, error: Error) {
         if !self.active.contains(&error) {
+            match error {
+                Error::NotKept(_) | Error::ShortKey => {
+                    log::warn!("the room is not saved on the server: {error}")
+                }
+                Error::Storage => log::warn!("the room is not saved on this device: {error}"),
+                _ => log::warn!("the room is not fully synced: {error}"),
+            }
             self.active.push(error);
             self.resolved.retain(|other| *other != error);
             self.undelivered.retain(|other| *other != error);
@@ -89,7 +96,10 @@ impl ErrorQueue {
 
     /// Marks the errors that match `is_resolved` as resolved, so that they are reported again if they recur.
     pub(super) fn resolve(&mut self, is_resolved: impl Fn(&Error) -> bool) {
-        self.resolved.extend(self.active.extract_if(.., |error| is_resolved(error)));
+        for error in self.active.extract_if(.., |error| is_resolved(error)) {
+            log::info!("recovered from the error: {error}");
+            self.resolved.push(error);
+        }
     }
 
     pub(super) fn poll_resolved(&mut self) -> Option<Error> {

@@ -87,6 +87,8 @@ pub(super) struct Keeping<D> {
     requests: VecDeque<StoreRequest>,
     /// Whether the device has failed, or the page has stopped before the device confirmed its last change.
     is_device_behind: bool,
+    /// Whether the last request to the server got no response.
+    is_server_unreachable: bool,
 }
 
 impl<D: State> Keeping<D> {
@@ -101,7 +103,12 @@ impl<D: State> Keeping<D> {
                 [device, (Store::Server, client(Some(key), SERVER_PACING))].into()
             }
         };
-        Self { clients, requests: VecDeque::new(), is_device_behind: false }
+        Self {
+            clients,
+            requests: VecDeque::new(),
+            is_device_behind: false,
+            is_server_unreachable: false,
+        }
     }
 
     /// Which store has confirmed the whole state. The server takes precedence, because it is last in `clients`.
@@ -193,6 +200,9 @@ impl<D: State> Keeping<D> {
     ) -> StoreUpdate<D> {
         let has_failed = response.is_none();
         let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
+        if store == Store::Server {
+            self.log_server_reachability(has_failed);
+        }
         let Some(client) = self.client(store) else { return StoreUpdate::default() };
         let update = client.receive::<V>(now, response);
         for &error in &update.errors {
@@ -216,6 +226,17 @@ impl<D: State> Keeping<D> {
             _ => {}
         }
         update
+    }
+
+    fn log_server_reachability(&mut self, is_unreachable: bool) {
+        match (self.is_server_unreachable, is_unreachable) {
+            (false, true) => {
+                log::warn!("the room is not synced with the server: a request got no response")
+            }
+            (true, false) => log::info!("the server responds to requests for the room again"),
+            _ => {}
+        }
+        self.is_server_unreachable = is_unreachable;
     }
 
     /// Protects a store's pieces from compaction, after their content could not be merged into the state.

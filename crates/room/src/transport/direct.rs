@@ -9,12 +9,14 @@ use alloc::vec::Vec;
 
 use crate::input::{Input, LinkId};
 use crate::limits::CANDIDATES;
+use crate::logging::seconds;
 use crate::output::Command;
 use protocol::handshake::Side;
 use protocol::signalling::{Candidate, Description};
 use protocol::time::Instant;
 use protocol::transport::Note;
 
+use super::candidates::Candidates;
 use super::io::WebRtc;
 use super::limits;
 use super::outbox::Outbox;
@@ -31,6 +33,8 @@ pub(super) struct Direct {
     latest_attempt: u32,
     attempt_began_at: Instant,
     connection: Option<Connection>,
+    /// The kinds of candidate of the latest attempt.
+    candidates: Candidates,
     /// How many attempts in a row have not opened.
     consecutive_failures: usize,
     /// When the offerer begins the next attempt.
@@ -60,6 +64,28 @@ enum CandidateDelivery {
     InBand,
 }
 
+/// Why an attempt, or the direct path that it has opened, ends.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum AttemptEnd {
+    TimedOut,
+    Failed,
+    Unresponsive,
+    PeerGaveUp,
+}
+
+impl AttemptEnd {
+    const fn description(self, was_open: bool) -> &'static str {
+        match self {
+            Self::TimedOut => "the attempt timed out",
+            Self::Failed => "the WebRTC connection failed or was closed",
+            Self::Unresponsive => "the other page is heard only through the relay",
+            Self::PeerGaveUp if was_open => "the other page has closed that path",
+            // Both ends have the same timeout, so it is chance which one gives up first.
+            Self::PeerGaveUp => "the attempt was given up",
+        }
+    }
+}
+
 /// Beginning and ending attempts.
 impl Direct {
     pub(super) fn new(link: LinkId, side: Side, now: Instant) -> Self {
@@ -69,6 +95,7 @@ impl Direct {
             latest_attempt: 0,
             attempt_began_at: now,
             connection: None,
+            candidates: Candidates::default(),
             consecutive_failures: 0,
             retry_at: None,
             outgoing_notes: Vec::new(),
@@ -100,8 +127,10 @@ impl Direct {
             && connection.peer_candidate_count.is_none()
         {
             connection.peer_candidate_count = Some(0);
+            let link = connection.id;
+            self.candidates.peer.record(&sdp);
             let answer = Description { kind: "answer".into(), sdp };
-            outbox.command(Command::TakeAnswer { link: connection.id, answer });
+            outbox.command(Command::TakeAnswer { link, answer });
         }
     }
 
@@ -120,6 +149,7 @@ impl Direct {
             self.outgoing_notes.push(Note::GivenUp { attempt });
             return;
         };
+        self.candidates.peer.record(&sdp);
         outbox.command(Command::MakeAnswer {
             link,
             offer: Description { kind: "offer".into(), sdp },
@@ -136,6 +166,7 @@ impl Direct {
         self.close(outbox);
         let id = if self.latest_attempt == 0 { self.link } else { outbox.new_connection_id() };
         self.latest_attempt = attempt;
+        self.candidates = Candidates::default();
         self.attempt_began_at = now;
         self.connection = Some(Connection {
             id,
@@ -148,17 +179,24 @@ impl Direct {
     }
 
     /// Closes the current peer connection, if any, and tells the peer. The offerer will try again.
-    pub(super) fn give_up(&mut self, now: Instant, outbox: &mut Outbox) {
+    pub(super) fn give_up(&mut self, now: Instant, cause: AttemptEnd, outbox: &mut Outbox) {
         if self.connection.is_some() {
             self.outgoing_notes.push(Note::GivenUp { attempt: self.latest_attempt });
-            self.end_attempt(now, self.latest_attempt, outbox);
+            self.end_attempt(now, self.latest_attempt, cause, outbox);
         }
     }
 
     /// Closes the peer connection of `attempt` if that is the current attempt, and schedules a retry.
-    pub(super) fn end_attempt(&mut self, now: Instant, attempt: u32, outbox: &mut Outbox) {
+    pub(super) fn end_attempt(
+        &mut self,
+        now: Instant,
+        attempt: u32,
+        cause: AttemptEnd,
+        outbox: &mut Outbox,
+    ) {
         let Some(connection) = self.connection_of(attempt) else { return };
         let was_open = connection.is_open;
+        self.log_end(now, was_open, cause, outbox);
         self.close(outbox);
         if was_open {
             // A direct path was possible a moment ago, so there is no reason to back off.
@@ -170,6 +208,24 @@ impl Direct {
             limits::ATTEMPT_PAUSES[self.consecutive_failures.min(limits::ATTEMPT_PAUSES.len() - 1)];
         self.consecutive_failures += 1;
         self.schedule_retry(now + backoff);
+    }
+
+    fn log_end(&self, now: Instant, was_open: bool, cause: AttemptEnd, outbox: &mut Outbox) {
+        let link = self.link.0;
+        let cause = cause.description(was_open);
+        if was_open {
+            outbox.path_log.warn(
+                now,
+                format_args!("link {link} lost its WebRTC path, and tries the relay: {cause}"),
+            );
+        } else {
+            let span = seconds(now.saturating_since(self.attempt_began_at));
+            let candidates = self.candidates;
+            outbox.path_log.warn(
+                now,
+                format_args!("link {link} stays on the relay: {cause} after {span}. {candidates}"),
+            );
+        }
     }
 
     /// Resets the backoff, and schedules an attempt unless a peer connection exists. The network may have changed, so
@@ -217,7 +273,11 @@ impl Direct {
         if self.next_wake().is_none_or(|at| now < at) {
             return;
         }
-        if self.connection.is_some() { self.give_up(now, outbox) } else { self.offer(now, outbox) }
+        if self.connection.is_some() {
+            self.give_up(now, AttemptEnd::TimedOut, outbox);
+        } else {
+            self.offer(now, outbox);
+        }
     }
 
     /// When the pending attempt times out, or when the next attempt begins.
@@ -243,6 +303,10 @@ impl Direct {
             .map(|connection| connection.id)
     }
 
+    pub(super) const fn candidates(&self) -> Candidates {
+        self.candidates
+    }
+
     pub(super) fn is_open(&self) -> bool {
         self.open_connection().is_some()
     }
@@ -262,13 +326,15 @@ impl Direct {
     }
 
     /// Records that this end's description went into the link's offer or answer, and sends the buffered candidates.
-    pub(super) fn mark_description_signalled(&mut self, outbox: &mut Outbox) {
+    pub(super) fn mark_description_signalled(&mut self, sdp: &str, outbox: &mut Outbox) {
+        self.candidates.own.record(sdp);
         self.release_candidates(CandidateDelivery::Signalled, outbox);
     }
 
     /// Queues WebRTC's description, and then the buffered candidates, to be sent on the link itself. This is for
     /// retries, and for a first description that came too late for the link's offer or answer.
     pub(super) fn send_description_in_band(&mut self, sdp: String, outbox: &mut Outbox) {
+        self.candidates.own.record(&sdp);
         self.outgoing_notes.push(Note::Description { attempt: self.latest_attempt, sdp });
         self.release_candidates(CandidateDelivery::InBand, outbox);
     }
@@ -286,6 +352,7 @@ impl Direct {
 
     /// Sends a candidate of this end to the peer, or buffers it until the description is sent.
     pub(super) fn send_candidate(&mut self, candidate: Candidate, outbox: &mut Outbox) {
+        self.candidates.own.record(&candidate.candidate);
         let link = self.link;
         let attempt = self.latest_attempt;
         match self.connection.as_mut().map(|connection| &mut connection.candidate_delivery) {
@@ -313,7 +380,9 @@ impl Direct {
             && *count < CANDIDATES
         {
             *count += 1;
-            outbox.command(Command::TakeCandidate { link: *id, candidate });
+            let link = *id;
+            self.candidates.peer.record(&candidate.candidate);
+            outbox.command(Command::TakeCandidate { link, candidate });
         }
     }
 

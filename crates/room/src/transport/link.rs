@@ -18,7 +18,7 @@ use protocol::time::Instant;
 use protocol::transport::{Content, Header, Note, Packet, Record, Route};
 
 use super::cipher::Cipher;
-use super::direct::{self, Direct};
+use super::direct::{self, AttemptEnd, Direct};
 use super::duplicates::{Duplicates, Path};
 use super::limits;
 use super::outbox::Outbox;
@@ -149,6 +149,10 @@ impl Link {
             Input::Gathered { candidate, .. } => self.direct.send_candidate(candidate, cx.outbox),
             Input::LinkUp { link } => {
                 self.direct.mark_open();
+                cx.outbox.path_log.info(
+                    cx.now,
+                    format_args!("link {} moved from the relay to WebRTC", self.id.0),
+                );
                 // Control messages may still be in flight on the relay, and the peer drops any that arrive out of
                 // order. Repeat the unacknowledged ones on the direct path, so that later ones can't overtake them.
                 for item in self.stream.unacknowledged() {
@@ -158,10 +162,9 @@ impl Link {
             }
             Input::LinkDown { .. } => {
                 if self.direct.is_open() && cx.relay_socket.is_none() {
-                    // The link has lost its only path.
-                    self.is_over = true;
+                    self.end("its WebRTC path closed while the relay is out of reach", cx);
                 }
-                self.direct.give_up(cx.now, cx.outbox);
+                self.direct.give_up(cx.now, AttemptEnd::Failed, cx.outbox);
             }
             Input::Received { channel, bytes, .. } => {
                 self.health.record_direct_arrival();
@@ -210,6 +213,14 @@ impl Link {
         }
     }
 
+    /// Marks the link as over, which makes the transport close it and tell the session.
+    fn end(&mut self, cause: &str, cx: &mut Context<'_>) {
+        if !self.is_over {
+            cx.outbox.path_log.info(cx.now, format_args!("link {} is down: {cause}", self.id.0));
+        }
+        self.is_over = true;
+    }
+
     /// Tells the session on which path the peer is heard, if that has changed.
     fn report_path(&mut self, is_relayed: bool, outbox: &mut Outbox) {
         if self.is_reported_as_relayed != is_relayed {
@@ -222,7 +233,7 @@ impl Link {
     /// link and returns `None`.
     fn receive_packet(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
         let Some(Packet { header, body }) = Packet::decode(bytes) else {
-            self.is_over = true;
+            self.end("the other page sent a malformed packet", cx);
             return None;
         };
         self.stream.acknowledge(header.received);
@@ -257,14 +268,16 @@ impl Link {
     /// Handles a message from the peer's transport. Unknown kinds, which a later version may send, are ignored.
     fn receive_note(&mut self, body: &[u8], cx: &mut Context<'_>) {
         match Note::decode(body) {
-            Some(Note::Close) => self.is_over = true,
+            Some(Note::Close) => self.end("the other page closed it", cx),
             Some(Note::Description { attempt, sdp }) => {
                 self.direct.receive_description(cx.now, attempt, sdp, cx.outbox);
             }
             Some(Note::Candidate { attempt, candidate }) => {
                 self.direct.receive_candidate(attempt, candidate, cx.outbox);
             }
-            Some(Note::GivenUp { attempt }) => self.direct.end_attempt(cx.now, attempt, cx.outbox),
+            Some(Note::GivenUp { attempt }) => {
+                self.direct.end_attempt(cx.now, attempt, AttemptEnd::PeerGaveUp, cx.outbox);
+            }
             Some(Note::Retry) => self.direct.retry_soon(cx.now),
             None => {}
         }
@@ -282,7 +295,7 @@ impl Link {
 
         let is_direct_dead = self.health.advance(cx.now);
         if is_direct_dead {
-            self.direct.give_up(cx.now, cx.outbox);
+            self.direct.give_up(cx.now, AttemptEnd::Unresponsive, cx.outbox);
         }
         self.direct.advance(cx.now, cx.outbox);
         self.choose_paths(cx);
@@ -368,7 +381,7 @@ impl Link {
     fn send_reliably(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
         self.stream.push(content, body);
         if self.stream.unacknowledged_bytes() > limits::UNACKNOWLEDGED_BYTES {
-            self.is_over = true;
+            self.end("too many of its messages are not acknowledged", cx);
         }
         self.send_packet(content, body, cx);
     }

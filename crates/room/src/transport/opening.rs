@@ -10,8 +10,9 @@ use protocol::signalling::{Candidate, Description};
 use protocol::time::Instant;
 use protocol::transport::{Introduction, Route};
 
+use super::candidates::Candidates;
 use super::cipher::KeyPair;
-use super::direct::{self, Direct};
+use super::direct::{self, AttemptEnd, Direct};
 use super::io::WebRtc;
 use super::limits;
 use super::link::Link;
@@ -91,6 +92,12 @@ impl OpeningLink {
         self.peer_introduction = Some(peer);
         if !sdp.is_empty() {
             self.direct.receive_description(now, direct::FIRST_ATTEMPT, sdp.into(), outbox);
+        } else if self.side == Side::Answerer {
+            // Only the offerer starts attempts, so this end would otherwise never say why the link stays on the relay.
+            outbox.path_log.info(
+                now,
+                format_args!("link {}: the other page offers no WebRTC so far", self.id.0),
+            );
         }
     }
 
@@ -109,7 +116,7 @@ impl OpeningLink {
             // This end's offer or answer has not been sent yet, so it can include WebRTC's description.
             Input::Described { description, .. } if self.description_deadline.is_some() => {
                 self.introduce(&description.sdp, outbox);
-                self.direct.mark_description_signalled(outbox);
+                self.direct.mark_description_signalled(&description.sdp, outbox);
             }
             // The offer or answer was sent without the description, so queue that until the link is open.
             Input::Described { description, .. } => {
@@ -117,7 +124,7 @@ impl OpeningLink {
             }
             Input::Gathered { candidate, .. } => self.direct.send_candidate(candidate, outbox),
             Input::LinkDown { .. } => {
-                self.direct.give_up(now, outbox);
+                self.direct.give_up(now, AttemptEnd::Failed, outbox);
                 self.introduce_unless_expecting_sdp(outbox);
             }
             _ => {}
@@ -139,7 +146,7 @@ impl OpeningLink {
         if self.description_deadline.is_some_and(|at| at <= now) {
             // Only an offerer's timeout is long enough to suggest that WebRTC does not work in this browser.
             if self.side == Side::Offerer {
-                outbox.webrtc = WebRtc::Silent;
+                outbox.mark_webrtc_silent(now);
             }
             self.introduce("", outbox);
         }
@@ -157,6 +164,10 @@ impl OpeningLink {
     /// continue with a peer that does not support the relay.
     pub(super) fn can_fall_back_to_webrtc(&self) -> bool {
         self.direct.is_description_signalled()
+    }
+
+    pub(super) const fn candidates(&self) -> Candidates {
+        self.direct.candidates()
     }
 
     pub(super) fn close(&mut self, outbox: &mut Outbox) {

@@ -1,11 +1,13 @@
-//! The state that all parts of a transport share: the queue of outputs, and whether WebRTC works in this shell.
+//! The state that all parts of a transport share: the queue of outputs, the logs, and whether WebRTC works.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use crate::input::{Input, LinkId, SocketId};
+use crate::logging::Log;
 use crate::output::Command;
 use protocol::peer::Channel;
+use protocol::time::Instant;
 
 use super::io::{Output, Report, WebRtc};
 
@@ -20,11 +22,28 @@ pub(super) struct Outbox {
     outputs: VecDeque<Report>,
     next_id: u32,
     pub(super) webrtc: WebRtc,
+    pub(super) path_log: Log,
+    pub(super) socket_log: Log,
 }
 
 impl Outbox {
     pub(super) const fn new(webrtc: WebRtc) -> Self {
-        Self { outputs: VecDeque::new(), next_id: FIRST_TRANSPORT_ID, webrtc }
+        Self {
+            outputs: VecDeque::new(),
+            next_id: FIRST_TRANSPORT_ID,
+            webrtc,
+            path_log: Log::new("seesaw_room::transport::paths"),
+            socket_log: Log::new("seesaw_room::transport::socket"),
+        }
+    }
+
+    /// Records that WebRTC has not produced a description in time.
+    pub(super) fn mark_webrtc_silent(&mut self, now: Instant) {
+        if self.webrtc != WebRtc::Silent {
+            let causes = "it is blocked, or its configuration is slow to load";
+            self.path_log.warn(now, format_args!("WebRTC has made no offer in time: {causes}"));
+        }
+        self.webrtc = WebRtc::Silent;
     }
 
     /// Whether the transport, rather than the session, chose this id of a socket or peer connection.

@@ -14,6 +14,7 @@ use protocol::signalling::{Description, Envelope, Kind, Payload};
 use protocol::time::Instant;
 use protocol::transport::{Introduction, Record};
 
+use super::candidates::Candidates;
 use super::cipher::KeyPair;
 use super::clock::Clock;
 use super::io::{Incoming, Report, WebRtc};
@@ -22,6 +23,7 @@ use super::link::{Context, Link};
 use super::opening::OpeningLink;
 use super::outbox::Outbox;
 use super::socket::{Socket, SocketChange};
+use super::webrtc_only::WebRtcOnlyLink;
 
 /// The transport of one session. See the [module](super)'s documentation.
 #[derive(Debug)]
@@ -40,12 +42,8 @@ pub struct Transport {
 /// The transport's state for one link of the session.
 #[derive(Debug)]
 enum LinkState {
-    /// The server or the peer does not support the relay. Commands and inputs pass through to the peer connection that
-    /// has the link's id.
-    WebRtcOnly {
-        /// While the link's description is awaited: the deadline after which WebRTC counts as silent.
-        description_deadline: Option<Instant>,
-    },
+    /// The server or the peer does not support the relay.
+    WebRtcOnly(WebRtcOnlyLink),
     /// The two ends are still exchanging their ids and public keys.
     Opening(Box<OpeningLink>),
     /// The link can use the relay, and a direct path whenever one is open.
@@ -56,6 +54,9 @@ impl Transport {
     /// The transport of the session with this configuration.
     #[must_use]
     pub fn new(config: &Config, webrtc: WebRtc) -> Self {
+        if webrtc == WebRtc::Missing {
+            log::info!("WebRTC is missing or switched off, so links need the server's relay");
+        }
         Self {
             me: config.player(),
             secret: config.secret.clone(),
@@ -170,7 +171,7 @@ impl Transport {
     pub fn links(&self) -> impl Iterator<Item = (LinkId, Option<PlayerId>)> {
         self.links.iter().map(|(&id, state)| match state {
             LinkState::Open(link) => (id, Some(link.peer())),
-            LinkState::WebRtcOnly { .. } | LinkState::Opening(_) => (id, None),
+            LinkState::WebRtcOnly(_) | LinkState::Opening(_) => (id, None),
         })
     }
 
@@ -226,8 +227,9 @@ impl Transport {
             outbox.notify_session(Input::LinkDown { link: id });
         } else {
             let description_deadline = Some(now + limits::PLAIN_PATIENCE);
-            self.links.insert(id, LinkState::WebRtcOnly { description_deadline });
-            outbox.command(command);
+            let mut link = WebRtcOnlyLink::new(description_deadline, Candidates::default());
+            link.carry_out(command, outbox);
+            self.links.insert(id, LinkState::WebRtcOnly(link));
         }
     }
 
@@ -237,7 +239,7 @@ impl Transport {
         let Some(state) = self.links.get_mut(&id) else { return };
         let outbox = &mut self.outbox;
         match (state, command) {
-            (LinkState::WebRtcOnly { .. }, command) => return outbox.command(command),
+            (LinkState::WebRtcOnly(link), command) => return link.carry_out(command, outbox),
             (LinkState::Opening(_), Command::TakeAnswer { answer, .. }) => {
                 self.receive_answer(now, id, answer);
                 return;
@@ -266,11 +268,19 @@ impl Transport {
             opening.receive_introduction(now, peer, sdp, &mut self.outbox);
             self.advance_link(now, id);
         } else if opening.can_fall_back_to_webrtc() {
-            self.links.insert(id, LinkState::WebRtcOnly { description_deadline: None });
-            self.outbox.command(Command::TakeAnswer { link: id, answer });
+            let mut link = WebRtcOnlyLink::new(None, opening.candidates());
+            link.carry_out(Command::TakeAnswer { link: id, answer }, &mut self.outbox);
+            self.links.insert(id, LinkState::WebRtcOnly(link));
         } else {
             // The peer can only use WebRTC. But this end sent its offer without a WebRTC description, or the peer
             // connection has failed since, so no path to the peer is possible.
+            self.outbox.path_log.warn(
+                now,
+                format_args!(
+                    "link {} is down: the other page needs WebRTC, which fails here",
+                    id.0
+                ),
+            );
             self.fail_link(now, id);
         }
     }
@@ -292,11 +302,11 @@ impl Transport {
             Some(LinkState::Open(link)) => {
                 link.handle_connection_input(input, &mut Context { now, relay_socket, outbox });
             }
-            Some(LinkState::WebRtcOnly { description_deadline }) => {
-                match input {
-                    Input::Described { .. } => *description_deadline = None,
-                    Input::LinkDown { .. } => drop(self.links.remove(&id)),
-                    _ => {}
+            Some(LinkState::WebRtcOnly(link)) => {
+                link.record_input(&input);
+                if matches!(input, Input::LinkDown { .. }) {
+                    link.log_missing_path(now, id, outbox);
+                    self.links.remove(&id);
                 }
                 outbox.notify_session(input);
             }
@@ -330,7 +340,7 @@ impl Transport {
                     true
                 }
                 LinkState::Opening(opening) => opening.buffer_early_record(record.route, bytes),
-                LinkState::Open(_) | LinkState::WebRtcOnly { .. } => false,
+                LinkState::Open(_) | LinkState::WebRtcOnly(_) => false,
             };
             if is_for_this_link {
                 receiving_link = Some(id);
@@ -362,11 +372,11 @@ impl Transport {
                     self.probe_socket_if_quiet(now);
                 }
             }
-            Some(LinkState::WebRtcOnly { description_deadline }) => {
-                let is_overdue = description_deadline.is_some_and(|at| at <= now);
+            Some(LinkState::WebRtcOnly(link)) => {
+                let is_overdue = link.description_deadline.is_some_and(|at| at <= now);
                 if is_overdue {
-                    *description_deadline = None;
-                    self.outbox.webrtc = WebRtc::Silent;
+                    link.description_deadline = None;
+                    self.outbox.mark_webrtc_silent(now);
                 }
             }
             None => {}
@@ -401,7 +411,10 @@ impl Transport {
         let relay_socket = self.socket.as_ref().and_then(Socket::relay_socket);
         let outbox = &mut self.outbox;
         match self.links.remove(&id) {
-            Some(LinkState::WebRtcOnly { .. }) => outbox.command(Command::Close { link: id }),
+            Some(LinkState::WebRtcOnly(link)) => {
+                link.log_missing_path(now, id, outbox);
+                outbox.command(Command::Close { link: id });
+            }
             Some(LinkState::Opening(mut opening)) => opening.close(outbox),
             Some(LinkState::Open(mut link)) => {
                 link.close(&mut Context { now, relay_socket, outbox });
@@ -432,6 +445,11 @@ impl Transport {
     fn handle_signalling(&mut self, now: Instant, socket: SocketId, envelope: Envelope<Payload>) {
         let has_relay = envelope == relay::announcement();
         if envelope.kind == Kind::Open {
+            if !has_relay && self.has_relay != Some(false) {
+                self.outbox
+                    .socket_log
+                    .info(now, format_args!("the server has no relay, so links need WebRTC"));
+            }
             self.has_relay = Some(has_relay);
         }
         if !self.is_own_socket(socket) {
@@ -499,7 +517,7 @@ impl Transport {
 impl LinkState {
     fn next_wake(&self) -> Option<Instant> {
         match self {
-            Self::WebRtcOnly { description_deadline } => *description_deadline,
+            Self::WebRtcOnly(link) => link.description_deadline,
             Self::Opening(opening) => opening.next_wake(),
             Self::Open(link) => link.next_wake(),
         }
@@ -508,7 +526,7 @@ impl LinkState {
     /// The id of the peer connection in use, if any. `link` is this link's own id.
     fn connection(&self, link: LinkId) -> Option<LinkId> {
         match self {
-            Self::WebRtcOnly { .. } => Some(link),
+            Self::WebRtcOnly(_) => Some(link),
             Self::Opening(opening) => opening.connection(),
             Self::Open(link) => link.connection(),
         }

@@ -45,6 +45,7 @@ pub(super) struct Socket {
     spare: Option<Spare>,
     /// Whether a spare was opened beside the current socket. Even an abandoned spare may have reached the server.
     had_spare: bool,
+    has_logged_lost_probe: bool,
 }
 
 /// What the transport has to do about an input of a socket.
@@ -75,6 +76,7 @@ impl Socket {
             heard_at: now,
             spare: None,
             had_spare: false,
+            has_logged_lost_probe: false,
         }
     }
 
@@ -124,6 +126,9 @@ impl Socket {
             self.close(outbox);
             self.current = Some(socket);
             self.had_spare = false;
+            outbox
+                .socket_log
+                .info(now, format_args!("the new signalling socket has replaced the silent one"));
         } else if self.current != Some(socket) {
             // This is a late message from a former socket.
             return SocketChange::Nothing;
@@ -137,6 +142,7 @@ impl Socket {
         let is_opened = envelope.kind == Kind::Open;
         outbox.notify_session(Input::Signalled { socket: self.id_in_session, envelope });
         if !is_opened {
+            self.log_lost_probe(now, outbox);
             return SocketChange::Nothing;
         }
 
@@ -214,6 +220,10 @@ impl Socket {
             return self.handle_closed(spare.id, outbox);
         }
 
+        outbox.socket_log.warn(
+            now,
+            format_args!("the server does not answer on the signalling socket; opening a new one"),
+        );
         let socket = outbox.new_socket_id();
         self.spare = Some(Spare { id: socket, requested_at: now });
         self.had_spare = true;
@@ -236,6 +246,20 @@ impl Socket {
             }
             // No probe is pending, or it is the socket's first probe, which has no deadline.
             _ => None,
+        }
+    }
+
+    /// Call this when a text message arrives. Logs, once, that the socket's first probe should have come back by now.
+    fn log_lost_probe(&mut self, now: Instant, outbox: &mut Outbox) {
+        let is_overdue = self.probed_at.is_some_and(|at| at + limits::SPARE_TIMEOUT <= now);
+        if is_overdue && self.round_trip.is_none() && !self.has_logged_lost_probe {
+            self.has_logged_lost_probe = true;
+            outbox.socket_log.warn(
+                now,
+                format_args!(
+                    "the relay does not answer: the socket carries text, but no binary messages"
+                ),
+            );
         }
     }
 

@@ -1,6 +1,7 @@
 //! One transport whose session, shell, server and peer the test plays. The package `transport` tests several together.
 
 mod attempts;
+mod logging;
 mod paths;
 mod sockets;
 

@@ -7,6 +7,7 @@ use protocol::kept::{PIECES, ROOM_BYTES, Refusal, Response};
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
+use crate::logging::tests::logged;
 use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
 
 const READ: bool = false;
@@ -277,4 +278,25 @@ fn a_page_whose_change_was_stored_by_a_friend_reads_before_it_stores_a_friends_c
     assert_eq!(ana.pass(1), [(0, READ)]);
     ana.hear(2, &note(1, 3));
     assert_eq!(ana.pass(9), [(5_000, READ), (5_000, WRITE)]);
+}
+
+#[test]
+fn a_problem_with_the_server_is_logged_once_while_it_lasts() {
+    let mut visit = Visit::loading(1, MemoryStore::default());
+    let lines = logged(|| {
+        visit.server.is_down = true;
+        visit.pass(120);
+        visit.server.is_down = false;
+        visit.server.refusal = Some(Refusal::Off);
+        visit.pass(600);
+    });
+    let about_the_room: Vec<_> = lines.iter().filter(|line| line.contains("the room")).collect();
+    assert_eq!(
+        about_the_room,
+        [
+            "the room is not synced with the server: a request got no response",
+            "the server responds to requests for the room again",
+            &alloc::format!("the room is not saved on the server: {}", Refusal::Off),
+        ]
+    );
 }

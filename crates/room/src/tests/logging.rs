@@ -1,0 +1,95 @@
+//! What a room logs about its decisions.
+
+use protocol::handshake::Side;
+use protocol::id::RoomId;
+use protocol::peer::{Hello, Message};
+use protocol::signalling::{Envelope, Kind, Payload};
+
+use super::Script;
+use crate::logging::tests::logged;
+use crate::testing::{SECOND, hello};
+use crate::{Input, RefusalReason, SocketId};
+
+#[test]
+fn a_quiet_room_logs_nothing() {
+    for mut script in [Script::host(3), Script::guest(1, 3)] {
+        assert_eq!(logged(|| script.pass(60 * SECOND)), [""; 0]);
+    }
+}
+
+#[test]
+fn a_takeover_is_logged_after_the_silence_that_caused_it() {
+    let mut script = Script::guest(1, 2);
+    script.silent.push(script.link(0));
+    assert_eq!(
+        logged(|| script.pass(5 * SECOND)),
+        [
+            r#"link 2 to "Ana" closed: no message for 3.0 s"#,
+            "this page is the host in term 2: the host is gone, and this page is next in line (rule 4)",
+        ]
+    );
+}
+
+#[test]
+fn a_frozen_page_says_so_once() {
+    let mut script = Script::guest(1, 2);
+    script.now = script.room().next_wake().unwrap() + 20 * SECOND;
+    let lines = logged(|| {
+        script.input(Input::Tick);
+        script.pass(SECOND);
+    });
+    assert_eq!(lines, ["this page runs again: it was frozen or asleep for at least 20.0 s"]);
+}
+
+#[test]
+fn a_stall_is_logged_unless_it_is_short() {
+    let mut script = Script::guest(1, 2);
+    let mut stall = |span| {
+        script.now = script.room().next_wake().unwrap() + span;
+        logged(|| script.input(Input::Tick))
+    };
+    assert_eq!(stall(SECOND / 5), [""; 0]);
+    assert_eq!(stall(SECOND), ["this page stalled: it was too busy to read messages for 0.9 s"]);
+}
+
+#[test]
+fn a_refused_socket_is_logged_with_the_servers_reason() {
+    let mut script = Script::guest(1, 2);
+    let payload = Some(Payload { msg: Some("Invalid key provided".into()), ..Payload::default() });
+    let envelope = Envelope { payload, ..Envelope::bare(Kind::Error) };
+    let lines = logged(|| script.input(Input::Signalled { socket: SocketId(1), envelope }));
+    assert_eq!(lines, [r#"the server refused a signalling socket: "Invalid key provided""#]);
+}
+
+#[test]
+fn late_presses_are_logged_once_and_not_for_each_press() {
+    let mut script = Script::host(2);
+    let link = script.link(1);
+    let (app, room) = script.session.parts_mut();
+    let lines = logged(|| {
+        for _ in 0..20 {
+            room.refuse(app, link, RefusalReason::ClosedRound);
+        }
+    });
+    assert_eq!(lines, [r#"link 1 to "Ana": ignored a message (closed round)"#]);
+}
+
+#[test]
+fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
+    let mut script = Script::host(2);
+    let stranger = Hello { game: RoomId::from_random(99), ..hello(5, None) };
+    let lines = logged(|| {
+        for _ in 0..500 {
+            let link = script.attempt(Side::Answerer, crate::testing::address(5));
+            script.input(Input::LinkUp { link });
+            script.receive(link, Message::Hello(stranger.clone()));
+        }
+        script.receive(script.link(1), Message::Bye);
+    });
+    assert_eq!(lines.len(), 62);
+    assert_eq!(lines[0], "link 2 did not open: this page refused it (another game)");
+    assert_eq!(
+        lines[61],
+        r#"link 1 to "Ana" closed: the player left, or closed or reloaded the page"#
+    );
+}
