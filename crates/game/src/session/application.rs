@@ -46,6 +46,9 @@ impl Application for Game {
     ) -> Result<(), RefusalReason> {
         let (view, out) = room.split();
         let has_false_proof = self.replication.merge(delta, from, &view, out);
+        if delta.stage.is_some() {
+            self.rounds.log.stage(view.now, self.replication.state());
+        }
         if has_false_proof { Err(RefusalReason::FalseProof) } else { Ok(()) }
     }
 

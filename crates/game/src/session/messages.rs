@@ -110,6 +110,7 @@ impl Game {
         started_over: Option<StartedOver>,
     ) {
         if let Some(started_over) = started_over {
+            self.rounds.log.started_over(room.view().now);
             self.queue_event(room, GameEvent::StartedOver);
             room.outbox().send(host_link, started_over.pull());
             room.restore_profile(self);

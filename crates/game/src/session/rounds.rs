@@ -6,6 +6,7 @@ mod corrections;
 mod finality;
 mod gaps;
 mod gestures;
+mod log;
 mod meeting;
 mod pauses;
 mod rhythm;
@@ -33,6 +34,7 @@ use crate::writer::Writer;
 use crate::{limits, rules};
 use finality::Finality;
 use gestures::Gestures;
+use log::MatchLog;
 use meeting::Meeting;
 use pauses::Votes;
 use room::Clock;
@@ -136,6 +138,7 @@ pub(super) struct Rounds {
     /// The round whose entries were offered for merging since [`poll`](Self::poll) last returned `None`. A full state
     /// refuses them, so they are offered only once.
     offered_round: Option<RoundId>,
+    pub(super) log: MatchLog,
 }
 
 impl Rounds {
@@ -150,6 +153,7 @@ impl Rounds {
             meeting: None,
             step: 0,
             offered_round: None,
+            log: MatchLog::new(),
         }
     }
 
@@ -228,7 +232,7 @@ impl Rounds {
         if let Some(event) = self.drop_unsupported_grading(context) {
             return Some(event);
         }
-        if let Some(event) = self.finality.poll(context, out) {
+        if let Some(event) = self.finality.poll(context, out, &mut self.log) {
             return Some(event);
         }
         match span {

@@ -19,19 +19,24 @@ pub(super) struct Corrections {
 
 impl Corrections {
     /// Records the scores of `state` as shown and final. A round whose tallies differ from those shown before is listed
-    /// as corrected until [`dismiss`](Self::dismiss).
-    pub(super) fn record(&mut self, state: &GameState) {
+    /// as corrected until [`dismiss`](Self::dismiss). Returns the rounds that this call has found changed.
+    pub(super) fn record(&mut self, state: &GameState) -> Vec<RoundId> {
+        let mut changed = Vec::new();
         let before = core::mem::take(self);
         for (round, outcome) in Scores::of(state).outcomes {
             let tallies = state.tallies(round);
             let has_changed =
                 before.shown.iter().any(|(id, shown)| *id == round && *shown != tallies);
+            if has_changed {
+                changed.push(round);
+            }
             let was_corrected = before.corrected.iter().any(|(id, _)| *id == round);
             if has_changed || was_corrected {
                 self.corrected.push((round, outcome));
             }
             self.shown.push((round, tallies));
         }
+        changed
     }
 
     /// Forgets the corrections. Called when the match goes on, by which time the player has seen them.

@@ -21,6 +21,7 @@ use protocol::time::Instant;
 
 use super::corrections::Corrections;
 use super::gaps::Gaps;
+use super::log::MatchLog;
 use super::scores::Scores;
 use super::{Context, Event};
 use crate::limits;
@@ -119,7 +120,12 @@ impl Finality {
 
     /// Updates the shown scores from the state, and declares them final as soon as this page may. Returns
     /// [`Event::Declared`] if this page hosts and must send its guests a new declaration.
-    pub(super) fn poll(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
+    pub(super) fn poll(
+        &mut self,
+        context: &Context,
+        out: &mut Outbox,
+        log: &mut MatchLog,
+    ) -> Option<Event> {
         let has_scores =
             |record: &&StageRecord| matches!(record.stage, Stage::Result | Stage::Podium { .. });
         let Some(record) = context.state().stage().filter(has_scores) else {
@@ -146,7 +152,15 @@ impl Finality {
         // From here on, the scores are final.
         if self.corrections_hash != Some(hash) {
             self.corrections_hash = Some(hash);
-            self.corrections.record(context.state());
+            let corrected = self.corrections.record(context.state());
+            for &round in &corrected {
+                log.result_is_corrected(context.now, round);
+            }
+            if let Some(round) = shown.last_round
+                && !corrected.contains(&round)
+            {
+                log.result_is_final(context.now, round, &shown.unsealed, context.state());
+            }
         }
         let has_new_complete_counts = self.gaps.mark_complete(context);
         let must_notify_guests =
