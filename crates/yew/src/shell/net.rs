@@ -8,6 +8,7 @@
 mod call;
 mod channel;
 mod ice;
+mod ice_log;
 mod link;
 mod offer;
 mod preconnection;
@@ -162,7 +163,10 @@ impl Network {
                 self.links.insert(id, link);
             }
             // Browsers refuse when there are too many connections, or while the network is down.
-            Err(_) => (self.sink)(Input::LinkDown { link: id }),
+            Err(error) => {
+                ice_log::log_failure("create a connection", &error);
+                (self.sink)(Input::LinkDown { link: id });
+            }
         }
     }
 

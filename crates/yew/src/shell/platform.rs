@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use gloo::events::EventListener;
 use protocol::id::RoomId;
 use protocol::time::Instant;
 use room::engine::Task;
@@ -10,7 +11,7 @@ use room::{Command, Config, Input, LinkId};
 
 use super::keys::KeyPair;
 use super::net::{Network, Sink};
-use super::{identity, web};
+use super::{identity, page_lifecycle, web};
 
 /// The transport for a session in this browser.
 #[must_use]
@@ -29,6 +30,7 @@ pub struct Platform {
     sink: Sink,
     /// The inputs for the links and sockets that [`Self::page_hides`] has closed.
     close_notifications: Vec<Input>,
+    _lifecycle_log: [EventListener; 3],
 }
 
 impl Platform {
@@ -40,7 +42,14 @@ impl Platform {
         let on_frame =
             Rc::new(move |socket, bytes| on_incoming_frame(Incoming::Frame { socket, bytes }));
         let network = Network::new(Rc::clone(&sink)).with_frames(on_frame);
-        Self { storage_id, network, keys, sink, close_notifications: Vec::new() }
+        Self {
+            storage_id,
+            network,
+            keys,
+            sink,
+            close_notifications: Vec::new(),
+            _lifecycle_log: page_lifecycle::log_changes(),
+        }
     }
 
     /// Carries out a command or sends a relay frame. If the task is an event, returns it for the caller to show.

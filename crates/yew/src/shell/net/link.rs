@@ -30,6 +30,7 @@ use super::Sink;
 use super::call::{self, promise};
 use super::channel::{ChannelEvent, DataChannel, SendOutcome};
 use super::ice;
+use super::ice_log::{self, IceLog};
 use crate::shell::web::{property, spawn};
 
 /// How long a closing link may take to flush its messages. A message and its acknowledgement take one round trip, and a
@@ -82,6 +83,7 @@ struct Inner {
     has_reported_down: Cell<bool>,
     /// Whether the path led through a TURN server when [`Link::is_relayed`] last looked.
     relayed: Cell<bool>,
+    ice_log: IceLog,
 }
 
 impl Link {
@@ -97,6 +99,7 @@ impl Link {
             has_reported_up: Cell::new(false),
             has_reported_down: Cell::new(false),
             relayed: Cell::new(false),
+            ice_log: IceLog::default(),
         });
         let listeners = inner.listen();
         Self { inner, listeners }
@@ -163,12 +166,20 @@ impl Link {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
         let done = promise(&self.inner.connection, "setRemoteDescription", &[&description]);
-        self.inner.when_done(JsFuture::from(done), move |inner, _| then(inner));
+        self.inner.when_done(
+            "accept the other page's description",
+            JsFuture::from(done),
+            move |inner, _| then(inner),
+        );
     }
 }
 
 impl Drop for Link {
     fn drop(&mut self) {
+        if !self.inner.has_reported_up.get() {
+            self.inner.ice_log.log_server_problems();
+        }
+
         // Only `Link::close` clears the listeners. In that case the connection must stay open until its `ClosingLink`
         // has flushed the last messages.
         if !self.listeners.is_empty() {
@@ -202,10 +213,16 @@ impl Inner {
             if let Some(candidate) = event.and_then(RtcPeerConnectionIceEvent::candidate)
                 && let Some(json) =
                     JSON::stringify(&candidate).ok().and_then(|json| json.as_string())
-                && let Ok(candidate) = serde_json::from_str(&json)
+                && let Ok(candidate) = serde_json::from_str::<Candidate>(&json)
             {
+                inner.ice_log.record_candidate(&candidate.candidate);
                 inner.report(Input::Gathered { link: inner.id, candidate });
             }
+        }));
+
+        let inner = Rc::clone(self);
+        listeners.push(EventListener::new(&self.connection, "icecandidateerror", move |event| {
+            inner.ice_log.record_error(event);
         }));
 
         let inner = Rc::clone(self);
@@ -271,7 +288,11 @@ impl Inner {
                 result => result,
             }
         };
-        self.when_done(configured, move |inner, ()| inner.create_local_description(kind));
+        self.when_done(
+            "load its configuration from the site's file `ice`",
+            configured,
+            move |inner, ()| inner.create_local_description(kind),
+        );
     }
 
     /// Creates this side's offer or answer, sets it as the local description, and reports it to the session.
@@ -293,15 +314,18 @@ impl Inner {
             JsFuture::from(promise(&connection, "setLocalDescription", &[&description])).await?;
             property(&description, "sdp").as_string().ok_or(description)
         };
-        self.when_done(described, move |inner, sdp| {
+        self.when_done("create an offer or answer", described, move |inner, sdp| {
+            inner.ice_log.record_gathering(&inner.connection);
             let description = Description { kind: kind.name().into(), sdp };
             inner.report(Input::Described { link: inner.id, description });
         });
     }
 
-    /// Calls `then` when `work` is done, if the link still exists. An error takes the link down.
+    /// Calls `then` when `work` is done, if the link still exists. An error takes the link down, and is
+    /// logged as a failure to do `step`.
     fn when_done<T: 'static>(
         self: &Rc<Self>,
+        step: &'static str,
         work: impl Future<Output = Result<T, JsValue>> + 'static,
         then: impl FnOnce(Rc<Self>, T) + 'static,
     ) {
@@ -311,7 +335,10 @@ impl Inner {
             let Some(inner) = inner.upgrade() else { return };
             match outcome {
                 Ok(value) => then(inner, value),
-                Err(_) => inner.report_down(),
+                Err(error) => {
+                    ice_log::log_failure(step, &error);
+                    inner.report_down();
+                }
             }
         });
     }

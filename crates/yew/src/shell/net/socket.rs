@@ -1,6 +1,7 @@
 //! A WebSocket to the signalling server that the page names.
 
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
+use core::fmt;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
@@ -9,16 +10,28 @@ use protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
 use protocol::peer::Channel;
 use protocol::relay::{self, FRAME_BYTES};
 use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use room::logging::{Log, server_text};
 use room::transport::limits::SOCKET_BACKLOG_BYTES;
 use room::{Input, SocketId};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
 use super::{FrameSink, Sink, preconnection, signal};
+use crate::shell::clock;
 use crate::shell::web::{SIGNALLING_META, meta, window};
 
 /// The URL for a page without [`SIGNALLING_META`]: the server that has served the page.
 const OWN_SERVER: &str = "peerjs?key=peerjs";
+
+/// The close code of a socket that has ended without a closing handshake (RFC 6455 section 7.4.1).
+const CLOSE_ABNORMAL: u16 = 1006;
+
+/// The close code "Service Restart", which our server sends when it shuts down.
+const CLOSE_RESTART: u16 = 1012;
+
+thread_local! {
+    static LOG: RefCell<Log> = const { RefCell::new(Log::new("seesaw_yew::websocket")) };
+}
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
 pub struct Socket {
@@ -33,6 +46,8 @@ struct Inner {
     socket: WebSocket,
     /// Messages to be sent once the socket is open, at most [`QUEUED_SIGNALS`].
     send_queue: RefCell<Vec<String>>,
+    has_opened: Cell<bool>,
+    has_logged_end: Cell<bool>,
 }
 
 impl Socket {
@@ -48,14 +63,22 @@ impl Socket {
         sink: Sink,
         frame_sink: FrameSink,
     ) -> Result<Self, JsValue> {
-        let url = url(peer_id, token)?;
+        let url = url(peer_id, token).inspect_err(log_invalid_url)?;
         let (socket, early_message) = match preconnection::take(&url) {
             Some(opened) => opened,
-            None => (WebSocket::new(&url)?, None),
+            None => (WebSocket::new(&url).inspect_err(log_invalid_url)?, None),
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
 
-        let inner = Rc::new(Inner { id, sink, frame_sink, socket, send_queue: RefCell::default() });
+        let inner = Rc::new(Inner {
+            id,
+            sink,
+            frame_sink,
+            has_opened: Cell::new(socket.ready_state() == WebSocket::OPEN),
+            has_logged_end: Cell::new(false),
+            socket,
+            send_queue: RefCell::default(),
+        });
         let on = |kind, handle: fn(&Inner, &JsValue)| {
             let inner = Rc::clone(&inner);
             let target = inner.socket.clone();
@@ -65,7 +88,7 @@ impl Socket {
             on("open", |inner, _| inner.on_open()),
             on("message", Inner::on_message),
             // `close` always follows an error, but possibly much later.
-            on("error", |inner, _| inner.report_closed()),
+            on("error", |inner, _| inner.on_error()),
             on("close", Inner::on_close),
         ];
 
@@ -90,7 +113,7 @@ impl Socket {
             send_queue.push(text);
         } else {
             drop(send_queue);
-            self.inner.report_closed();
+            self.inner.report_closed(format_args!("took too long to open"));
         }
     }
 
@@ -114,7 +137,14 @@ impl Drop for Socket {
 }
 
 impl Inner {
+    /// A browser never tells a page why a WebSocket has failed, not even the HTTP status of a refusal.
+    fn on_error(&self) {
+        let what = if self.has_opened.get() { "broke off" } else { "could not be opened" };
+        self.report_closed(format_args!("{what}"));
+    }
+
     fn on_open(&self) {
+        self.has_opened.set(true);
         for text in self.send_queue.take() {
             self.send_text(&text);
         }
@@ -142,27 +172,52 @@ impl Inner {
         let text = data.as_string().filter(|text| text.len() <= SIGNAL_BYTES);
         match text.as_deref().and_then(signal::decode) {
             Some(envelope) => (self.sink)(Input::Signalled { socket: self.id, envelope }),
-            None => self.report_closed(),
+            None => self.report_closed(format_args!("sent something that is not signalling")),
         }
     }
 
     /// If another client has taken over this address, reports the id as taken rather than the socket as closed.
     /// Reconnecting would make the two clients take the address from each other in turn.
     fn on_close(&self, event: &JsValue) {
-        let code = event.dyn_ref::<CloseEvent>().map(CloseEvent::code);
-        if code == Some(CLOSE_REPLACED) {
+        let event = event.dyn_ref::<CloseEvent>();
+        let code = event.map(CloseEvent::code).unwrap_or_default();
+        if code == CLOSE_REPLACED {
             let envelope = Envelope::bare(Kind::IdTaken);
             (self.sink)(Input::Signalled { socket: self.id, envelope });
-        } else {
-            self.report_closed();
+            return;
         }
+
+        let meaning = match code {
+            CLOSE_ABNORMAL => "the connection was cut".into(),
+            CLOSE_RESTART => "the server is stopping or restarting".into(),
+            _ => server_text(&event.map(CloseEvent::reason).unwrap_or_default()).to_string(),
+        };
+        self.report_closed(format_args!("closed with code {code}: {meaning}"));
     }
 
     /// Tells the session that the socket is closed. This may happen more than once, such as for `error` and then
     /// `close`, until the shell has handled the first report and dropped the socket.
-    fn report_closed(&self) {
+    fn report_closed(&self, what_happened: fmt::Arguments<'_>) {
+        let was_logged = self.has_logged_end.replace(true);
+        if !was_logged {
+            warn(what_happened);
+        }
         (self.sink)(Input::SocketClosed { socket: self.id });
     }
+}
+
+/// The exception is not logged, because it quotes the URL with the token.
+fn log_invalid_url(_exception: &JsValue) {
+    warn(format_args!("has an invalid URL, or one that this page may not open"));
+}
+
+fn warn(what_happened: fmt::Arguments<'_>) {
+    LOG.with_borrow_mut(|log| {
+        log.warn(
+            clock::now(),
+            format_args!("a WebSocket to the signalling server {what_happened}"),
+        );
+    });
 }
 
 /// The address of a new socket, by the protocol of `PeerServer`.
