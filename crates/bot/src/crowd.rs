@@ -19,6 +19,7 @@ use room::transport::Transport;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
+use tracing::Instrument as _;
 
 use crate::address::GameAddress;
 use crate::clock::Clock;
@@ -221,6 +222,9 @@ impl Crowd {
             let opening = if hosting.is_some() { Opening::Create } else { Opening::Join };
             let (inputs, queue) = mpsc::channel(INPUT_QUEUE);
             let config = identity.config(self.address.invitation, opening);
+            // All bots share one log, so each line names its bot.
+            let span = tracing::info_span!("bot", name = %identity.profile.name);
+            let _entered = span.enter();
             let transport = Transport::new(&config, self.address.webrtc());
             let mut session = Session::new(config, self.clock.now());
             if let Some(Hosting { settings, .. }) = hosting {
@@ -243,7 +247,7 @@ impl Crowd {
             };
             self.players.push(inputs);
             self.connecting.insert(number);
-            self.tasks.spawn_local(player.run());
+            self.tasks.spawn_local(player.run().in_current_span());
         }
     }
 

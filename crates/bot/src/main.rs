@@ -1,7 +1,7 @@
 //! The program `seesaw-bot`: fills the lobby of a game with bots, or hosts a game of its own.
 
 use std::fs::File;
-use std::io::Write;
+use std::io::{IsTerminal, Write, stderr};
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -16,6 +16,9 @@ use protocol::id::GameId;
 use protocol::invitation::{Invitation, InviteCode};
 use protocol::settings::Settings;
 use tokio::task::LocalSet;
+use tracing::Level;
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
 use url::Url;
 
 /// Lets bots join a game of Seesaw as players.
@@ -52,6 +55,9 @@ struct Cli {
     /// Connect through the server's relay only
     #[arg(long)]
     relay_only: bool,
+    /// Log each bot's connections, hosts and rounds to standard error, with the cause of each change
+    #[arg(long, short)]
+    verbose: bool,
     #[command(flatten)]
     host: HostOptions,
 }
@@ -83,8 +89,21 @@ fn main() -> Result<()> {
         anstream::print!("{}", String::from_utf8_lossy(&script));
         return Ok(());
     }
+    if cli.verbose {
+        start_log();
+    }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(LocalSet::new().run_until(run(&cli)))
+}
+
+/// Logs the events of the sessions. The dependencies' events are left out, because they contain addresses and tokens.
+fn start_log() {
+    let targets = ["bot", "game", "seesaw_room"].map(|target| (target, Level::INFO));
+    let lines = tracing_subscriber::fmt::layer()
+        .with_writer(stderr)
+        .with_ansi(stderr().is_terminal())
+        .with_target(false);
+    tracing_subscriber::registry().with(lines).with(Targets::from_iter(targets)).init();
 }
 
 async fn run(cli: &Cli) -> Result<()> {

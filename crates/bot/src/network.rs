@@ -11,6 +11,7 @@ use room::Input;
 use room::transport::Incoming;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
+use tracing::Instrument as _;
 
 use crate::address::GameAddress;
 use crate::link::{self, Inbox, LinkCommand};
@@ -118,6 +119,6 @@ impl Network {
 
     fn spawn(&mut self, task: impl Future<Output = ()> + 'static) {
         while self.tasks.try_join_next().is_some() {}
-        self.tasks.spawn_local(task);
+        self.tasks.spawn_local(task.in_current_span());
     }
 }

@@ -9,6 +9,7 @@ use protocol::limits::SIGNAL_BYTES;
 use protocol::peer::Channel;
 use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload, SERIALIZATION};
 use room::Input;
+use room::logging::server_text;
 use room::transport::Incoming;
 use room::transport::limits::SOCKET_BACKLOG_BYTES;
 use tokio::net::TcpStream;
@@ -57,7 +58,10 @@ pub(crate) fn open(id: SocketId, url: Url, inputs: Inbox) -> (Socket, impl Futur
         // Without Nagle's algorithm, which would hold small messages back.
         let end = match connect_async_with_config(url.as_str(), None, true).await {
             Ok((stream, _)) => run(id, stream, (messages, &backlog), &inputs).await,
-            Err(_) => Some(Input::SocketClosed { socket: id }),
+            Err(error) => {
+                tracing::warn!("a WebSocket to the signalling server could not be opened: {error}");
+                Some(Input::SocketClosed { socket: id })
+            }
         };
         if let Some(end) = end {
             report(&inputs, end).await;
@@ -104,6 +108,15 @@ async fn run(
                 {
                     let envelope = Envelope::bare(Kind::IdTaken);
                     return Some(Input::Signalled { socket: id, envelope });
+                }
+                Some(Ok(Message::Close(Some(CloseFrame { code, reason })))) => {
+                    let reason = server_text(&reason);
+                    tracing::warn!("a WebSocket to the signalling server closed with code {code}: {reason}");
+                    return closed;
+                }
+                Some(Err(error)) => {
+                    tracing::warn!("a WebSocket to the signalling server broke off: {error}");
+                    return closed;
                 }
                 Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
                 _ => return closed,
