@@ -52,6 +52,7 @@ mod program;
 mod queue;
 mod report;
 mod scene;
+mod session_log;
 pub mod shared;
 mod shell;
 mod signalling;

@@ -17,6 +17,7 @@ use crate::ids::TabId;
 use crate::observation::Change;
 use crate::program::Program;
 use crate::scene::Scene;
+use crate::session_log;
 use crate::tab::Kept;
 use crate::violation::Violation;
 
@@ -81,6 +82,7 @@ pub(crate) trait Shell {
     /// the world has not checked it.
     fn run_engine(&mut self, tab: TabId, mut unchecked: Option<Change>) {
         while let Some(transfer) = self.scene_mut().tabs[tab].poll_transfer() {
+            self.note_session_log(tab);
             match transfer {
                 Transfer::Command(mut command) => {
                     self.scene_mut().env.note(|| describe::command(tab, &command));
@@ -104,10 +106,21 @@ pub(crate) trait Shell {
                 }
             }
         }
+        self.note_session_log(tab);
         if let Some(change) = unchecked {
             self.check_session(tab, change);
         }
         self.set_alarm(tab);
+    }
+
+    /// In a replay, notes what the page in a tab has just logged.
+    fn note_session_log(&mut self, tab: TabId) {
+        let env = &mut self.scene_mut().env;
+        if env.trace.is_verbose() {
+            for line in session_log::take() {
+                env.note(|| format!("{tab} logs {line}"));
+            }
+        }
     }
 
     fn count_step(&mut self, tab: TabId, describe: impl FnOnce() -> String) {

@@ -4,6 +4,7 @@ use core::fmt::{self, Write as _};
 
 use game::Command;
 
+use crate::session_log;
 use crate::time::Moment;
 
 /// A running hash of all steps and all outputs of sessions, and a log if one is kept.
@@ -15,6 +16,7 @@ pub(crate) struct Trace {
 
 impl Trace {
     pub(crate) fn new(verbose: bool) -> Self {
+        session_log::begin_run(verbose);
         Self { hash: 0xcbf2_9ce4_8422_2325, lines: verbose.then(Vec::new) }
     }
 
