@@ -29,6 +29,7 @@ use crate::browser::canvas::Canvas;
 use crate::browser::wake_lock::WakeLock;
 use crate::browser::{clock, page_lifecycle};
 use crate::input::presses::PressListeners;
+use crate::report;
 use crate::view_model::{self, GameView, Press, Seat, Statistics, Traffic};
 
 pub(crate) use backend::{BackendChoice, prepare, warm_up};
@@ -75,8 +76,9 @@ impl Driver {
             let alarm = Alarm::new(weak_closure(this, |driver| driver.enqueue(Input::Tick.into())));
             // A practice or a duel has no network, and so needs no transport.
             let transport = backend.online().map(|_| platform::transport(&config));
+            let session = log_if(transport.is_some(), || Session::new(config, clock::now()));
             Self {
-                engine: RefCell::new(Engine::new(Session::new(config, clock::now()), transport)),
+                engine: RefCell::new(Engine::new(session, transport)),
                 backend: RefCell::new(backend),
                 alarm: RefCell::new(alarm),
                 queue: RefCell::default(),
@@ -156,7 +158,9 @@ impl Driver {
         match seat {
             Seat::Second => self.act(Action::Press { direction, at }),
             Seat::First => {
-                self.backend.borrow_mut().press_for_partner(direction, at);
+                report::without_logging(|| {
+                    self.backend.borrow_mut().press_for_partner(direction, at);
+                });
                 self.process_queue();
             }
         }
@@ -177,12 +181,8 @@ impl Driver {
         }
         self.is_processing.set(true);
 
-        let mut events = Vec::new();
-        loop {
-            self.carry_out_tasks(&mut events);
-            let Some(queued) = self.queue.borrow_mut().pop() else { break };
-            self.handle(queued);
-        }
+        let is_online = self.backend.borrow().online().is_some();
+        let events = log_if(is_online, || self.drain_queue());
 
         let wakes = [self.engine.borrow().next_wake(), self.backend.borrow().next_wake()];
         let next_wake = wakes.into_iter().flatten().min();
@@ -194,6 +194,16 @@ impl Driver {
             self.callbacks.on_event.emit(event);
         }
         self.screen.draw_soon();
+    }
+
+    /// Runs the engine until the queue is empty, and returns the session's events.
+    fn drain_queue(&self) -> Vec<GameEvent> {
+        let mut events = Vec::new();
+        loop {
+            self.carry_out_tasks(&mut events);
+            let Some(queued) = self.queue.borrow_mut().pop() else { return events };
+            self.handle(queued);
+        }
     }
 
     /// Passes one action or input to the engine.
@@ -331,6 +341,11 @@ impl Drop for Driver {
         // Leaving the game takes the same steps as closing the tab.
         self.handle_page_hide();
     }
+}
+
+/// Runs `act`, which may log only in an online game.
+fn log_if<T>(is_online: bool, act: impl FnOnce() -> T) -> T {
+    if is_online { act() } else { report::without_logging(act) }
 }
 
 /// Wraps `act` in a callback that does nothing once the driver is dropped.

@@ -9,6 +9,7 @@ mod bots;
 mod challenge;
 mod confirmation;
 mod controls;
+mod copy_details;
 mod display;
 mod entry;
 mod failed;

@@ -10,6 +10,7 @@
 //! | [`shell`](seesaw_yew::shell), of `seesaw-yew` | has what any room needs: the network, the keys, the alarm and the tab's identity |
 //! | `driver` | feeds a [`game::Session`] with keys, time and messages, and carries out its commands |
 //! | `storage` | stores the player's identity and preferences in the browser |
+//! | `report` | records the log, for the report that a player can copy |
 //! | `game_page` | passes the driver's views to the view model, and carries out the effects that it returns |
 //! | `view_model` | computes in plain Rust what to show of a [`game::Snapshot`] |
 //! | `text` | supplies every string in the reader's language |
@@ -27,6 +28,7 @@ mod driver;
 mod game_page;
 mod input;
 pub mod pages;
+mod report;
 mod storage;
 mod text;
 mod view_model;

@@ -17,6 +17,7 @@ use super::update_notice::{UpdateNotice, UpdateNoticeProps};
 use crate::components::{Preferences, PreferencesProps, TvChoice, TvChoiceProps};
 use crate::driver::prepare;
 use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps, WayBack, WayBackProps};
+use crate::report;
 use crate::text::Words;
 
 /// The functions of the second part.
@@ -64,6 +65,8 @@ impl SecondPart {
 /// that downloads the second part first.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(game, fallible))]
 fn game_page() -> Result<GameCode, LoadError> {
+    // This is the first code of the second part to run.
+    report::start_recording();
     Ok(GameCode {
         draw: |key, props| html! { <GamePage {key} ..props /> },
         knock: |key, props| html! { <KnockPage {key} ..props /> },

@@ -13,16 +13,49 @@ const NEW_ID: &str = "peerjs/id";
 
 /// Whether the page expects its own site to introduce the players, and the site answers that it has no such routes. A
 /// server that is down, or behind a proxy that blocks WebSockets, is not missing.
+///
+/// Also logs what the server has answered, which tells those cases apart.
 pub(crate) async fn is_missing() -> bool {
-    meta(SIGNALLING_META).as_deref() == Some(SOCKET) && lacks(NEW_ID).await && lacks(SOCKET).await
+    if meta(SIGNALLING_META).as_deref() != Some(SOCKET) {
+        log::info!("this site uses a signalling server at another address");
+        return false;
+    }
+
+    let response = request(NEW_ID).await;
+    let outcome = match response {
+        Response::Success => "succeeds, so only WebSockets fail".into(),
+        Response::Missing => "finds no such route".into(),
+        Response::Error(status) => format!("fails with status {status}"),
+        Response::None => "gets no response either".into(),
+    };
+    log::warn!("an ordinary HTTP request to the signalling server {outcome}");
+    response == Response::Missing && request(SOCKET).await == Response::Missing
 }
 
-/// File servers answer a request for a missing file with 404 or 403, or with the site's first page.
-async fn lacks(route: &str) -> bool {
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Response {
+    Success,
+    /// File servers answer a request for a missing file with 404 or 403, or with the site's first page.
+    Missing,
+    Error(u16),
+    None,
+}
+
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "a status has three digits"
+)]
+async fn request(route: &str) -> Response {
     match browser::fetch(route, "text").await {
-        Ok(body) => body.as_string().is_some_and(|body| body.contains(SIGNALLING_META)),
-        Err(response) => {
-            matches!(browser::property(&response, "status").as_f64(), Some(403.0 | 404.0))
+        Ok(body) if body.as_string().is_some_and(|body| body.contains(SIGNALLING_META)) => {
+            Response::Missing
         }
+        Ok(_) => Response::Success,
+        Err(error) => match browser::property(&error, "status").as_f64() {
+            Some(403.0 | 404.0) => Response::Missing,
+            Some(status) => Response::Error(status as u16),
+            None => Response::None,
+        },
     }
 }

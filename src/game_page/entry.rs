@@ -16,6 +16,7 @@ use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
 use crate::browser::{self, address, clock, random};
 use crate::driver::BackendChoice;
+use crate::report;
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, Probe};
 use crate::storage::scores::Scores;
@@ -107,7 +108,10 @@ impl JoinFlow {
             Msg::TabChecked { game, identity, .. } => {
                 *state = resume_identity(game, identity, callbacks);
             }
-            Msg::KeyOpened { keys: None, .. } => *state = State::KeyScriptFailed,
+            Msg::KeyOpened { keys: None, .. } => {
+                log::warn!("could not load or run the script that keeps the player's keys");
+                *state = State::KeyScriptFailed;
+            }
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let key = keys.public();
                 let backend = BackendChoice::Browser(keys);
@@ -115,6 +119,7 @@ impl JoinFlow {
                 *state = State::Playing(playing);
             }
             Msg::PlayerRequested => {
+                log::info!("the player continues in another tab");
                 let previous = core::mem::replace(state, State::MovedToOtherTab);
                 if let State::Playing(playing) = previous {
                     playing.hand_over();
@@ -318,7 +323,8 @@ fn start_practice(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     let identity = Identity::fresh(Opening::Create, profile);
     // Nothing leaves this tab, so a stand-in replaces the browser's key pair.
     let key = ideal::key(seed);
-    let practice = Practice::adaptive(game, key, opponents, seed, clock::now());
+    let practice =
+        report::without_logging(|| Practice::adaptive(game, key, opponents, seed, clock::now()));
     let playing =
         Playing::start(game, key, identity, BackendChoice::Practice(practice), &callbacks.playing);
     playing.driver().control(Control::Settings(settings));
@@ -337,7 +343,8 @@ fn start_duel(callbacks: &Callbacks) -> State {
     let seed = random::bits();
     // Nothing leaves this tab, so a stand-in replaces the browser's key pair.
     let key = ideal::key(seed);
-    let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
+    let duel = report::without_logging(|| Practice::duel(game, key, partner, seed, clock::now()));
+    let backend = BackendChoice::Duel(duel);
     let identity = Identity::fresh(Opening::Create, host);
     State::Playing(Playing::start(game, key, identity, backend, &callbacks.playing))
 }

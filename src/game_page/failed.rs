@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use super::copy_details::CopyDetails;
 use crate::browser::{self, game_server};
 use crate::components::use_words;
 use crate::pages::FailurePage;
@@ -33,5 +34,9 @@ pub(super) fn Failed(FailedProps { failure, is_display, on_remedy }: &FailedProp
         // Nobody plays at a display, so it offers only a retry.
         failure.remedies = &[Remedy::TryAgain];
     }
-    html! { <FailurePage {failure} {on_remedy} /> }
+    html! {
+        <FailurePage {failure} {on_remedy}>
+            <CopyDetails status={failure.problem.heading} />
+        </FailurePage>
+    }
 }

@@ -1,11 +1,13 @@
 //! The page of a person who has a game's join code, and *knocks*: asks the host for the invitation.
 
+use log::Level;
 use protocol::delta::Profile;
 use protocol::invitation::Invitation;
 use protocol::join_code::JoinCode;
 use transport::reception::{Answer, Knocker};
 use yew::prelude::*;
 
+use super::copy_details::CopyDetailsAfterWait;
 use super::failed::Failed;
 use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
@@ -60,6 +62,7 @@ impl Component for KnockPage {
             // Besides the answer, the page shows only whether the knock waits for a round to end.
             return was_waiting_for_round != self.knocker.side().waits_for_round();
         }
+        log_answer(answer);
         if let Answer::Admitted(invitation) = answer {
             ctx.props().on_admitted.emit(invitation);
         }
@@ -74,7 +77,13 @@ impl Component for KnockPage {
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());
         let knocking = KnockingProps { code: *code, colour: profile.colour, is_heard, on_cancel };
-        html! { <Door {knocking} is_in_round={self.knocker.side().waits_for_round()} /> }
+        let words = text::current_language().words();
+        let status = if is_heard { words.host_decides() } else { words.finding_host() };
+        html! {
+            <Door {knocking} is_in_round={self.knocker.side().waits_for_round()}>
+                <CopyDetailsAfterWait {status} />
+            </Door>
+        }
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
@@ -94,9 +103,23 @@ impl KnockPage {
 /// Starts to ask the host for the invitation.
 fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
+    log::info!("joining by code: asking the host for the invitation");
     let name = profile.name.clone();
     // If the code belongs to the game that this browser last played in, the host need not decide again.
     let last_invitation = last_game::recent();
     let knocker = Knocker::returning(clock::now(), *code, name, last_invitation, random::secret());
     ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))
+}
+
+fn log_answer(answer: Answer) {
+    let (level, outcome) = match answer {
+        Answer::NotYet => return,
+        Answer::Heard => (Level::Info, "the host has the request, and has not decided"),
+        Answer::Admitted(_) => (Level::Info, "admitted"),
+        Answer::Refused => (Level::Warn, "the host said no"),
+        Answer::Unknown => (Level::Warn, "no game has this code, or its host does not reply"),
+        Answer::TooManyGuesses => (Level::Warn, "too many wrong codes came from this network"),
+        Answer::Unreachable => (Level::Warn, "the server cannot be reached"),
+    };
+    log::log!(level, "joining by code: {outcome}");
 }

@@ -1,4 +1,4 @@
-//! The panel with the statistics of the connections, to look at and to copy into a bug report.
+//! The panel with the statistics of the connections and the last log events, to look at and to copy into a bug report.
 
 use std::rc::Rc;
 
@@ -7,6 +7,7 @@ use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
 use crate::browser::clipboard::{self, Copied};
+use crate::report;
 use crate::text;
 use crate::view_model::Statistics;
 
@@ -48,16 +49,8 @@ impl Component for StatisticsPanel {
     }
 
     fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
-        let words = ctx.props().language.words();
-        let StatisticsProps { snapshot, statistics_reader, .. } = ctx.props();
-        let Some(statistics_reader) = statistics_reader else { return false };
-        let Some(current) = statistics_reader.emit(()) else { return false };
-        let Some(snapshot) = snapshot else { return false };
-
-        // Rates come from the difference of two measurements. The first one is compared with itself.
-        let previous = self.last_measurement.as_ref().unwrap_or(&current);
-        self.text = text::statistics(words, previous, &current, snapshot).into();
-        self.last_measurement = Some(current);
+        let statistics = self.measure(ctx).unwrap_or_default();
+        self.text = report::text(&statistics).into();
         true
     }
 
@@ -82,5 +75,20 @@ impl Component for StatisticsPanel {
                 </div>
             </aside>
         }
+    }
+}
+
+impl StatisticsPanel {
+    /// Takes a measurement, and returns it as text. Returns `None` while no session runs.
+    fn measure(&mut self, ctx: &Context<Self>) -> Option<String> {
+        let StatisticsProps { language, snapshot, statistics_reader, .. } = ctx.props();
+        let snapshot = snapshot.as_ref()?;
+        let current = statistics_reader.as_ref()?.emit(())?;
+
+        // Rates come from the difference of two measurements. The first one is compared with itself.
+        let previous = self.last_measurement.as_ref().unwrap_or(&current);
+        let text = text::statistics(language.words(), previous, &current, snapshot);
+        self.last_measurement = Some(current);
+        Some(text)
     }
 }

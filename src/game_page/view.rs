@@ -6,6 +6,7 @@ use game::{Connection, Control, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
 use super::controls::{friends_label, reactions, sound_offer};
+use super::copy_details::CopyDetailsAfterWait;
 use super::display::Unattended;
 use super::entry::{self, State};
 use super::failed::Failed;
@@ -252,7 +253,8 @@ impl GamePage {
             Page::Connecting if !self.window_state.is_online => connecting(words.no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
                 let on_cancel = ctx.props().on_leave.reform(|_| ());
-                html! { <Connecting status={words.awaiting_host()} {on_cancel} /> }
+                let status = words.awaiting_host();
+                html! { <Connecting {status} {on_cancel}><CopyDetailsAfterWait {status} /></Connecting> }
             }
             Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
             Page::Failure if view.lacks_web_rtc() => failure_page(ctx, text::no_web_rtc(words)),
@@ -275,7 +277,7 @@ impl GamePage {
 }
 
 fn connecting(status: &'static str) -> Html {
-    html! { <Connecting {status} /> }
+    html! { <Connecting {status}><CopyDetailsAfterWait {status} /></Connecting> }
 }
 
 fn failure_page(ctx: &Context<GamePage>, failure: Failure) -> Html {

@@ -14,11 +14,16 @@ pub(crate) struct ConnectingProps {
     /// Cancels a wait that may be long. If set, the screen stays on, because a sleeping phone can't join.
     #[prop_or_default]
     pub(crate) on_cancel: Option<Callback<MouseEvent>>,
+    /// Shown at the end of the page.
+    #[prop_or_default]
+    pub(crate) children: Html,
 }
 
 /// The page before there is a snapshot to show.
 #[component]
-pub(crate) fn Connecting(ConnectingProps { status, on_cancel }: &ConnectingProps) -> Html {
+pub(crate) fn Connecting(
+    ConnectingProps { status, on_cancel, children }: &ConnectingProps,
+) -> Html {
     let words = use_words();
     use_wake_lock(on_cancel.is_some());
     html! {
@@ -29,6 +34,7 @@ pub(crate) fn Connecting(ConnectingProps { status, on_cancel }: &ConnectingProps
             if let Some(onclick) = on_cancel {
                 <button class="quiet" {onclick}>{ words.cancel() }</button>
             }
+            { children.clone() }
         </Frame>
     }
 }
@@ -57,11 +63,14 @@ pub(crate) struct DoorProps {
     pub(crate) knocking: KnockingProps,
     /// Whether the host is in a round.
     pub(crate) is_in_round: bool,
+    /// Shown at the end of the page.
+    #[prop_or_default]
+    pub(crate) children: Html,
 }
 
 /// As [`Knocking`], with the reason for a longer wait.
 #[component]
-pub(crate) fn Door(DoorProps { knocking, is_in_round }: &DoorProps) -> Html {
+pub(crate) fn Door(DoorProps { knocking, is_in_round, children }: &DoorProps) -> Html {
     let words = use_words();
     use_wake_lock(true);
     let status = if knocking.is_heard { words.host_decides() } else { words.finding_host() };
@@ -76,6 +85,7 @@ pub(crate) fn Door(DoorProps { knocking, is_in_round }: &DoorProps) -> Html {
                 }
             </p>
             <button class="quiet" onclick={&knocking.on_cancel}>{ words.cancel() }</button>
+            { children.clone() }
         </Frame>
     }
 }

@@ -14,11 +14,16 @@ const TIPPED: Balance = Balance { tilt: 1_500, counts: None, press: None };
 pub(crate) struct FailurePageProps {
     pub(crate) failure: Failure,
     pub(crate) on_remedy: Callback<Remedy>,
+    /// Shown at the end of the page.
+    #[prop_or_default]
+    pub(crate) children: Html,
 }
 
 /// Shows what happened, and a button or link for each remedy.
 #[component]
-pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageProps) -> Html {
+pub(crate) fn FailurePage(
+    FailurePageProps { failure, on_remedy, children }: &FailurePageProps,
+) -> Html {
     let words = use_words();
     let Failure { problem, remedies, .. } = failure;
     let remedy = |&remedy: &Remedy| match remedy {
@@ -38,6 +43,7 @@ pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageP
                 <p>{ problem.sentence }</p>
             </div>
             <div class="remedies">{ for remedies.iter().map(remedy) }</div>
+            { children.clone() }
         </Frame>
     }
 }

@@ -506,6 +506,10 @@ catalogue_with_groups! {
         keys_go_elsewhere: "Click here, or your keys don’t count",
         copy: "Copy",
         copied: "Copied",
+        /// The button that copies a report about a connection that fails.
+        copy_details: "Copy details",
+        /// The field that shows that report.
+        details: "Details",
         connected: "Connected",
         /// A line of the statistics: 0 is the version, 1 the version of the protocol.
         page_line: "Seesaw {0}, protocol {1}",

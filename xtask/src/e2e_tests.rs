@@ -32,13 +32,14 @@ use crate::{
 
 /// Parts of the names of the tests that `cargo xtask test` runs. These guard what only a browser shows, and must pass
 /// on the plain build of the app. `--all` runs the others too.
-pub(crate) const CORE: [&str; 10] = [
+pub(crate) const CORE: [&str; 11] = [
     "web_tests::",
     "a_lone_visitor_learns_the_rule_and_races_bots_with_keys",
     "three_players_play_a_match",
     "a_match_between_firefox_and_chromium",
     "browsers_without_web_rtc_join_and_host_through_the_relay",
     "the_host_is_killed",
+    "a_phone_reports_a_proxy_without_websockets",
     "the_host_admits_one_who_has_the_code",
     "a_television_shows_a_whole_match_untouched",
     "the_pages_before_a_game_pass_inspection",

@@ -181,8 +181,7 @@ pub struct Testbed {
 impl Testbed {
     async fn start(permits: SemaphorePermit<'static>) -> Result<Self> {
         let folder = tempfile::tempdir().context("can't create a temporary folder")?;
-        let host = if Internet::is_inside() { internet::SERVER } else { LOOPBACK };
-        let server = Server::start(host, &[], &folder.path().join("server")).await?;
+        let server = Server::start(server_host(), &[], &folder.path().join("server")).await?;
         let home = RefCell::new(server.address().to_owned());
         let permits = RefCell::new(Some(permits));
         Ok(Self {
@@ -212,7 +211,7 @@ impl Testbed {
     /// the end of the test.
     pub async fn start_server(&self, options: &[String]) -> Result<Rc<Server>> {
         let folder = self.path(&format!("server-{}", self.programs.borrow().len()));
-        let server = self.keep(Server::start(LOOPBACK, options, &folder).await?);
+        let server = self.keep(Server::start(server_host(), options, &folder).await?);
         self.set_home(server.address());
         Ok(server)
     }
@@ -353,6 +352,11 @@ impl Testbed {
             write_artifact(&file("-driver.log"), browser.driver_log());
         }
     }
+}
+
+/// The address at which a test's servers listen.
+fn server_host() -> &'static str {
+    if Internet::is_inside() { internet::SERVER } else { LOOPBACK }
 }
 
 fn write_artifact(file: &Path, text: Result<String>) {

@@ -22,7 +22,7 @@ const APP: &str = "seesaw";
 type Row = (&'static str, &'static [&'static str]);
 
 /// The paths that every folder may import.
-const EVERYWHERE: &[&str] = &["core", "std::collections", "std::rc"];
+const EVERYWHERE: &[&str] = &["core", "log", "std::collections", "std::rc"];
 
 /// The table. A folder or file that is not in it is a violation, and so is an entry that nothing
 /// uses.
@@ -41,6 +41,7 @@ const ROWS: &[Row] = &[
             "crate::input",
             "crate::storage",
             "crate::pages",
+            "crate::report",
             "crate::text",
             "crate::view_model",
             "game::Opening",
@@ -61,6 +62,7 @@ const ROWS: &[Row] = &[
             "crate::input",
             "crate::storage",
             "crate::pages",
+            "crate::report",
             "crate::text",
             "crate::view_model",
             "game",
@@ -117,6 +119,7 @@ const ROWS: &[Row] = &[
         &[
             "crate::browser",
             "crate::input",
+            "crate::report",
             "crate::storage",
             "crate::view_model",
             "game",
@@ -144,6 +147,7 @@ const ROWS: &[Row] = &[
             "seesaw_yew::shell::other_tabs",
         ],
     ),
+    ("report", &["crate::browser", "gloo::events", "js_sys::Date", "protocol"]),
     // The released interface. No other row names it, so the app itself can't use it.
     (
         "compat",

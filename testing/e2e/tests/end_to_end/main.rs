@@ -35,6 +35,7 @@ mod preconnection;
 mod redraws;
 mod relay;
 mod released;
+mod reports;
 mod rest;
 mod service_worker;
 mod shared_counter;

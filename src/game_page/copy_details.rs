@@ -1,0 +1,68 @@
+//! The button "Copy details", which copies the [report](crate::report) on a page that fails to connect.
+
+use gloo::timers::callback::Timeout;
+use yew::prelude::*;
+
+use crate::browser::clipboard::{self, Copied};
+use crate::components::use_words;
+use crate::report;
+
+/// After how long a connecting page offers the button. Joining normally takes a second or two.
+const LONG_WAIT_MS: u32 = 5_000;
+
+/// The id of the field that holds the report.
+const FIELD_ID: &str = "details";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct CopyDetailsProps {
+    /// What the page says, for the report's first line.
+    pub(super) status: &'static str,
+}
+
+/// The button. It also shows the report: copying over plain HTTP needs a selected field, and the player can
+/// see what is being shared.
+#[component]
+pub(super) fn CopyDetails(&CopyDetailsProps { status }: &CopyDetailsProps) -> Html {
+    let words = use_words();
+    let shown_report = use_state(|| None::<AttrValue>);
+    let outcome = use_state(|| None);
+
+    // The field exists only after the click has been rendered. Each report has its time, so every click copies.
+    let set_outcome = outcome.setter();
+    use_effect_with((*shown_report).clone(), move |shown_report| {
+        if shown_report.is_some() {
+            clipboard::copy_field(FIELD_ID, move |copied| set_outcome.set(Some(copied)));
+        }
+    });
+
+    let set_report = shown_report.setter();
+    let onclick = move |_| {
+        let text = report::text(&format!("The page says: {status}"));
+        set_report.set(Some(text.into()));
+    };
+    let notice = outcome.map(|copied| match copied {
+        Copied::Yes => words.copied(),
+        Copied::OnlySelected => words.selected(),
+    });
+    html! {
+        <div class="copy-details">
+            <button class="quiet" {onclick}>{ words.copy_details() }</button>
+            <p class="hint" role="status">{ notice }</p>
+            if let Some(value) = &*shown_report {
+                <textarea id={FIELD_ID} readonly=true rows="5" {value} aria-label={words.details()} />
+            }
+        </div>
+    }
+}
+
+/// Shows [`CopyDetails`] after [`LONG_WAIT_MS`].
+#[component]
+pub(super) fn CopyDetailsAfterWait(&CopyDetailsProps { status }: &CopyDetailsProps) -> Html {
+    let has_waited = use_state_eq(|| false);
+    let setter = has_waited.setter();
+    use_effect_with((), move |()| {
+        let timeout = Timeout::new(LONG_WAIT_MS, move || setter.set(true));
+        || drop(timeout)
+    });
+    html! { if *has_waited { <CopyDetails {status} /> } }
+}
