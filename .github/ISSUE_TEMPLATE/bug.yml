@@ -17,10 +17,13 @@ body:
   - type: textarea
     id: statistics
     attributes:
-      label: Statistics
+      label: Report
       description: >-
-        In a game, press F2 and then "Copy". The text has the names and ids of the players in it;
-        replace them if you like.
+        On a page that fails to connect, tap "Copy details". In a game, press F2 or choose
+        "Statistics" in the menu, and then "Copy". The report lists the page's last events, and the
+        first WARN line often names the cause; "Read a report" in docs/OPERATING.md explains the
+        lines. It has the names and ids of the players, which you may replace, but no invitation
+        and no player's IP address.
       render: text
   - type: input
     id: browsers

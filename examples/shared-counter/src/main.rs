@@ -53,5 +53,7 @@ fn App() -> Html {
 }
 
 fn main() {
+    // Shows in the browser's console why the room connects, relays or changes its host.
+    console_log::init().expect("no other logger is installed");
     yew::Renderer::<App>::new().render();
 }

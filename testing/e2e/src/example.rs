@@ -17,9 +17,17 @@ pub async fn serve(testbed: &Testbed, options: &[&str]) -> Result<Rc<Server>> {
     crate::comparison::Build::Other(dist()?).serve(testbed, options).await
 }
 
+/// Opens an address. The example's log goes to the page's array `logged` instead of the console, where a warning such
+/// as that of a stall on a busy machine would fail the test. Errors, and the browser's own warnings, still do.
+pub async fn open(player: &Player, address: &str) -> Result<()> {
+    let record = "window.logged = []; console.info = console.warn = line => logged.push(line)";
+    player.browser().add_preload_script(record).await?;
+    player.browser().open(address).await
+}
+
 /// Opens an address, and waits until the page is connected. Returns the page's address, which is the invitation.
 pub async fn enter(player: &Player, address: &str) -> Result<String> {
-    player.browser().open(address).await?;
+    open(player, address).await?;
     wait_for_status(player, "connected").await?;
     player.browser().address().await
 }

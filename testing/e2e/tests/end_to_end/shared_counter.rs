@@ -29,6 +29,7 @@ async fn count_together(testbed: &Testbed, address: &str, is_direct: bool) -> Re
     click(ben, "+", 4).await?;
     click(cat, "−", 2).await?;
     wait_for_all(&[ana, ben, cat], 5).await?;
+    until_page(ben, "logged.some(line => line.startsWith('following the host'))").await?;
     ensure!(is_direct || ben.browser().script("return paths.length === 0", vec![]).await?);
 
     ben.browser().reload().await?;
@@ -66,7 +67,7 @@ fn a_duplicated_tab_is_another_member_and_a_damaged_address_makes_no_room() -> R
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         let invitation = enter(ana, server.address()).await?;
         click(ana, "+", 2).await?;
-        ben.browser().open(&invitation[..invitation.len() - 1]).await?;
+        example::open(ben, &invitation[..invitation.len() - 1]).await?;
         wait_for_status(ben, "this invitation is wrong, or was replaced").await?;
         // Only the fragment changes, so the page is not loaded again.
         enter(ben, &invitation).await?;
@@ -96,7 +97,7 @@ fn the_game_and_another_application_refuse_each_others_invitations() -> Result<(
         }
 
         let invitation = fragment(&ana.start_game().await?).context("the link has a fragment")?;
-        ben.browser().open(&format!("{}{invitation}", site.address())).await?;
+        example::open(ben, &format!("{}{invitation}", site.address())).await?;
         wait_for_status(ben, "this invitation belongs to another application").await?;
 
         let invitation = fragment(&enter(cat, site.address()).await?).context("as before")?;
