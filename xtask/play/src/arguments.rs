@@ -4,9 +4,17 @@ use std::{env, ffi::OsString};
 
 /// The value of the option with one of these `names` among `args`, or else that of the environment `variable`.
 ///
-/// Accepts `--name value`, `--name=value` and `-nvalue`. An empty variable counts as unset.
+/// An empty variable counts as unset.
 pub(crate) fn option_value(args: &[OsString], names: &[&str], variable: &str) -> Option<String> {
-    let args: Vec<_> = args.iter().map(|word| word.to_string_lossy()).collect();
+    let args: Vec<_> = args.iter().map(|word| word.to_string_lossy().into_owned()).collect();
+    match value_in(&args, names) {
+        Some(value) => Some(value.to_owned()),
+        None => env::var(variable).ok().filter(|value| !value.is_empty()),
+    }
+}
+
+/// The value of the option with one of these `names`. Accepts `--name value`, `--name=value` and `-nvalue`.
+pub(crate) fn value_in<'a>(args: &'a [String], names: &[&str]) -> Option<&'a str> {
     for (index, word) in args.iter().enumerate() {
         for name in names {
             let Some(rest) = word.strip_prefix(name) else { continue };
@@ -18,12 +26,12 @@ pub(crate) fn option_value(args: &[OsString], names: &[&str], variable: &str) ->
                 // Another option, whose name only begins with this one.
                 None => None,
             };
-            if let Some(value) = value {
-                return Some(value.to_owned());
+            if value.is_some() {
+                return value;
             }
         }
     }
-    env::var(variable).ok().filter(|value| !value.is_empty())
+    None
 }
 
 #[cfg(test)]

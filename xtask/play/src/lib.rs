@@ -8,7 +8,7 @@
 //! | `commands`, `play`, `share`, `trunk`, `trunk_hook` | the commands |
 //! | `app`, `program` | the builds of the app and of the native programs |
 //! | `tools`, `npm`, `rust`, `snap` | obtain the programs that the commands run |
-//! | `workspace`, `process`, `arguments`, `serve`, `poll`, `progress`, `files` | shared helpers |
+//! | `workspace`, `process`, `arguments`, `serve`, `server_options`, `poll`, `progress`, `files` | shared helpers |
 
 #[cfg(feature = "app")]
 pub mod app;
@@ -26,6 +26,8 @@ pub mod program;
 pub mod progress;
 pub mod rust;
 mod serve;
+#[cfg(feature = "app")]
+mod server_options;
 #[cfg(feature = "app")]
 mod share;
 pub mod snap;

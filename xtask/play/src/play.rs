@@ -22,9 +22,10 @@ use clap::Args;
 use fs_err as fs;
 
 use crate::{
-    app, arguments,
+    app,
     program::{self, Build, SERVER},
     serve::{self, ServerProcess, Stopper},
+    server_options::{ServerOption, ServerOptions},
     share::{self, Tunnel},
     trunk_hook::PORT,
     workspace::Workspace,
@@ -37,15 +38,12 @@ const STORE_VARIABLE: &str = "SEESAW_STORE";
 /// for each port. Port 8081 is left to trunk.
 const SPARE_PORTS: Range<u16> = 8082..8100;
 
-/// The names of an option of the server, and its variable.
-type ServerOption = (&'static [&'static str], &'static str);
-
 /// The options by which the user chooses the port.
 const PORT_OPTIONS: [ServerOption; 2] = [(&["--port", "-p"], "SEESAW_PORT"), (&[], "PORT")];
 
 /// The options by which the user names a public address. That address leads to one port, so no spare port may be used.
 const ADDRESS_OPTIONS: [ServerOption; 2] =
-    [(&["--public-url", "--public_url"], "SEESAW_PUBLIC_URL"), (&["--domain"], "SEESAW_DOMAIN")];
+    [(&["--public-url"], "SEESAW_PUBLIC_URL"), (&["--domain"], "SEESAW_DOMAIN")];
 
 /// How the game is served.
 #[derive(Args)]
@@ -151,9 +149,12 @@ impl Options {
 
     /// The value of the first of these options that the user has set, after `--` or in the environment.
     fn server_option(&self, options: &[ServerOption]) -> Option<String> {
-        options
-            .iter()
-            .find_map(|(names, variable)| arguments::option_value(&self.server, names, variable))
+        let given = self.server_options();
+        options.iter().find_map(|&option| given.value(option))
+    }
+
+    fn server_options(&self) -> ServerOptions {
+        ServerOptions::new(&self.server, env::vars_os())
     }
 
     fn has_public_address(&self) -> bool {
@@ -162,7 +163,7 @@ impl Options {
 
     /// Fails if an option conflicts with `--share`.
     fn check_sharing(&self) -> Result<()> {
-        let has_tls = self.server.iter().any(|word| word == "--self-signed")
+        let has_tls = self.server_options().is_on((&["--self-signed"], "SEESAW_SELF_SIGNED"))
             || self.server_option(&[(&["--tls-cert"], "SEESAW_TLS_CERT")]).is_some();
         ensure!(
             !has_tls && !self.has_public_address(),
@@ -338,10 +339,15 @@ mod tests {
 
     #[test]
     fn a_tunnel_is_refused_beside_another_address_or_a_certificate() {
-        for line in ["--public-url https://a.example", "-- --domain a.example", "-- --self-signed"]
-        {
+        for line in [
+            "--public-url https://a.example",
+            "-- --domain a.example",
+            "-- --self-signed",
+            "-- --self_signed=yes",
+        ] {
             assert!(Line::parse_from(words(line)).options.check_sharing().is_err(), "{line}");
         }
+        Line::parse_from(words("-- --self-signed false")).options.check_sharing().unwrap();
     }
 
     #[test]
