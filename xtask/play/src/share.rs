@@ -31,12 +31,19 @@ docs/PLAYING.md describes another tunnel, which needs only ssh.";
 const NO_TUNNEL_HELP: &str = "There is no link to share. Check your connection and try again, or leave out `--share`. \
     docs/PLAYING.md describes another tunnel.";
 
+const DEAD_LINK_HELP: &str = "Its link is dead. The game goes on in your own network.
+Players there who came through the tunnel can join again with the new link in your lobby.";
+
 /// Takes the place of the user's `config.yaml`, whose rules would answer all requests. The default protocol needs UDP,
 /// which many networks block.
 const CONFIG: &str = "no-autoupdate: true\nprotocol: http2\n";
 
 /// Cloudflared waits 15 s for its address, and then tries to connect for ever.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// How the errors begin with which Cloudflare rejects a tunnel that it does not know. The rest varies: "Tunnel not
+/// found", "Failed to get tunnel" or "Record for tunnel not found".
+const REJECTION: &str = "Unauthorized: ";
 
 /// Enough lines of the log for an error and the shutdown that follows.
 const MAX_LOG_LINES: usize = 6;
@@ -48,6 +55,8 @@ pub(crate) struct Tunnel {
     last_lines: VecDeque<String>,
     url: Option<String>,
     is_connected: bool,
+    /// Whether Cloudflare has rejected the tunnel after it had worked. Cloudflared would try again for ever, in vain.
+    is_forgotten: bool,
     /// When the tunnel counts as failed. `None` once it has worked.
     connect_deadline: Option<Instant>,
     _config: NamedTempFile,
@@ -87,7 +96,7 @@ pub(crate) fn serve(
         if let Err(tunnel_error) = tunnel_result
             && !stopper.is_stopped()
         {
-            println!("{tunnel_error}\nIts link is dead. The game goes on in your own network.");
+            println!("{tunnel_error}\n{DEAD_LINK_HELP}");
             return Ok(());
         }
         // The user has stopped, or the server has ended by itself. The caller must not start another server.
@@ -109,7 +118,7 @@ fn wait_for_url(tunnel: &mut Tunnel, stopper: &Stopper) -> Result<Option<String>
 }
 
 /// Prints a message when the tunnel loses or regains its connection, until `should_stop` returns `true`. Fails if
-/// cloudflared exits first.
+/// the tunnel ends first.
 fn monitor(tunnel: &mut Tunnel, should_stop: impl Fn() -> bool) -> Result<()> {
     let mut was_connected = true;
     poll::until(|| {
@@ -120,6 +129,7 @@ fn monitor(tunnel: &mut Tunnel, should_stop: impl Fn() -> bool) -> Result<()> {
         match (was_connected, is_connected) {
             (true, false) => {
                 println!("{}", tunnel.message_with_log("is interrupted, and tries again"));
+                println!("Its link does not work until the tunnel is connected again.");
             }
             (false, true) => println!("The tunnel is connected again."),
             _ => {}
@@ -155,6 +165,7 @@ impl Tunnel {
             last_lines: VecDeque::new(),
             url: None,
             is_connected: false,
+            is_forgotten: false,
             connect_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
             _config: config,
         })
@@ -163,7 +174,7 @@ impl Tunnel {
     /// Reads what is new in the log, and returns the public address while the tunnel is connected.
     ///
     /// # Errors
-    /// The tunnel has ended, or has not connected in time.
+    /// Cloudflared has exited, Cloudflare has forgotten the tunnel, or the tunnel has not connected in time.
     fn poll(&mut self, now: Instant) -> Result<Option<String>> {
         loop {
             match self.log.try_recv() {
@@ -171,18 +182,28 @@ impl Tunnel {
                 Err(TryRecvError::Empty) => break,
                 Err(TryRecvError::Disconnected) => bail!(self.message_with_log("has ended")),
             }
+            if self.is_forgotten {
+                bail!(self.message_with_log("has ended, because Cloudflare no longer knows it"));
+            }
+            if !self.has_worked() && self.working_url().is_some() {
+                // Report the first connection before any later line can end it, however fast the lines come.
+                self.connect_deadline = None;
+                break;
+            }
         }
 
-        if self.is_connected
-            && let Some(url) = &self.url
-        {
-            self.connect_deadline = None;
-            return Ok(Some(url.clone()));
-        }
         if self.connect_deadline.is_some_and(|connect_deadline| now >= connect_deadline) {
             bail!(self.message_with_log(&format!("has not connected within {CONNECT_TIMEOUT:?}")));
         }
-        Ok(None)
+        Ok(self.working_url().map(str::to_owned))
+    }
+
+    fn has_worked(&self) -> bool {
+        self.connect_deadline.is_none()
+    }
+
+    fn working_url(&self) -> Option<&str> {
+        self.url.as_deref().filter(|_| self.is_connected)
     }
 
     /// Says what has happened to the tunnel, with the end of its log.
@@ -207,7 +228,12 @@ impl Tunnel {
         }
 
         // A tunnel without an account has only one connection, so that connection's state is the tunnel's state.
-        if line.contains("Retrying connection") {
+        if line.contains(" dest=") {
+            // The line is about one request. It quotes a visitor's URL, whose words must not end the tunnel.
+        } else if line.contains(REJECTION) {
+            // A new tunnel may be rejected too, until all of Cloudflare's servers have heard of it.
+            self.is_forgotten = self.has_worked();
+        } else if line.contains("Retrying connection") {
             self.is_connected = false;
         } else if line.contains("Registered tunnel connection") {
             self.is_connected = true;
@@ -249,6 +275,58 @@ mod tests {
         assert_eq!(tunnel.poll(later).unwrap(), None);
         tunnel.handle_line("INF Registered tunnel connection".into());
         assert_eq!(tunnel.poll(later).unwrap(), Some(url));
+    }
+
+    const ADDRESS: &str = "INF |  https://a.trycloudflare.com  |";
+    const REGISTERED: &str = "INF Registered tunnel connection connIndex=0";
+    const RETRYING: &str = "INF Retrying connection in up to 2s connIndex=0";
+    const NOT_FOUND: &str =
+        r#"ERR Register tunnel error from server side error="Unauthorized: Tunnel not found""#;
+
+    /// A tunnel that has logged `lines` instead of the stand-in's, and the sender of further lines.
+    fn tunnel_with_log(lines: &[&str]) -> (Tunnel, mpsc::Sender<String>) {
+        let (sender, log) = mpsc::channel();
+        for &line in lines {
+            sender.send(line.to_owned()).unwrap();
+        }
+        let mut tunnel = tunnel(8080);
+        tunnel.log = log;
+        (tunnel, sender)
+    }
+
+    #[test]
+    fn a_tunnel_that_cloudflare_has_forgotten_ends_although_cloudflared_runs_on() {
+        for rejection in [
+            NOT_FOUND,
+            r#"ERR failed to serve incoming request error="Unauthorized: Failed to get tunnel""#,
+            r#"{"level":"warn","error":"Unauthorized: Record for tunnel not found"}"#,
+        ] {
+            let (mut tunnel, _log) = tunnel_with_log(&[ADDRESS, REGISTERED, rejection, RETRYING]);
+            assert!(tunnel.poll(Instant::now()).unwrap().is_some());
+            let error = tunnel.poll(Instant::now()).unwrap_err().to_string();
+            assert!(error.contains("has ended") && error.contains(rejection), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_new_tunnel_that_cloudflare_does_not_know_yet_is_waited_for() {
+        let (mut tunnel, log) = tunnel_with_log(&[ADDRESS, NOT_FOUND, RETRYING, NOT_FOUND]);
+        assert_eq!(tunnel.poll(Instant::now()).unwrap(), None);
+        log.send(REGISTERED.into()).unwrap();
+        assert!(tunnel.poll(Instant::now()).unwrap().is_some());
+        log.send(RETRYING.into()).unwrap();
+        assert_eq!(tunnel.poll(Instant::now()).unwrap(), None, "the early errors do not count");
+    }
+
+    #[test]
+    fn neither_an_outage_nor_a_failed_request_ends_a_tunnel() {
+        let outage = r#"ERR Serve tunnel error error="connect: network is unreachable""#;
+        let request =
+            r#"ERR Request failed dest="https://a.example/?Unauthorized: Tunnel not found""#;
+        let (mut tunnel, _log) =
+            tunnel_with_log(&[ADDRESS, REGISTERED, outage, RETRYING, REGISTERED, request]);
+        assert!(tunnel.poll(Instant::now()).unwrap().is_some());
+        assert!(tunnel.poll(Instant::now() + CONNECT_TIMEOUT).unwrap().is_some());
     }
 
     #[test]
