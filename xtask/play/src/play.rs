@@ -26,7 +26,7 @@ use crate::{
     program::{self, Build, SERVER},
     serve::{self, ServerProcess, Stopper},
     server_options::{ServerOption, ServerOptions},
-    share::{self, Tunnel},
+    share::{self, Stun, Tunnel},
     trunk_hook::PORT,
     workspace::Workspace,
 };
@@ -48,7 +48,8 @@ const ADDRESS_OPTIONS: [ServerOption; 2] =
 /// How the game is served.
 #[derive(Args)]
 pub struct Options {
-    /// Get a link for friends in other networks, through Cloudflare; this needs the program cloudflared
+    /// Get a link for friends in other networks, with Cloudflare's tunnel and STUN server; this needs the program
+    /// cloudflared
     #[arg(long)]
     share: bool,
     /// The port to serve on; 0 for any free one [default: 8080, or a free one if 8080 is taken]
@@ -119,6 +120,7 @@ pub fn run(options: &Options) -> Result<()> {
             |url: &str| options.behind_tunnel(server_command(port), local.ip(), url);
         share::serve(
             Tunnel::start(&cloudflared, local)?,
+            Stun::choose(&options.server_options()),
             tunnelled_server,
             &stopper,
             &mut on_line,

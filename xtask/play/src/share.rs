@@ -1,5 +1,7 @@
 //! The tunnel of `play --share`: the user's `cloudflared`, which gives this machine a public address without an account.
 
+mod stun;
+
 use std::{
     collections::VecDeque,
     io::{self, BufRead, BufReader, Write},
@@ -15,6 +17,7 @@ use anstream::println;
 use anyhow::{Context, Result, bail};
 use tempfile::NamedTempFile;
 
+pub(crate) use self::stun::Stun;
 use crate::{
     poll,
     process::command,
@@ -73,6 +76,7 @@ pub(crate) fn find_cloudflared() -> Result<PathBuf> {
 /// serving locally.
 pub(crate) fn serve(
     mut tunnel: Tunnel,
+    stun: Stun,
     server: impl FnOnce(&str) -> Command,
     stopper: &Stopper,
     on_line: impl FnMut(&str) + Send,
@@ -82,8 +86,16 @@ pub(crate) fn serve(
         return Ok(());
     };
 
-    println!("Anybody with the address below can reach this server, through Cloudflare.");
-    let server = ServerProcess::start(server(&url), stopper)?;
+    let stun_notice = stun.notice();
+    println!(
+        "Anybody with the address below can reach this server, through Cloudflare. {stun_notice}"
+    );
+    println!(
+        "The address is new, and may take a moment to work. If it does not open, try again in a minute."
+    );
+    let mut server = server(&url);
+    server.args(stun.server_argument());
+    let server = ServerProcess::start(server, stopper)?;
     thread::scope(|scope| {
         let server_thread = scope.spawn(|| server.wait(on_line));
         let tunnel_result =

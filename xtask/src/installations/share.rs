@@ -1,4 +1,6 @@
 //! Runs the README's `play --share` with a stand-in for `cloudflared`, and ends it in each possible way.
+//!
+//! No browser or bot may join this game, because it would contact Cloudflare's real STUN server.
 
 use std::{env, iter, path::Path, process::Command, time::Duration};
 
@@ -9,6 +11,9 @@ use xtask_play::process::{capture, command};
 
 /// The address that the stand-in logs.
 const TUNNEL: &str = "https://four-plain-test-words.trycloudflare.com";
+
+/// The STUN server of a shared game.
+const STUN: &str = "stun:stun.cloudflare.com:3478";
 
 /// How soon a server is back without its tunnel, on a busy machine.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(30);
@@ -44,9 +49,14 @@ pub(super) fn check(mut play: Command, root: &Path, timeout: Duration) -> Result
     for ending in [Ending::UserStops, Ending::CloudflaredExits, Ending::CloudflareForgets] {
         let play = Process::start(&mut play)?.with_timeout(timeout);
         let home = play.wait_for_line("listening on")?;
-        let origins = || capture(command("curl", &format!("--fail --noproxy * {home}invite.json")));
+        let get = |file| capture(command("curl", &format!("--fail --noproxy * {home}{file}")));
+        let origins = || get("invite.json");
         ensure!(play.wait_for_line("Players can open:\n")?.starts_with(TUNNEL), "{}", play.log()?);
         ensure!(origins()?.contains(TUNNEL), "the lobby's link does not name the tunnel");
+        let ice = get("ice")?;
+        ensure!(ice.contains(STUN) && !ice.contains("trycloudflare"), "no direct paths with {ice}");
+        let output = play.log()?;
+        ensure!(output.contains(STUN) && output.contains("may take a moment"), "{output}");
 
         match ending {
             Ending::UserStops => {}
@@ -58,6 +68,7 @@ pub(super) fn check(mut play: Command, root: &Path, timeout: Duration) -> Result
             let origins = wait_until(RESTART_TIMEOUT, || Ok(origins().ok()))?;
             let origins = origins.context("the server has ended with its tunnel")?;
             ensure!(!origins.contains(TUNNEL), "the lobby offers a dead link");
+            ensure!(!get("ice")?.contains("cloudflare"), "a local game uses a third party");
             ensure!(end_tunnel().is_err(), "cloudflared has outlived its tunnel");
         }
         play.signal("TERM")?;
