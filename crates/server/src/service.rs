@@ -381,6 +381,7 @@ impl Server {
             config.ice.clone(),
             self.public_url(),
             self.stun.as_ref().map(Stun::address),
+            config.lan,
         );
         let probe = health::for_any_path(readiness.clone());
         let kept = config.origins.guard(kept::routes(rooms));

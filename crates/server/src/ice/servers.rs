@@ -79,6 +79,8 @@ pub(crate) struct Servers {
     own_stun: Option<SocketAddr>,
     /// The host of the public URL. If `None`, the request's `Host` header is used.
     public_host: Option<String>,
+    /// How long a browser may cache a response.
+    reuse: Duration,
 }
 
 impl Servers {
@@ -86,10 +88,14 @@ impl Servers {
         config: IceConfig,
         public_url: Option<&PublicUrl>,
         own_stun: Option<SocketAddr>,
+        lan: bool,
     ) -> Self {
         let public = public_url.and_then(|url| url.to_string().parse::<Uri>().ok());
         let public_host = public.and_then(|url| url.host().map(str::to_owned));
-        Self { config, own_stun, public_host }
+        // A server with `--lan` runs on a player's machine, and gets other STUN servers whenever a tunnel opens or ends.
+        // With a cached response, that player would get no direct path to distant friends.
+        let reuse = if lan { Duration::ZERO } else { (config.turn_lifetime / 2).min(REUSE) };
+        Self { config, own_stun, public_host, reuse }
     }
 
     /// The URL of our own STUN server for the requesting page. `None` if the operator has configured other STUN
@@ -118,7 +124,7 @@ pub(crate) async fn serve(
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let configuration =
         configuration(config, own, now, asks_for_relay, &Uuid::new_v4().to_string());
-    let reuse = (config.turn_lifetime / 2).min(REUSE).as_secs();
+    let reuse = servers.reuse.as_secs();
     // Only the requesting browser may cache the credentials.
     let cache = format!("private, max-age={reuse}");
     let headers =

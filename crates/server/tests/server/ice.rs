@@ -39,6 +39,12 @@ async fn a_browser_gets_credentials_that_it_may_reuse_for_half_of_their_lifetime
 }
 
 #[tokio::test]
+async fn a_player_who_starts_again_with_a_tunnel_does_not_keep_the_old_stun_server() {
+    let server = TestServer::start(Config { lan: true, ..Config::default() });
+    assert_eq!(server.get("/ice", &[]).await.header("cache-control"), Some("private, max-age=0"));
+}
+
+#[tokio::test]
 async fn a_turn_server_stays_the_first_entry_beside_the_own_stun_server() {
     let turn = vec!["turn:turn.example".parse().unwrap()];
     let ice = IceConfig { turn, turn_secret: "north".parse().ok(), ..IceConfig::default() };
