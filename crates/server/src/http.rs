@@ -9,6 +9,7 @@ pub(crate) mod origins;
 pub(crate) mod port;
 pub(crate) mod public_url;
 pub(crate) mod query;
+pub(crate) mod refusal;
 pub(crate) mod streamed;
 pub(crate) mod upgrade;
 pub(crate) mod websocket;

@@ -13,10 +13,11 @@ use axum::Router;
 use axum::extract::Request;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::middleware::{self, Next};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
 use url::Url;
 
+use crate::http::refusal::Reason;
 use crate::http::upgrade;
 
 /// The origins whose pages may use the signalling and the counter. The default is any.
@@ -98,8 +99,9 @@ impl AllowedOrigins {
 async fn refuse_others(origins: &AllowedOrigins, request: Request, next: Next) -> Response {
     let is_unguarded = upgrade::is_wanted(request.headers()) || request.method() == Method::POST;
     if is_unguarded && !origins.allow(request.headers()) {
-        return (StatusCode::FORBIDDEN, "Pages of this origin may not do this here.\n")
-            .into_response();
+        let reason = Reason::General("its page's origin is not allowed (--cors-origin)");
+        let text = "Pages of this origin may not do this here.\n";
+        return reason.attach_to((StatusCode::FORBIDDEN, text));
     }
     next.run(request).await
 }

@@ -17,7 +17,7 @@ use axum::body::{Body, HttpBody};
 use axum::extract::ConnectInfo;
 use axum::http::uri::Authority;
 use axum::http::{HeaderValue, Request, StatusCode, Version, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use broker::Source;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -33,11 +33,12 @@ use tower::ServiceExt;
 use tower_http::catch_panic::{CatchPanic, DefaultResponseForPanic};
 use tracing::{debug, warn};
 
-use crate::http::headers;
+use crate::http::refusal::{self, RATE_LIMITED, Reason};
+use crate::http::{headers, upgrade};
 use crate::net::client_stream::ClientStream;
 use crate::net::permits::{Permit, Permits};
 use crate::net::proxies::TrustedProxies;
-use crate::net::tally::Tally;
+use crate::net::tally::{Refusal, Tally};
 use crate::tls::Tls;
 
 /// How long to wait after an error such as too many open files before accepting again.
@@ -117,11 +118,22 @@ impl Port {
                         port.tasks.spawn(Arc::clone(&port).serve_requests(stream, client, permit));
                     }
                     // The connection is closed by dropping it.
-                    Err(refusal) => port.tally.count_refused(refusal),
+                    Err(limit) => port.record_refused_connection(limit),
                 }
             }
         };
         port.stop.run_until_cancelled(accepting).await;
+    }
+
+    /// Counts and logs a connection that has got no permit.
+    fn record_refused_connection(&self, limit: Refusal) {
+        self.tally.count_refused(limit);
+        let reason = if limit == Refusal::ConnectionsOfAddress {
+            "its address has too many connections (--address-connections)"
+        } else {
+            "the server has too many connections (--max-connections)"
+        };
+        refusal::log_connection(reason);
     }
 
     /// Serves a connection's requests with the router.
@@ -137,7 +149,9 @@ impl Port {
         let end = Instant::now() + self.lifetime;
         let download_secs = AtomicU64::new(0);
         let answer = service_fn(async |request: Request<Incoming>| {
+            let wants_websocket = upgrade::is_wanted(request.headers());
             let mut response = self.respond(request.map(Body::new), client, &permit).await;
+            refusal::log_response(wants_websocket, &response);
             download_secs.store(length(&response) / SLOWEST_DOWNLOAD, Ordering::Relaxed);
             if Instant::now() >= end {
                 // Announce the close, so that the client does not send another request, which would be lost. The
@@ -185,7 +199,11 @@ impl Port {
             return Some(Either::Left(stream));
         };
         if !self.proxies.trusts(client.ip()) {
-            (self.charge)(client.ip().into(), HANDSHAKE_BYTES).ok()?;
+            let charged = (self.charge)(client.ip().into(), HANDSHAKE_BYTES);
+            if charged.is_err() {
+                refusal::log_connection(RATE_LIMITED);
+                return None;
+            }
         }
         let accepted = self.stop.run_until_cancelled(tls.accept(stream)).await?;
         let accepted = accepted.inspect_err(|error| debug!(%error, "a TLS handshake failed"));
@@ -205,7 +223,8 @@ impl Port {
         }
         if !has_one_host(&request) {
             let text = "A request of HTTP/1.1 needs exactly one valid `Host` header.\n";
-            return (StatusCode::BAD_REQUEST, text).into_response();
+            let reason = Reason::General("the request needs exactly one valid `Host` header");
+            return reason.attach_to((StatusCode::BAD_REQUEST, text));
         }
         request.extensions_mut().insert(Arc::clone(permit));
         request.extensions_mut().insert(ConnectInfo(client));
@@ -221,7 +240,7 @@ impl Port {
         let headers = response.headers_mut();
         headers.insert(header::RETRY_AFTER, wait.as_secs().saturating_add(1).into());
         headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
-        response
+        Reason::General(RATE_LIMITED).attach_to(response)
     }
 
     /// The timeout for this client's request head, including the wait for its first byte.

@@ -15,6 +15,7 @@ use tokio_util::task::TaskTracker;
 use tracing::debug;
 use tungstenite::handshake::derive_accept_key;
 
+use crate::http::refusal::Reason;
 use crate::net::client_stream::Stream;
 use crate::net::permits::Permit;
 
@@ -37,7 +38,8 @@ pub(crate) fn accept<F: Future<Output = ()> + Send + 'static>(
         Ok(response) => response,
         Err((status, cause)) => {
             let text = format!("This is the address of a WebSocket. {cause}\n");
-            return (status, [(header::SEC_WEBSOCKET_VERSION, VERSION)], text).into_response();
+            let response = (status, [(header::SEC_WEBSOCKET_VERSION, VERSION)], text);
+            return Reason::Handshake(cause).attach_to(response);
         }
     };
     let upgrading = hyper::upgrade::on(&mut *request);

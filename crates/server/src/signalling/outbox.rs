@@ -197,6 +197,11 @@ impl Outbox {
         state.wake();
     }
 
+    /// Whether the socket has been told to [close](Self::close).
+    pub(crate) fn is_closing(&self) -> bool {
+        self.lock().closing.is_some()
+    }
+
     /// Returns the next action. If there is none yet, the task of `context` is woken when there is
     /// one.
     pub(crate) fn poll_next(&self, context: &Context<'_>) -> Poll<Next> {

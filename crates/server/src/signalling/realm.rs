@@ -32,6 +32,7 @@ pub(crate) use self::relay::RelayStatistics;
 use self::relay::Relaying;
 use crate::http::websocket::{CloseFrame, Outgoing};
 use crate::net::tally::{Refusal, Tally};
+use crate::signalling::log::{self, Cause, Id};
 use crate::signalling::outbox::{Outbox, Unwritten};
 use crate::system::clock::Clock;
 
@@ -150,8 +151,8 @@ impl Realm {
         let mut state = self.lock();
         state.is_stopped = true;
         state.leave_nodes();
-        for outbox in state.outboxes.values() {
-            outbox.close(Some(&restart_frame()));
+        for (&socket, outbox) in &state.outboxes {
+            close_for_restart(socket, outbox);
         }
     }
 
@@ -175,7 +176,7 @@ impl Realm {
         }
         state.connect(socket, source, params);
         if state.is_stopped {
-            outbox.close(Some(&restart_frame()));
+            close_for_restart(socket, outbox);
         }
         socket
     }
@@ -190,16 +191,16 @@ impl Realm {
         self.lock().input(Input::Frame { socket, bytes });
     }
 
-    /// Counts and logs a message that is not one of the protocol.
-    pub(crate) fn invalid(&self, socket: SocketId, frame: &CloseFrame) {
-        debug!(%socket, reason = &*frame.reason, "closed a socket");
-        self.tally.count_refused(Refusal::InvalidMessage);
-    }
-
-    /// Reports that a socket is closed. To be called once for each socket.
-    pub(crate) fn closed(&self, socket: SocketId) {
+    /// Reports that a socket is closed. To be called once for each socket. `cause` is `None` if the realm itself has
+    /// closed the socket.
+    pub(crate) fn closed(&self, socket: SocketId, cause: Option<&Cause>) {
         let mut state = self.lock();
-        state.outboxes.remove(&socket);
+        let outbox = state.remove_open_outbox(socket);
+        if outbox.is_some()
+            && let Some(cause) = cause
+        {
+            log::closed(socket, cause);
+        }
         state.forget_claim(socket);
         if let Some(relaying) = &mut state.relaying {
             relaying.relay.disconnect(socket);
@@ -325,7 +326,6 @@ impl State {
     }
 
     fn refuse(&mut self, socket: SocketId, refusal: ConnectRefusal) {
-        debug!(%socket, %refusal, "refused a client");
         self.tally.count_refused(match refusal {
             ConnectRefusal::IdTaken => Refusal::IdTaken,
             ConnectRefusal::Full => Refusal::Clients,
@@ -336,9 +336,10 @@ impl State {
             // Missing, invalid or too long; the enum is non-exhaustive.
             _ => Refusal::InvalidParameters,
         });
-        let Some(outbox) = self.outboxes.remove(&socket) else {
+        let Some(outbox) = self.remove_open_outbox(socket) else {
             return;
         };
+        log::refused(socket, refusal);
         let payload = Payload { msg: Some(refusal.to_string()), ..Payload::default() };
         let message = Envelope { payload: Some(payload), ..Envelope::bare(refusal.kind()) };
         let message = Outgoing::text(ENVELOPE_BYTES, |buffer| write_json(buffer, &message));
@@ -346,12 +347,19 @@ impl State {
     }
 
     fn close(&mut self, socket: SocketId, reason: CloseReason) {
-        debug!(%socket, %reason, "closed a socket");
-        let Some(outbox) = self.outboxes.remove(&socket) else {
+        let Some(outbox) = self.remove_open_outbox(socket) else {
             return;
         };
+        log::closed(socket, &Cause::Broker(reason));
         let replaced = CloseFrame::new(CLOSE_REPLACED, "replaced");
         outbox.close((reason == CloseReason::Replaced).then_some(&replaced));
+    }
+
+    /// Removes a socket's outbox, and returns it unless the socket is already closing. So if both sides close a socket,
+    /// only the first cause is logged.
+    fn remove_open_outbox(&mut self, socket: SocketId) -> Option<Arc<Outbox>> {
+        let outbox = self.outboxes.remove(&socket)?;
+        (!outbox.is_closing()).then_some(outbox)
     }
 
     fn count_rooms(&mut self, event: &Event) {
@@ -370,15 +378,28 @@ impl State {
         let refused = |refusal| self.tally.count_refused(refusal);
         match event {
             Event::Relayed => self.tally.count_relayed(),
-            Event::Registered { socket, id } => debug!(%socket, %id, "registered"),
-            Event::Resumed { socket, id, replaced } => debug!(%socket, %id, %replaced, "resumed"),
-            Event::Unregistered { socket, id } => debug!(%socket, %id, "unregistered"),
-            Event::Expired { src, dst } => debug!(%src, %dst, "messages expired"),
+            Event::Registered { socket, id } => debug!(%socket, id = %Id(id), "registered"),
+            Event::Resumed { socket, id, replaced } => {
+                debug!(%socket, id = %Id(id), %replaced, "resumed");
+            }
+            Event::Unregistered { socket, id } => debug!(%socket, id = %Id(id), "unregistered"),
+            Event::Expired { src, dst } => {
+                debug!(src = %Id(src), dst = %Id(dst), "messages expired");
+            }
             Event::Dropped { .. } => refused(Refusal::WaitingMessage),
             Event::OutboxFull { .. } => refused(Refusal::OutboxMessage),
             Event::Throttled { .. } => refused(Refusal::Throttled),
-            other => debug!(event = ?other),
+            // A guess is not logged: it holds an IP address, and a hash from which a join code could be recovered.
+            _ => {}
         }
+    }
+}
+
+/// Closes a socket because the server stops, unless it is already closing for another reason.
+fn close_for_restart(socket: SocketId, outbox: &Outbox) {
+    if !outbox.is_closing() {
+        log::closed(socket, &Cause::ServerStops);
+        outbox.close(Some(&restart_frame()));
     }
 }
 
@@ -446,10 +467,10 @@ mod tests {
         let refused = connect(&realm, "alice", "another token");
         assert_eq!(realm.status().sockets, 1);
         for socket in [refused, first] {
-            realm.closed(socket);
+            realm.closed(socket, None);
             assert_eq!(realm.peer_ids(), ["alice"]);
         }
-        realm.closed(replacing);
+        realm.closed(replacing, Some(&Cause::Dropped));
         assert_eq!(realm.status(), RealmStatus::default());
     }
 }

@@ -15,6 +15,7 @@ use uuid::Uuid;
 
 use super::socket;
 use crate::http::query::parameter;
+use crate::http::refusal::Reason;
 use crate::http::upgrade;
 use crate::net::client_stream::Stream;
 use crate::signalling::realm::Realm;
@@ -36,7 +37,7 @@ struct SignallingState {
 /// socket ends in `peerjs` whatever the key is, and the key in other paths is not checked.
 pub(crate) fn routes(realm: Arc<Realm>, tasks: TaskTracker, allow_discovery: bool) -> Router {
     Router::new()
-        .route("/peerjs", get(open_socket))
+        .route("/peerjs", get(open_socket).fallback(refuse_method))
         .route("/{key}/id", get(new_id))
         .route("/{key}/peers", get(peers))
         .with_state(SignallingState { realm, tasks, allow_discovery })
@@ -58,6 +59,11 @@ async fn open_socket(
         }
         socket::serve(stream, unread, source, (params, wants_relay), realm)
     })
+}
+
+/// The router's usual response to a wrong method, with a reason for the log.
+async fn refuse_method() -> Response {
+    Reason::Handshake("It needs a GET.").attach_to(StatusCode::METHOD_NOT_ALLOWED)
 }
 
 /// Limits the unsent bytes in the kernel, so that a slow client's frames wait in its outbox, where live frames can

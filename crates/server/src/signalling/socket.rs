@@ -5,6 +5,7 @@
 
 use std::cell::RefCell;
 use std::future::poll_fn;
+use std::io::ErrorKind;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
@@ -17,6 +18,8 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep_until};
 
 use crate::http::websocket::{CloseFrame, Decoder, Incoming, Outgoing, finish};
+use crate::net::tally::Refusal;
+use crate::signalling::log::Cause;
 use crate::signalling::outbox::{Next, Outbox};
 use crate::signalling::realm::{RawPayload, Realm};
 
@@ -31,8 +34,10 @@ thread_local! {
 #[derive(Debug)]
 enum Ending {
     /// The connection is lost.
-    Lost,
-    /// The client or the server closes the socket. This is the server's closing frame.
+    Lost(Cause),
+    /// The client has closed the socket or broken the protocol. The server answers with this closing frame.
+    Answer(Outgoing, Cause),
+    /// The realm closes the socket with this frame, and has logged why.
     Close(Outgoing),
 }
 
@@ -59,21 +64,14 @@ pub(crate) async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
     params: (ConnectParams, bool),
     realm: Arc<Realm>,
 ) {
-    let outbox = realm.outbox();
-    let id = realm.connect(source, params, &outbox);
-    let mut socket = Socket {
-        stream,
-        id,
-        realm,
-        outbox,
-        decoder: Decoder::default(),
-        unread,
-        unwritten: None,
-        pause: None,
+    let mut socket = Socket::connect(stream, unread, source, params, realm);
+    let (closing_frame, cause) = match poll_fn(|context| socket.poll(context)).await {
+        Ending::Lost(cause) => (None, Some(cause)),
+        Ending::Answer(frame, cause) => (Some(frame), Some(cause)),
+        Ending::Close(frame) => (Some(frame), None),
     };
-    let ending = poll_fn(|context| socket.poll(context)).await;
-    socket.realm.closed(id);
-    if let Ending::Close(frame) = ending {
+    socket.realm.closed(socket.id, cause.as_ref());
+    if let Some(frame) = closing_frame {
         let last = match socket.unwritten {
             Some(mut unwritten) => {
                 unwritten.append(&frame);
@@ -86,6 +84,28 @@ pub(crate) async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
+    /// Reports a new socket to the realm.
+    fn connect(
+        stream: S,
+        unread: Vec<u8>,
+        source: Source,
+        params: (ConnectParams, bool),
+        realm: Arc<Realm>,
+    ) -> Self {
+        let outbox = realm.outbox();
+        let id = realm.connect(source, params, &outbox);
+        Self {
+            stream,
+            id,
+            realm,
+            outbox,
+            decoder: Decoder::default(),
+            unread,
+            unwritten: None,
+            pause: None,
+        }
+    }
+
     fn poll(&mut self, context: &mut Context<'_>) -> Poll<Ending> {
         if let Poll::Ready(ending) = self.poll_read(context) {
             return Poll::Ready(ending);
@@ -109,8 +129,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
             }
             let ended = READ_BUFFER.with_borrow_mut(|buffer| {
                 let mut buffer = ReadBuf::new(buffer);
-                ready!(Pin::new(&mut self.stream).poll_read(context, &mut buffer)).ok();
-                Poll::Ready(self.handle_read(buffer.filled()))
+                match ready!(Pin::new(&mut self.stream).poll_read(context, &mut buffer)) {
+                    Ok(()) => Poll::Ready(self.handle_read(buffer.filled())),
+                    Err(error) => Poll::Ready(Some(Ending::Lost(Cause::ReadFailed(error.kind())))),
+                }
             });
             if let Some(ending) = ready!(ended) {
                 return Poll::Ready(ending);
@@ -121,7 +143,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     /// Handles bytes that were just read. An empty slice means the end of the stream.
     fn handle_read(&mut self, bytes: &[u8]) -> Option<Ending> {
         if bytes.is_empty() {
-            return Some(Ending::Lost);
+            return Some(Ending::Lost(Cause::Dropped));
         }
         if !self.unread.is_empty() {
             self.unread.extend_from_slice(bytes);
@@ -158,7 +180,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
         let mut handled = 0;
         while !self.outbox.is_paused() {
             let decoded = self.decoder.decode(&bytes[handled..]);
-            let Some((frame, length)) = decoded.map_err(|frame| self.refused(&frame))? else {
+            let Some((frame, length)) = decoded.map_err(|frame| self.refused(frame))? else {
                 break;
             };
             handled += length;
@@ -170,14 +192,17 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
     fn handle_frame(&self, frame: Incoming, length: usize) -> Result<(), Ending> {
         match frame {
             Incoming::Message(bytes) => {
-                self.handle_message(&bytes).map_err(|frame| self.refused(&frame))?;
+                self.handle_message(&bytes).map_err(|frame| self.refused(frame))?;
             }
             Incoming::Ping(payload) => {
                 self.outbox.pong(&payload);
                 self.realm.frame(self.id, length);
             }
             Incoming::Part | Incoming::Pong => self.realm.frame(self.id, length),
-            Incoming::Close(echo) => return Err(Ending::Close(Outgoing::close(echo.as_ref()))),
+            Incoming::Close(echo) => {
+                let cause = Cause::ClientCloses(echo.as_ref().map(|frame| frame.code));
+                return Err(Ending::Answer(Outgoing::close(echo.as_ref()), cause));
+            }
         }
         Ok(())
     }
@@ -189,14 +214,15 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
         Ok(())
     }
 
-    /// Reports a protocol violation by the client, and returns the ending that closes the socket with `frame`.
-    fn refused(&self, frame: &CloseFrame) -> Ending {
-        self.realm.invalid(self.id, frame);
-        Ending::Close(Outgoing::close(Some(frame)))
+    /// Counts a protocol violation by the client, and returns the ending that closes the socket with `frame`.
+    fn refused(&self, frame: CloseFrame) -> Ending {
+        self.realm.count_refused(Refusal::InvalidMessage);
+        Ending::Answer(Outgoing::close(Some(&frame)), Cause::Violation(frame))
     }
 
     /// Writes what is in the outbox. Completes when the socket is to be closed, or is lost.
     fn poll_write(&mut self, context: &mut Context<'_>) -> Poll<Ending> {
+        let failed = |error| Poll::Ready(Ending::Lost(Cause::WriteFailed(error)));
         loop {
             let mut frame = match self.unwritten.take() {
                 Some(frame) => frame,
@@ -207,7 +233,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
                     Poll::Pending => {
                         return match ready!(Pin::new(&mut self.stream).poll_flush(context)) {
                             Ok(()) => Poll::Pending,
-                            Err(_) => Poll::Ready(Ending::Lost),
+                            Err(error) => failed(error.kind()),
                         };
                     }
                 },
@@ -219,7 +245,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
                         self.unwritten = Some(frame);
                     }
                 }
-                Poll::Ready(_) => return Poll::Ready(Ending::Lost),
+                Poll::Ready(Ok(_)) => return failed(ErrorKind::WriteZero),
+                Poll::Ready(Err(error)) => return failed(error.kind()),
                 Poll::Pending => {
                     self.unwritten = Some(frame);
                     return Poll::Pending;
@@ -255,7 +282,24 @@ fn parse(text: &[u8]) -> Result<Envelope<RawPayload>, CloseFrame> {
 
 #[cfg(test)]
 mod tests {
+    use std::net::{IpAddr, Ipv4Addr};
+    use std::time::Duration;
+
     use super::*;
+    use crate::net::client_stream::ClientStream;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_client_that_does_not_read_is_named_as_the_cause() {
+        let (stream, _client) = tokio::io::duplex(1);
+        let stream = ClientStream::new(stream, Duration::from_secs(20));
+        let realm = Arc::new(Realm::new(broker::Config::default(), 1_000_000, Arc::default()));
+        let source = IpAddr::from(Ipv4Addr::LOCALHOST).into();
+        let params = (ConnectParams::new("alice", "token"), false);
+        let mut socket = Socket::connect(stream, Vec::new(), source, params, realm);
+        let ending = poll_fn(|context| socket.poll(context)).await;
+        let Ending::Lost(cause) = ending else { panic!("{ending:?}") };
+        assert_eq!(cause.to_string(), "the client stopped reading what the server sends");
+    }
 
     #[test]
     fn what_is_no_message_is_refused() {

@@ -28,4 +28,6 @@ mod restart;
 mod security;
 mod signalling;
 mod site;
+#[cfg(unix)]
+mod socket_log;
 mod support;

@@ -186,6 +186,13 @@ impl Client {
         drop(self.0);
     }
 
+    /// Ends the connection with a TCP reset.
+    #[cfg(unix)]
+    pub(crate) fn reset(self) {
+        let socket = socket2::SockRef::from(self.0.get_ref().get_ref());
+        socket.set_linger(Some(Duration::ZERO)).expect("the connection is open");
+    }
+
     /// Closes the socket and waits for the server's closing frame.
     pub(crate) async fn leave(mut self) {
         within(self.0.close(None)).await.expect("a closing frame can be sent");
