@@ -183,8 +183,11 @@ impl Port {
             }
             () = overdue => return,
         };
-        if let Err(error) = ended {
-            debug!(%error, "a connection failed");
+        match ended {
+            Ok(()) => {}
+            // Browsers keep spare connections open, so this is how most of their connections end.
+            Err(error) if error.is_timeout() => debug!("closed an idle HTTP connection"),
+            Err(error) => debug!(%error, "a connection failed"),
         }
     }
 

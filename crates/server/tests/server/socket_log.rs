@@ -229,6 +229,14 @@ mod slow {
     use super::*;
 
     #[tokio::test]
+    async fn an_idle_connection_is_not_logged_as_a_failure() {
+        let mut server = LoggingServer::start(&[]).await;
+        let _idle = Connection::open(server.address).await;
+        let line = server.next_with("DEBUG").await.expect("the server runs");
+        assert!(line.ends_with("closed an idle HTTP connection"), "{line}");
+    }
+
+    #[tokio::test]
     async fn the_log_says_that_a_client_was_silent() {
         let mut server = LoggingServer::start(&[]).await;
         let _silent = server.client_with("key=peerjs&id=alice&token=t&lease=1").await;
