@@ -92,7 +92,7 @@ impl Servers {
     ) -> Self {
         let public = public_url.and_then(|url| url.to_string().parse::<Uri>().ok());
         let public_host = public.and_then(|url| url.host().map(str::to_owned));
-        // A server with `--lan` runs on a player's machine, and gets other STUN servers whenever a tunnel opens or ends.
+        // A server with `--lan` runs on a player's machine, and gets other STUN servers when a tunnel opens or ends.
         // With a cached response, that player would get no direct path to distant friends.
         let reuse = if lan { Duration::ZERO } else { (config.turn_lifetime / 2).min(REUSE) };
         Self { config, own_stun, public_host, reuse }

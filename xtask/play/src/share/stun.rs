@@ -1,5 +1,5 @@
-//! Chooses the STUN server of a shared game. A tunnel carries no UDP, so distant friends can't reach the STUN service of
-//! our own server, and without another one they get no direct path.
+//! Chooses the STUN server of a shared game. A tunnel carries no UDP, so distant friends can't reach the STUN service
+//! of our own server, and without another one they get no direct path.
 
 use crate::server_options::ServerOptions;
 
