@@ -217,11 +217,13 @@ fn offers(ctx: &Context<App>, players: &OwnPlayers) -> Vec<(String, Callback<Mou
     let Some(likeliest) = players.likeliest() else { return Vec::new() };
     let offer = |OwnPlayer { token, profile, tab }: &OwnPlayer| {
         let label = match profile {
-            Some(Profile { name, .. }) if players.all().len() > 1 => {
-                let label = if *tab == Tab::Open { words.move_here() } else { words.continue_as() };
+            Some(Profile { name, .. }) => {
+                // For a single player, the hint above the button says that another tab is open.
+                let names_move = *tab == Tab::Open && players.all().len() > 1;
+                let label = if names_move { words.move_here() } else { words.continue_as() };
                 text::fill(label, &[&text::isolated(name)])
             }
-            _ => words.continue_here().to_owned(),
+            None => words.continue_here().to_owned(),
         };
         let token = token.clone();
         (label, ctx.link().callback(move |_| Msg::Newcomer(newcomer::Msg::Continue(token.clone()))))

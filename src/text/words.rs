@@ -112,11 +112,11 @@ catalogue_with_groups! {
         played_before: "You have played in this game before.",
         /// Said to somebody who wanted to continue, when the other tab does not answer.
         other_tab_closed: "The other tab has been closed. Join as a new player.",
-        /// The button that goes on as the player of the other tab.
+        /// The button that goes on as the player of the other tab, if the browser has not stored that player’s name.
         continue_here: "Continue here as the same player",
-        /// The same if this browser has several players in the game. `{0}` is a name.
+        /// The same with the name, which is `{0}`.
         continue_as: "Continue here as {0}",
-        /// The same for a player whose tab is open.
+        /// The same for one of several players, whose tab is open.
         move_here: "Move {0} to this tab",
         start_a_new_game: "Start a new game",
         connecting: "Connecting",

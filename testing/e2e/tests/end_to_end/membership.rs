@@ -121,15 +121,15 @@ fn a_player_goes_on_in_another_tab() -> Result<()> {
     run_test(async |testbed| {
         let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().duplicate_tab().await?;
-        ben.browser().click(Role::Button, "Continue here as the same player").await?;
+        ben.browser().click(Role::Button, "Continue here as Ben").await?;
         for player in [&ben, &ana] {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }
 
         ben.browser().duplicate_tab().await?;
-        ben.browser().find(Role::Button, "Continue here as the same player").await?;
+        ben.browser().find(Role::Button, "Continue here as Ben").await?;
         ben.browser().close_other_tabs().await?;
-        ben.browser().click(Role::Button, "Continue here as the same player").await?;
+        ben.browser().click(Role::Button, "Continue here as Ben").await?;
         for player in [&ben, &ana] {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }

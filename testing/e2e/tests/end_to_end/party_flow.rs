@@ -54,7 +54,7 @@ fn a_guest_pauses_and_leaves_and_the_host_ends_the_match() -> Result<()> {
         ana.browser().click(Role::Button, "End it").await?;
         ana.podium().await?.wait_for_heading("Ben wins the match").await?;
         ben.browser().open(&link).await?;
-        ben.browser().click(Role::Button, "Continue here as the same player").await?;
+        ben.browser().click(Role::Button, "Continue here as Ben").await?;
         ben.podium().await?.wait_for_heading("Ben wins the match").await
     })
 }

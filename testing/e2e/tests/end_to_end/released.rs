@@ -46,7 +46,7 @@ fn a_released_player_goes_on_in_another_tab() -> Result<()> {
     run_test(async |testbed| {
         let (ana, home, stored) = ana_in_a_new_tab(testbed).await?;
         ana.browser().open(&link(home, &stored, "game")?).await?;
-        ana.browser().click(Role::Button, "Continue here as the same player").await?;
+        ana.browser().click(Role::Button, "Continue here as Ana").await?;
         check_podium(&ana).await
     })
 }

@@ -10,7 +10,6 @@ use e2e::{
 const HALF_A_LAPTOP: Viewport = Viewport { width: 720, height: 770, touch: false };
 
 const ADD: &str = "Join as another player";
-const GO_ON: &str = "Continue here as the same player";
 
 /// Hides the tab, as a new tab does. The headless shell never hides a tab by itself.
 const HIDE: &str = "Object.defineProperty(document, 'visibilityState', { value: 'hidden' });
@@ -110,7 +109,7 @@ fn a_guest_and_a_host_in_a_match_go_on_by_default() -> Result<()> {
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         open_second_tab(ben).await?;
-        press_main_button(ben, GO_ON).await?;
+        press_main_button(ben, "Continue here as Ben").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
 
         open_second_tab(ana).await?;
@@ -118,7 +117,7 @@ fn a_guest_and_a_host_in_a_match_go_on_by_default() -> Result<()> {
         ana.browser().switch_tab().await?;
         start_match(players, 1, round_length::LONGEST).await?;
         ana.browser().switch_tab().await?;
-        press_main_button(ana, GO_ON).await?;
+        press_main_button(ana, "Continue here as Ana").await?;
         ana.round().await?;
         ana.press(Left, 1).await?;
         ben.round().await?.wait_for_presses("Ana", 1).await
@@ -136,7 +135,7 @@ fn the_own_code_offers_a_second_player_until_the_hosts_tab_is_closed() -> Result
         ana.open_landing_page().await?.enter_code("Ana", &code).await?;
         wait_for_main_button(ana, ADD).await?;
         ana.browser().close_other_tabs().await?;
-        press_main_button(ana, GO_ON).await?;
+        press_main_button(ana, "Continue here as Ana").await?;
         ana.lobby().await?.wait_for_players(&["Ana"]).await
     })
 }
@@ -231,7 +230,7 @@ fn a_guest_who_has_started_over_goes_on_as_the_new_player() -> Result<()> {
         ben.lobby().await?.leave().await?;
         ben.landing().await?;
         ben.browser().open(&ana.lobby().await?.link().await?).await?;
-        wait_for_main_button(ben, GO_ON).await?;
+        wait_for_main_button(ben, "Continue here as Ben").await?;
         ben.join_as("Cid").await?;
         open_second_tab(ben).await?;
         wait_for_main_button(ben, "Move Cid to this tab").await
@@ -249,7 +248,7 @@ fn an_older_form_offers_to_continue_once_a_newer_tab_has_joined() -> Result<()> 
         ben.join_game(&link).await?;
         ben.browser().switch_tab().await?;
         ben.wait_for_text("This game is open in another tab").await?;
-        press_main_button(ben, GO_ON).await?;
+        press_main_button(ben, "Continue here as Ben").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }
@@ -262,7 +261,7 @@ fn the_code_in_a_guests_second_window_makes_no_second_player_of_one_name() -> Re
         ana.lobby().await?.choose_more("Everybody with the link or the code").await?;
         ben.browser().new_tab().await?;
         ben.open_landing_page().await?.enter_code("Ben", &code).await?;
-        wait_for_main_button(ben, GO_ON).await?;
+        wait_for_main_button(ben, "Continue here as Ben").await?;
         ben.open_landing_page().await?.enter_code("Cid", &code).await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })
