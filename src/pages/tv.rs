@@ -15,7 +15,7 @@ use crate::text::{self, Words};
 use crate::view_model::{self, Page, Scorecard};
 
 /// The awards beside the podium.
-const AWARDS: usize = 4;
+const AWARDS: usize = 3;
 
 /// The space beside the podium, in rows of the list of players. An award takes two, and the players come first.
 const LIST_ROWS: usize = 10;
@@ -127,7 +127,7 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
     let rows = snapshot.teams.map_or_else(|| view_model::ranking(snapshot).len(), |it| it.len());
     // A single round has no scorecard. Its ranking lists the players who may have no step.
     let has_list = !card.is_empty() || rows > 3;
-    let room = if has_list { (LIST_ROWS.saturating_sub(rows) / 2).min(AWARDS - 1) } else { AWARDS };
+    let room = if has_list { (LIST_ROWS.saturating_sub(rows) / 2).min(AWARDS) } else { AWARDS };
     let layout =
         (view_model::awards(snapshot).is_empty() && !has_list).then_some("without-honours");
     html! {

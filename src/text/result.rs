@@ -116,7 +116,6 @@ pub(crate) fn award(words: &Words, award: Award, name: &str) -> String {
         Deed::PhotoFinish => words.award_photo_finish(),
         Deed::Comeback => words.award_comeback(),
         Deed::SteadiestHand => words.award_steadiest_hand(),
-        Deed::MostCrooked => words.award_most_crooked(),
     };
     fill_in(template, &[name], &[award.number])
 }
@@ -194,10 +193,9 @@ mod tests {
     #[test]
     fn each_award_has_its_sentence() {
         for (deed, sentence) in [
-            (Deed::PhotoFinish, "Ana won by only 7."),
+            (Deed::PhotoFinish, "Ana won a photo finish by 7."),
             (Deed::Comeback, "Ana came back from 7 behind."),
-            (Deed::SteadiestHand, "Ana was the steadiest: 7\u{202f}% of the presses counted."),
-            (Deed::MostCrooked, "Ana leaned the most: 7 presses did not count."),
+            (Deed::SteadiestHand, "Ana was the steadiest: 7\u{202f}% in balance."),
         ] {
             let earned = Award { player: PlayerId::from_random(0), deed, number: 7 };
             assert_eq!(award(&Words::english(), earned, "Ana"), sentence);

@@ -772,10 +772,9 @@ catalogue_with_groups! {
         awards: "Awards",
         /// The sentence of each award; 0 is a name, 1 a number.
         award_sentences {
-            award_photo_finish: "{0} won by only {1}.",
+            award_photo_finish: "{0} won a photo finish by {1}.",
             award_comeback: "{0} came back from {1} behind.",
-            award_steadiest_hand: "{0} was the steadiest: {1}\u{202f}% of the presses counted.",
-            award_most_crooked: "{0} leaned the most: {1} presses did not count.",
+            award_steadiest_hand: "{0} was the steadiest: {1}\u{202f}% in balance.",
         },
         /// Shown in place of the scores in a blind finish.
         scores_are_hidden: "Blind finish! Nobody sees the scores now.",

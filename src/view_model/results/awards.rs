@@ -1,5 +1,5 @@
-//! Awards at the end of a match. They follow from the standings
-//! and the outcomes of the match, which all pages share, so every page gives the same ones.
+//! Awards at the end of a match. Everybody sees them, so each is a compliment. They follow from the standings and the
+//! outcomes of the match, which all pages share, so every page gives the same ones.
 
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
@@ -9,8 +9,8 @@ use crate::view_model::shared::place::match_score;
 /// The greatest lead, in the numbers on the podium, that is a photo finish.
 const PHOTO_FINISH: u64 = 2;
 
-/// The minimum number of unmatched presses for the "most crooked" award.
-const CROOKED: u64 = 5;
+/// The lowest percentage of presses with a counterpart that is a compliment.
+const STEADY: u64 = 80;
 
 /// A deed that has an award.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,16 +19,13 @@ pub(crate) enum Deed {
     PhotoFinish,
     /// The most points by which the winner of the match was behind.
     Comeback,
-    /// The presses that had a counterpart, in percent.
+    /// The counted presses that had a counterpart, in percent. Only a player's own page knows of presses on red.
     SteadiestHand,
-    /// The presses that had none: the sum of `|P − N|`.
-    MostCrooked,
 }
 
 impl Deed {
     /// The rarest first.
-    const ALL: [Self; 4] =
-        [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand, Self::MostCrooked];
+    const ALL: [Self; 3] = [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand];
 }
 
 /// An award for the player with the best number for a deed.
@@ -66,8 +63,7 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
             (rank == 1 && snapshot.teams.is_none() && lead <= PHOTO_FINISH).then_some(lead)
         }
         Deed::Comeback => (takes_pots && rank == 1).then(|| max_deficit(id, snapshot)),
-        Deed::SteadiestHand => Some(200 * balanced / presses.max(1)),
-        Deed::MostCrooked => Some(presses.saturating_sub(2 * balanced)).filter(|&it| it >= CROOKED),
+        Deed::SteadiestHand => Some(200 * balanced / presses.max(1)).filter(|&it| it >= STEADY),
     }
 }
 
@@ -143,7 +139,6 @@ mod tests {
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
             award(1, Deed::SteadiestHand, 100),
-            award(2, Deed::MostCrooked, 30),
         ];
         assert_eq!(awards(&snapshot), expected);
     }
@@ -173,7 +168,7 @@ mod tests {
         snapshot.me = id(2);
         snapshot.players[0].round_trip = Some(core::time::Duration::from_millis(80));
         assert_eq!(awards(&snapshot), anas);
-        assert_eq!(anas.len(), 4);
+        assert_eq!(anas.len(), 3);
     }
 
     #[test]
@@ -183,5 +178,11 @@ mod tests {
             |award: &Award| matches!(award.deed, Deed::SteadiestHand | Deed::PhotoFinish);
         let awards = awards(&snapshot);
         assert!(!awards.iter().any(is_false), "{awards:?}");
+    }
+
+    #[test]
+    fn nobody_gets_an_award_for_leaning_to_one_side() {
+        let snapshot = podium([(20, 60), (15, 70), (2, 90)], [(0, 31), (0, 40), (0, 36)]);
+        assert_eq!(awards(&snapshot), []);
     }
 }
