@@ -9,7 +9,7 @@ use crate::components::{Preference, Switch};
 use crate::storage::preferences;
 use crate::text::Words;
 
-/// The offer to turn the sounds on, while it is due.
+/// The offer to turn the sounds on, while it is due. A phone shows only its icon, which says that they are off.
 pub(super) fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
     if !preferences::is_sound_offer_due() {
         return None;
@@ -18,7 +18,7 @@ pub(super) fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
     let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
     Some(html! {
         <button type="button" class="offer" {onclick}>
-            { icon::icon(icon::LOUD) }<span>{ words.sound_on() }</span>
+            { icon::icon(icon::SILENT) }<span>{ words.sound_on() }</span>
         </button>
     })
 }

@@ -70,7 +70,9 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     let button = match (next, me, spectator) {
         (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
         (_, Some(me), _) if has_vote => {
-            button(words.ready(), Some(me.ready), Control::Ready(!me.ready))
+            let is_match_over = matches!(snapshot.phase, Phase::Podium { .. });
+            let label = if is_match_over { words.ready_again() } else { words.ready() };
+            button(label, Some(me.ready), Control::Ready(!me.ready))
         }
         (.., Some(profile)) => {
             let player = Profile { participation: Participation::Player, ..profile };

@@ -1,5 +1,7 @@
 //! Numbers as the pages write them.
 
+use core::time::Duration;
+
 use super::{Words, fill_in};
 
 /// A team's score per head is in millionths.
@@ -9,6 +11,15 @@ const WHOLE: u64 = 1_000_000;
 #[must_use]
 pub(crate) fn decimal(words: &Words, tenths: u64) -> String {
     fill_in("{1}{0}{2}", &[words.decimal()], &[tenths / 10, tenths % 10])
+}
+
+/// A time in seconds, with its tenths if it has any.
+#[must_use]
+pub(super) fn seconds(words: &Words, time: Duration) -> String {
+    match time.subsec_millis() / 100 {
+        0 => time.as_secs().to_string(),
+        tenths => decimal(words, time.as_secs() * 10 + u64::from(tenths)),
+    }
 }
 
 /// The presses of both sides, each after its arrow.

@@ -11,9 +11,18 @@ use crate::view_model::{self, Lack};
 /// The maximum number of players that a pause lists by name when it waits for them.
 const FEW: usize = 2;
 
-/// Says how long a pause lasts, for which players it waits, or both.
+/// Says how long a pause lasts, for which players it waits, or both. On the podium it also says what for.
 #[must_use]
 pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let status = status_of_pause(words, snapshot)?;
+    // A countdown names the next match itself.
+    if matches!(snapshot.phase, Phase::Podium { .. }) && snapshot.next_in.is_none() {
+        return Some(fill(words.about_playing_again(), &[&status]));
+    }
+    Some(status)
+}
+
+fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let all = view_model::waited_for(snapshot).count();
     let missing: Vec<_> = view_model::waited_for(snapshot).filter(|player| !player.ready).collect();
     let is_missing = |id| missing.iter().any(|player| player.id == id);
@@ -55,6 +64,7 @@ fn next_in(words: &Words, left: Duration, phase: &Phase) -> String {
     let template = match phase {
         Phase::Result { last: true, .. } => words.podium_in(),
         Phase::Result { .. } => words.next_round_in(),
+        Phase::Podium { .. } => words.next_match_in(),
         _ => words.match_starts_in(),
     };
     fill_in(template, &[], &[view_model::seconds(left)])
@@ -141,5 +151,17 @@ mod tests {
             "{}",
             settings(words, other)
         );
+    }
+
+    #[test]
+    fn the_podium_says_that_it_waits_to_play_again() {
+        let status = |snapshot: &Snapshot| waiting_in_pause(&Words::english(), snapshot).unwrap();
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        snapshot.phase = Phase::Podium { winners: Vec::new() };
+        assert_eq!(status(&snapshot), "Play again? 0 of 2 ready");
+        snapshot.players[0].ready = true;
+        assert_eq!(status(&snapshot), "Play again? Waiting for Ben");
+        snapshot.next_in = Some(Duration::from_secs(8));
+        assert_eq!(status(&snapshot), "Next match in 8 s · 1 of 2 ready");
     }
 }

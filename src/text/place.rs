@@ -58,11 +58,11 @@ pub(crate) fn own_place(words: &Words, snapshot: &Snapshot) -> Option<(String, O
     Some((said, distance(words, snapshot, me, &place)))
 }
 
-/// Both parts of [`own_place`] in one line. A comma between two numbers would read as a decimal.
+/// Both parts of [`own_place`] in one line. A comma or a dot between two numbers would read as a decimal.
 #[must_use]
 pub(crate) fn place_in_a_line(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let (place, distance) = own_place(words, snapshot)?;
-    Some(distance.map_or_else(|| place.clone(), |distance| format!("{place} · {distance}")))
+    Some(distance.map_or_else(|| place.clone(), |distance| format!("{place} ({distance})")))
 }
 
 /// Tells a player who has not won the match which rounds were close. `None` if none was.
@@ -95,7 +95,12 @@ fn distance(
         Gap::WinsTie(_) | Gap::LosesTie(_) => &[me.total_balanced, rival.player.total_balanced],
         Gap::Level => &[],
     };
-    Some(fill_in(gap_template(words, rival.gap), &[&name(words, snapshot, rival.player)], numbers))
+    let template = match rival.gap {
+        // Only a leader is compared with a player behind, and a leader has points.
+        Gap::LosesTie(TieBreak::Score) if me.points == 0 => words.outscored_without_points(),
+        gap => gap_template(words, gap),
+    };
+    Some(fill_in(template, &[&name(words, snapshot, rival.player)], numbers))
 }
 
 fn gap_template(words: &Words, gap: Gap) -> &'static str {
@@ -245,9 +250,9 @@ mod tests {
     fn a_place_is_an_ordinal_with_the_gap_to_the_next() {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 5), ("Ana", 9), ("Ben", 1)], &[2, 1, 3]);
-        assert_eq!(own(&snapshot), "2nd of 3 · 4 behind Ana");
+        assert_eq!(own(&snapshot), "2nd of 3 (4 behind Ana)");
         snapshot.players[1].balanced = 5;
-        assert_eq!(own(&snapshot), "2nd of 3 · level with Ana, who was more even");
+        assert_eq!(own(&snapshot), "2nd of 3 (level with Ana, who was more even)");
         snapshot.players[0].rank = 0;
         assert_eq!(own_place(words, &snapshot), None);
         let winners = vec![snapshot.me];
@@ -255,7 +260,7 @@ mod tests {
         snapshot.players[1].rank = 2;
         snapshot.players[0].balanced = 11;
         snapshot.phase = Phase::Result { winners, last: false };
-        assert_eq!(own(&snapshot), "You win the round · 6 ahead of Ana");
+        assert_eq!(own(&snapshot), "You win the round (6 ahead of Ana)");
         let places: Vec<String> =
             [1, 3, 11, 12, 13, 21, 22, 104].map(|it| ordinal(words, it)).into();
         assert_eq!(places, ["1st", "3rd", "11th", "12th", "13th", "21st", "22nd", "104th"]);
@@ -267,14 +272,14 @@ mod tests {
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
         snapshot.players[2].points = 313;
         snapshot.phase = Phase::Podium { winners: Vec::new() };
-        assert_eq!(own(&snapshot), "3rd of 3 · level on points, but Ana scored 107 to your 86");
+        assert_eq!(own(&snapshot), "3rd of 3 (Ana scored 107 in all, and you 86)");
         let steps = steps(words, &snapshot);
         let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
         let expected =
             [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
-        assert_eq!(own(&snapshot), "3rd of 3 · level with Ana, who pressed more often");
+        assert_eq!(own(&snapshot), "3rd of 3 (level with Ana, who pressed more often)");
     }
 
     #[test]
@@ -358,5 +363,16 @@ mod tests {
         let words = words_of("de");
         assert_eq!(team_scores(words, &snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5");
         assert_eq!(caption(words, Drawable::TeamScore(Team::Left), &snapshot).unwrap(), "4,5");
+    }
+
+    #[test]
+    fn only_players_who_have_points_are_level_on_points() {
+        let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
+        snapshot.players[2].points = 313;
+        snapshot.phase = Phase::Podium { winners: Vec::new() };
+        assert!(!own(&snapshot).contains("level"));
+        snapshot.players[0].points = 40;
+        snapshot.players[1].points = 40;
+        assert_eq!(own(&snapshot), "3rd of 3 (level on points, but Ana scored 107 to your 86)");
     }
 }

@@ -4,6 +4,7 @@
 use game::party::RoundKind;
 use game::{Phase, Snapshot};
 
+use super::number::seconds;
 use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule};
 use crate::view_model::{self, Feat};
 
@@ -12,7 +13,7 @@ use crate::view_model::{self, Feat};
 pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, &'static str)> {
     let settings = snapshot.settings;
     match snapshot.round_kind() {
-        RoundKind::Final => Some((words.final_round(), words.final_rule())),
+        RoundKind::Final => Some((words.final_round(), final_rule(words, snapshot))),
         RoundKind::LeaderLate => Some((words.chase(), words.chase_rule())),
         RoundKind::Plain if settings.twist().is_none() && settings.teams() => {
             Some((words.two_teams(), words.team_rule()))
@@ -24,6 +25,11 @@ pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static st
     }
 }
 
+/// The rule of a final. Teams play for no pot, so their scores count double instead.
+pub(super) fn final_rule(words: &Words, snapshot: &Snapshot) -> &'static str {
+    if snapshot.settings.teams() { words.final_rule_of_teams() } else { words.final_rule() }
+}
+
 /// The sentence that names who starts late, if anybody does.
 #[must_use]
 pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
@@ -33,7 +39,7 @@ pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
         Some(team) => vec![team.into()],
         None => players.iter().map(|player| name(words, snapshot, player)).collect(),
     };
-    Some(fill_in(words.starts_late(), &[&listing(words, &names)], &[view_model::seconds(late.by)]))
+    Some(fill(words.starts_late(), &[&listing(words, &names), &seconds(words, late.by)]))
 }
 
 /// The sentence about a player's round.
@@ -142,5 +148,31 @@ mod tests {
         assert_eq!(party, [None, Some("Chase"), Some("Final")]);
         assert_eq!(announced(classic, 3), None);
         assert_eq!(announced(classic.with_twist(Some(Twist::Blind)), 1), Some("Blind finish"));
+    }
+
+    #[test]
+    fn the_late_start_of_a_short_round_is_not_rounded_up() {
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        snapshot.players[0].points = 9;
+        snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
+        for (secs, language, expected) in [
+            (5, "en", "Ana starts 1 s late"),
+            (8, "en", "Ana starts 1.6 s late"),
+            (9, "de", "Ana startet 1,8 s später"),
+            (60, "en", "Ana starts 2 s late"),
+        ] {
+            snapshot.settings = snapshot.settings.with_party(true).with_round_secs(secs);
+            assert_eq!(late_start(words_of(language), &snapshot).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn the_final_of_teams_promises_no_pot() {
+        let mut snapshot = Snapshot { round: 3, ..snapshot(&[("Ana", 0)]) };
+        snapshot.settings = snapshot.settings.with_party(true).with_teams(true);
+        assert_eq!(
+            special(&Words::english(), &snapshot),
+            Some(("Final", "It counts double. Stop on red!"))
+        );
     }
 }

@@ -6,6 +6,7 @@ use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
 use protocol::delta::Team;
 
 use super::number::{points, team_numbers};
+use super::show::final_rule;
 use super::{Words, fill, fill_in, late_start, listing, name};
 use crate::view_model::{self, Gap, Goal};
 
@@ -44,9 +45,16 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let lead = leader.number - second.number;
     Some(match reader(snapshot) {
         Some(me) if me.points < leader.number => {
-            let needed = leader.number - me.points + 1;
-            goal(words, snapshot, me, fill_in(words.you_need(), &[&leaders_name], &[needed]))
+            let gap = leader.number - me.points;
+            // Under the Party rules the leader earns points too, so nobody knows how many the lead takes.
+            let to_lead = if snapshot.settings.party() {
+                fill(words.you_trail(), &[&leaders_name, &points(words, gap)])
+            } else {
+                fill_in(words.you_need(), &[&leaders_name], &[gap + 1])
+            };
+            goal(words, snapshot, me, to_lead)
         }
+        _ if leader.number == 0 => words.nobody_has_scored().into(),
         _ if lead == 0 => {
             let is_level = |it: &&PlayerSnapshot| it.plays && it.points == leader.number;
             let level =
@@ -63,6 +71,7 @@ fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2
     let leader = if right > left { Team::Right } else { Team::Left };
     let [.., lead] = team_numbers(words, [left, right]);
     match reader(snapshot).and_then(|me| Some((me, me.team?))) {
+        _ if left == 0 && right == 0 => words.nobody_has_scored().into(),
         _ if left == right => fill(words.are_level(), &[&listing(words, words.teams())]),
         Some((_, own)) if own == leader => fill(words.own_teams_lead(), &[&lead]),
         Some((me, _)) => goal(words, snapshot, me, fill(words.your_team_trails(), &[&lead])),
@@ -88,7 +97,7 @@ fn goal(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, to_lead: String
 pub(crate) fn coming_up(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let left = snapshot.settings.rounds().saturating_sub(snapshot.round);
     Some(match snapshot.next_round_kind()? {
-        RoundKind::Final => fill(words.final_is_next(), &[words.final_rule()]),
+        RoundKind::Final => fill(words.final_is_next(), &[final_rule(words, snapshot)]),
         _ if snapshot.late_start().is_some() => late_start(words, snapshot)?,
         _ if left == 1 => words.one_round_to_go().into(),
         _ => fill_in(words.several_rounds_to_go(), &[], &[left.into()]),
@@ -106,6 +115,7 @@ mod tests {
     use protocol::id::PlayerId;
 
     use super::*;
+    use crate::text::language::tests::words_of;
     use crate::view_model::tests::snapshot;
 
     /// Ben has won the second of three rounds, and Ana still leads.
@@ -174,5 +184,24 @@ mod tests {
             story(&snapshot),
             "Average score 28 to 24.3. Your team must make up 4.33. One round to go"
         );
+    }
+
+    #[test]
+    fn under_the_party_rules_no_number_of_points_promises_the_lead() {
+        let mut snapshot = result(0);
+        snapshot.settings = snapshot.settings.with_party(true);
+        assert_eq!(outlook(&Words::english(), &snapshot).unwrap(), "You are 21 points behind Ana");
+        assert_eq!(outlook(words_of("de"), &snapshot).unwrap(), "Du liegst 21 Punkte hinter Ana");
+    }
+
+    #[test]
+    fn players_and_teams_who_have_nothing_are_not_called_level() {
+        let mut snapshot = result(0);
+        snapshot.players[0].points = 0;
+        snapshot.players[1].points = 0;
+        for teams in [None, Some(Default::default())] {
+            snapshot.teams = teams;
+            assert_eq!(outlook(&Words::english(), &snapshot).unwrap(), "Nobody has scored yet");
+        }
     }
 }

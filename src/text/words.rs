@@ -323,6 +323,8 @@ catalogue_with_groups! {
         },
         /// 0 is the leader, 1 a number of points.
         you_need: "You need {1} points to pass {0}",
+        /// In its place under the Party rules; 0 is the leader, 1 one of `number_of_points`.
+        you_trail: "You are {1} behind {0}",
         /// 0 is the lead of the other team.
         your_team_trails: "Your team must make up {0}",
         /// The goal of a player who can’t take the lead any more.
@@ -334,6 +336,8 @@ catalogue_with_groups! {
         beat_score: "Beat your score of {0}",
         /// 0 are the names of those who share the lead.
         are_level: "{0} are level",
+        /// In its place while all have nothing.
+        nobody_has_scored: "Nobody has scored yet",
         rounds_to_go {
             one_round_to_go: "One round to go",
             several_rounds_to_go: "{0} rounds to go",
@@ -623,6 +627,8 @@ catalogue_with_groups! {
         score_is_smaller: "← {0} and → {1} make a score of {2}",
         /// The button that says that the player is ready to go on.
         ready: "Ready",
+        /// The same on the podium.
+        ready_again: "Ready to play again",
         /// Stands beside a player's name.
         is_ready: "ready",
         /// 0 and 1 are numbers.
@@ -631,8 +637,12 @@ catalogue_with_groups! {
         waiting_for: "Waiting for {0}",
         /// The same if this player alone is missing.
         waiting_for_you: "Only you are missing",
+        /// On the podium; 0 says who is ready, or who is missing.
+        about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.
         match_starts_in: "The match starts in {0} s",
+        /// The same on the podium.
+        next_match_in: "Next match in {0} s",
         /// 0 is a number of seconds.
         next_round_in: "Next round in {0} s",
         /// 0 is a number of seconds.
@@ -699,6 +709,8 @@ catalogue_with_groups! {
         chase_rule: "Whoever leads starts after the others.",
         final_round: "Final",
         final_rule: "Double pot. Stop on red!",
+        /// The same between teams, who play for no pot.
+        final_rule_of_teams: "It counts double. Stop on red!",
         /// The light is amber.
         watch_out: "Watch out",
         /// The light is red.
@@ -726,7 +738,7 @@ catalogue_with_groups! {
         show_reactions: "Show reactions",
         react: "React",
         /// The button that offers the sounds.
-        sound_on: "Sound on",
+        sound_on: "Turn sound on",
         /// The button of a TV whose browser allows no sound before a press.
         press_for_sound: "Press for sound",
         awaiting_host: "Waiting for the host. You join as soon as the host’s page is back.",
@@ -761,6 +773,8 @@ catalogue_with_groups! {
             loses_tie_by_score: "level on points, but {0} scored {2} to your {1}",
             loses_tie_by_presses: "level with {0}, who pressed more often",
         },
+        /// In place of `loses_tie_by_score`, if neither player has a point.
+        outscored_without_points: "{0} scored {2} in all, and you {1}",
         /// The same for an equal player who is behind.
         wins_tie {
             wins_tie_by_balance: "level with {0}, but more even",

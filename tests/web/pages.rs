@@ -227,6 +227,7 @@ async fn a_lobby_shows_its_link_and_its_players() {
         "the link's secret goes to no server"
     );
     assert!(lobby.text(".crowd li").contains("Ana"));
+    assert_eq!(lobby.text(".crowd .tags"), "you\u{a0}· host");
     assert!(lobby.find("[aria-label='Manage Ben']").is_some());
     assert!(lobby.find("[aria-label='Manage Ana']").is_none(), "a player does not remove itself");
 }

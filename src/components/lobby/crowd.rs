@@ -59,6 +59,7 @@ fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
         (!plays).then(|| words.watching()),
         (!connected).then(|| words.away()),
     ];
+    let tags: Vec<_> = tags.into_iter().flatten().collect();
     let sign = |strokes, name| html! { <span class="sign">{ icon(strokes) }<span class="said">{ name }</span></span> };
     let balance = Balance { tilt: Balance::of_warm_up(player.warm_up).tilt, ..Balance::default() };
     let is_slow = ConnectionQuality::of(player) == Some(ConnectionQuality::Slow);
@@ -74,9 +75,8 @@ fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
                 { ready.then(|| sign(TICK, words.is_ready())) }
                 { is_slow.then(|| sign(HOURGLASS, words.slow_connection())) }
             </p>
-            <p class="tags">
-                { for tags.into_iter().flatten().map(|tag| html! { <span class="tag">{ tag }</span> }) }
-            </p>
+            // Without the dots, "you host" would read as a sentence.
+            <p class="tags"><span class="tag">{ tags.join("\u{a0}· ") }</span></p>
         </li>
     }
 }

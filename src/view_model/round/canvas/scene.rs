@@ -56,9 +56,13 @@ impl Scene {
         self.label(at.scaled((width / text_width(&text)).min(1.0)), paint, text);
     }
 
-    /// A sentence in one line, or its two parts in two lines if it would be wider than `width`.
+    /// A sentence in one line. If it would be wider than `width`, its part in brackets or after a dot gets a second line.
     pub(super) fn sentence(&mut self, at: Transform, width: f64, text: &str) {
-        let lines: &[_] = match text.split_once(" · ") {
+        let parts = match text.strip_suffix(')') {
+            Some(unclosed) => unclosed.split_once(" ("),
+            None => text.split_once(" · "),
+        };
+        let lines: &[_] = match parts {
             Some((first, second)) if text_width(text) > width => &[(-0.57, first), (0.53, second)],
             _ => &[(0.0, text)],
         };

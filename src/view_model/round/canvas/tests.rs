@@ -13,7 +13,7 @@ const ANA: PlayerId = PlayerId::from_random(0);
 const AREA: Area = Area { left: 500.0, top: 500.0, right: 600.0, bottom: 561.0 };
 
 const GAP: Caption = |_, round| {
-    Some(format!("2nd of 2 · {} behind Ben", round.players[1].balanced - round.players[0].balanced))
+    Some(format!("2nd of 2 ({} behind Ben)", round.players[1].balanced - round.players[0].balanced))
 };
 
 /// A round with three seconds left, in which Ana has made these presses.
@@ -161,7 +161,7 @@ fn the_gap_to_a_rival_changes_in_the_same_frame_as_the_score() {
     let mut show = Show::default();
     let slots = [slot(Drawable::Score(ANA)), wide];
     for (score, expected) in
-        [(4, ["4", "2nd of 2 · 5 behind Ben"]), (6, ["6", "2nd of 2 · 3 behind Ben"])]
+        [(4, ["4", "2nd of 2 (5 behind Ben)"]), (6, ["6", "2nd of 2 (3 behind Ben)"])]
     {
         show.advance(round(score, score, None));
         assert_eq!(strings(&show.scene(&slots, GAP, 0.0, false)), expected);

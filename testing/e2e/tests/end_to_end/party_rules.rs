@@ -59,6 +59,7 @@ fn the_podium_of_a_one_sided_match_offers_party() -> Result<()> {
         ben.press_alternately(1).await?;
         ana.result().await?.to_the_podium().await?;
         ben.wait_for_text("3 behind Ana").await?;
+        ben.browser().find(Role::Button, "Ready to play again").await?;
         ana.browser().click(Role::Button, "Make it closer: play Party").await?;
         wait_for_round(players).await?;
         until_page(ben, "document.querySelector('[data-light]')").await

@@ -31,7 +31,7 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
     run_test(async |testbed| {
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         ben.browser().script::<()>(RECORD, vec![]).await?;
-        ben.browser().click(Role::Button, "Sound on").await?;
+        ben.browser().click(Role::Button, "Turn sound on").await?;
         until_page(
             ben,
             "navigator.audioSession.type === 'auto' && !document.querySelector('.offer')",
