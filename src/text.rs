@@ -193,6 +193,7 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
         News::TimeUp => words.time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot),
         News::StartsLate => words.you_start_late().into(),
+        News::HeldBack => words.held_back().into(),
         News::MatchEnded => String::new(),
         News::PauseEnds => waiting_in_pause(words, snapshot).unwrap_or_default(),
     }

@@ -16,7 +16,9 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
     let is_swapped = view_model::is_swapped(snapshot);
-    let is_red = snapshot.light().is_some_and(|signal| signal.light == Light::Red);
+    let light = snapshot.light().map_or(Light::Green, |signal| signal.light);
+    let is_red = light == Light::Red;
+    let is_blocked = snapshot.starts_late || is_red || penalty.is_held;
     let line = match snapshot.phase {
         _ if me.is_some_and(|me| me.participation == Participation::Spectator) => {
             words.you_chose_to_watch().into()
@@ -29,19 +31,20 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
         _ if penalty.is_held => html! { <strong class="alarm">{ words.held_back() }</strong> },
         Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
-            html! { <strong>{ words.go() }</strong> }
+            let call = if light == Light::Amber { words.watch_out() } else { words.go() };
+            html! { <strong>{ call }</strong> }
         }
         Phase::Playing { .. } => playing(words, keys, snapshot, is_swapped),
         Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };
-    let missing = view_model::missing_side(snapshot).map(|side| match side {
-        Direction::Left => "left",
-        Direction::Right => "right",
-    });
-    let late = (snapshot.starts_late || is_red || penalty.is_held).then_some("");
+    let missing =
+        view_model::missing_side(snapshot).filter(|_| !is_blocked).map(|side| match side {
+            Direction::Left => "left",
+            Direction::Right => "right",
+        });
     html! {
-        <p class="hint" data-missing={missing} data-late={late}>{ line }</p>
+        <p class="hint" data-missing={missing} data-late={is_blocked.then_some("")}>{ line }</p>
     }
 }
 

@@ -689,7 +689,7 @@ catalogue_with_groups! {
         /// Beside a player who starts late.
         waits: "waits",
         takes_the_lead: "takes the lead",
-        /// Beside a green light, for a player whose presses do not count yet.
+        /// Beside the light of a player whose presses do not count yet, while those of the others do.
         wait: "Wait…",
         /// Above the countdown.
         get_ready: "Get ready!",

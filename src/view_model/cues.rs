@@ -1,11 +1,7 @@
 //! What a player hears and feels of each new snapshot.
 
-use std::rc::Rc;
-
-use game::Snapshot;
-
 use super::game_view::GameView;
-use super::round::news::news;
+use super::round::news::news_of_view;
 use super::round::rhythm::{Feedback, Rhythm};
 use super::round::sounds::{Note, beat, notes};
 
@@ -19,7 +15,7 @@ pub(crate) enum Cue {
 /// What a new snapshot is compared with.
 #[derive(Debug, Default)]
 pub(crate) struct Cues {
-    last: Option<Rc<Snapshot>>,
+    last: Option<GameView>,
     rhythm: Rhythm,
 }
 
@@ -27,10 +23,10 @@ impl Cues {
     /// Takes the next view, and returns its cues. Nobody is cheered while the result is undecided.
     pub(crate) fn follow(&mut self, view: &GameView) -> Vec<Cue> {
         let new = &view.snapshot;
-        let old = self.last.replace(Rc::clone(new));
-        let old = old.as_deref();
+        let last = self.last.replace(view.clone());
+        let old = last.as_ref().map(|last| &*last.snapshot);
         self.rhythm = self.rhythm.after(old, new);
-        let news = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided));
+        let news = news_of_view(last.as_ref(), view);
         let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
         tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::PressFeedback)).collect()
     }
@@ -40,7 +36,7 @@ impl Cues {
 mod tests {
     use core::time::Duration;
 
-    use game::Phase;
+    use game::{Phase, Snapshot};
 
     use super::*;
     use crate::view_model::News;

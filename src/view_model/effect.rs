@@ -16,7 +16,7 @@ use room::Event;
 use super::game_view::GameView;
 use super::results::early_end::was_ended_early;
 use super::round::duel::has_tried_both_sides;
-use super::round::news::{News, news};
+use super::round::news::{News, news, news_of_view};
 use super::shared::connection::ConnectionHistory;
 use super::shared::page::Page;
 use super::shared::player::colour_to_take;
@@ -181,7 +181,7 @@ impl Shown {
         if Page::of(new) == Page::Result && self.scored != Some(new.round_id()) {
             effects.push(Effect::RecordScore(score(new)));
         }
-        if let Some(news) = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided)) {
+        if let Some(news) = news_of_view(self.view(), view) {
             effects.push(Effect::AnnounceToScreenReader(news));
         } else if old.is_some_and(|old| was_ended_early(old, new)) {
             effects.push(Effect::AnnounceToScreenReader(News::MatchEnded));

@@ -488,6 +488,18 @@ async fn a_name_is_text_wherever_it_is_shown() {
 }
 
 #[wasm_bindgen_test]
+async fn a_player_who_must_wait_in_a_final_sees_no_green_light() {
+    let mut round = snapshot(Phase::Playing { left: Duration::from_secs(14) });
+    round.settings = round.settings.with_party(true);
+    round.round = 3;
+    for (starts_late, lamp, word) in [(true, "wait", "Wait…"), (false, "green", "Go!")] {
+        let page = Shown::at(Snapshot { starts_late, ..round.clone() }).await;
+        assert_eq!(page.attribute(".light", "data-light").as_deref(), Some(lamp));
+        assert_eq!(page.text(".light"), word);
+    }
+}
+
+#[wasm_bindgen_test]
 async fn a_spectator_has_no_paddles() {
     let mut watching = snapshot(Phase::Playing { left: Duration::from_secs(9) });
     assert!(Shown::at(watching.clone()).await.find(".paddle").is_some());

@@ -39,7 +39,7 @@ pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
 #[derive(PartialEq, Properties)]
 pub(crate) struct TrafficLightProps {
     pub(crate) light: Light,
-    /// Whether this player's presses do not count yet, whatever the light shows.
+    /// Whether this player's presses do not count yet. The player's light is red until they do.
     #[prop_or_default]
     pub(crate) must_wait: bool,
 }
@@ -49,7 +49,7 @@ pub(crate) struct TrafficLightProps {
 pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
     let words = use_words();
     let (colour, word) = match light {
-        Light::Green if must_wait => ("green", words.wait()),
+        Light::Green | Light::Amber if must_wait => ("wait", words.wait()),
         Light::Green => ("green", words.go()),
         Light::Amber => ("amber", words.watch_out()),
         Light::Red => ("red", words.stop()),

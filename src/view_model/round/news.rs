@@ -8,7 +8,7 @@ use game::{Phase, Snapshot};
 use protocol::id::PlayerId;
 
 use super::numbers::light;
-use crate::view_model::{count, has_won, is_swapped};
+use crate::view_model::{GameView, count, has_won, is_swapped};
 
 /// The time left when a screen reader announces that the round is soon over.
 const SOON_OVER: Duration = Duration::from_secs(5);
@@ -22,6 +22,8 @@ pub(crate) enum News {
     Go,
     /// The round runs, but this player leads the match and starts later.
     StartsLate,
+    /// The light has turned green for the others, but this player has pressed on red and must wait.
+    HeldBack,
     /// Five seconds are left.
     SoonOver,
     /// The keys have changed their meaning.
@@ -50,6 +52,22 @@ impl News {
     /// Whether it tells who has won.
     pub(crate) const fn names_winners(self) -> bool {
         matches!(self, Self::RoundOver { .. } | Self::MatchOver { .. })
+    }
+}
+
+/// The news between two views, if any. A player who has pressed on red is told to go only when the penalty ends, and no
+/// winner is named while the result is undecided.
+#[must_use]
+pub(crate) fn news_of_view(before: Option<&GameView>, after: &GameView) -> Option<News> {
+    let is_held = after.penalty.is_held;
+    let is_released = !is_held && before.is_some_and(|before| before.penalty.is_held);
+    if is_released && light(&after.snapshot) == Some(Light::Green) {
+        return Some(News::Go);
+    }
+    match news(before.map(|before| &*before.snapshot), &after.snapshot)? {
+        News::Light(Light::Green) if is_held => Some(News::HeldBack),
+        news if news.names_winners() && after.is_undecided => None,
+        news => Some(news),
     }
 }
 
@@ -96,6 +114,7 @@ pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view_model::Penalty;
     use crate::view_model::shared::player::tests::snapshot;
     use protocol::settings::Twist;
 
@@ -200,5 +219,22 @@ mod tests {
     fn turns_that_a_hidden_page_missed_are_omitted() {
         let result = Phase::Result { winners: Vec::new(), last: false };
         assert_eq!(turns(&[countdown(900), result]), [News::RoundOver { won: false }]);
+    }
+
+    #[test]
+    fn a_player_who_has_pressed_on_red_is_not_told_to_go_before_the_penalty_ends() {
+        let view = |left, is_held| {
+            let mut snapshot =
+                Snapshot { phase: playing(left), round: 3, ..snapshot(&[("Ana", 0)]) };
+            snapshot.settings = snapshot.settings.with_party(true);
+            GameView { penalty: Penalty { fouls: 1, is_held }, ..snapshot.into() }
+        };
+        let is_red = |left| light(&view(left, false).snapshot) == Some(Light::Red);
+        let green = (0..15_000).rev().find(|&left| is_red(left + 1) && !is_red(left)).unwrap();
+        let red = view(green + 1, false);
+        let held = view(green, true);
+        assert_eq!(news_of_view(Some(&red), &view(green, false)), Some(News::Light(Light::Green)));
+        assert_eq!(news_of_view(Some(&red), &held), Some(News::HeldBack));
+        assert_eq!(news_of_view(Some(&held), &view(green - 1_000, false)), Some(News::Go));
     }
 }

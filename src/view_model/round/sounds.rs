@@ -98,6 +98,7 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
         News::RoundOver { won: false }
         | News::MatchOver { won: false }
         | News::StartsLate
+        | News::HeldBack
         | News::MatchEnded
         | News::PauseEnds => &[],
     }

@@ -6,6 +6,9 @@ use e2e::{
     start_match, wait::until_page, wait_for_result, wait_for_round,
 };
 
+const LIGHT_IS_CLEAR_OF_POT: &str = "document.querySelector('.pot')?.getBoundingClientRect().left
+    - document.querySelector('.light')?.getBoundingClientRect().right > 16";
+
 /// The light leaves little time, so no other test runs beside this one.
 #[test]
 fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> {
@@ -41,6 +44,7 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ben.press(Left, 1).await?;
         ben.start_clock().await?;
         ben.wait_for_text("Pressed on red: wait!").await?;
+        until_page(&tv, LIGHT_IS_CLEAR_OF_POT).await?;
         testbed.let_next_begin();
 
         ben.wait_for_text("Presses on red: 1").await?;
