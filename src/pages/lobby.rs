@@ -42,6 +42,9 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
+    let is_inviting = is_alone && is_player;
+    // The main button then opens the invitation, and one button for that is enough.
+    let button_class = is_inviting.then_some("replaced");
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
     let next = (!is_alone).then(|| (words.start(), Control::Start));
@@ -50,7 +53,8 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
             <div class="said"><h1 tabindex="-1">{ words.lobby() }</h1></div>
             <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />
-                <Sheet name={words.invite()} class="unfolds invite" {dialog}>
+                <Sheet name={words.invite()} class="unfolds invite" {button_class} {dialog}>
+                    <GameCode />
                     { props.invitation.clone() }
                 </Sheet>
                 { props.sound_offer.clone().unwrap_or_default() }
@@ -68,7 +72,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                         <ReactionSheet switch={props.reaction_switch.clone()} {on_control} />
                     }
                 </div>
-                if is_alone && is_player {
+                if is_inviting {
                     <div class="alone">
                         <button onclick={&props.on_bots}>{ words.bots_meanwhile() }</button>
                         <button class="primary" aria-haspopup="dialog" onclick={invite}>{ words.invite_friends() }</button>

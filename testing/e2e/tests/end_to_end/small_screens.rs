@@ -167,3 +167,27 @@ fn a_phones_menu_begins_with_the_sounds_and_keeps_its_heading_in_view() -> Resul
         Ok(())
     })
 }
+
+#[test]
+fn a_lone_hosts_phone_has_one_invite_button_whose_sheet_has_the_code() -> Result<()> {
+    const CODE_IN_SHEET: &str = "const code = document.querySelector('dialog[open] .code');
+        const { x, y, width, height } = code.getBoundingClientRect();
+        return document.elementFromPoint(x + width / 2, y + height / 2).dataset.code ?? ''";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let browser = ana.browser();
+        let link = ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        for viewport in [Viewport { width: 740, height: 340, touch: true }, SMALL] {
+            browser.set_viewport(viewport).await?;
+            ensure!(!browser.is_visible(Role::Button, "Invite").await?, "two buttons invite");
+            browser.click(Role::Button, "Invite friends").await?;
+            browser.wait_until_awake().await?;
+            let shown: String = browser.script(CODE_IN_SHEET, vec![]).await?;
+            ensure!(shown == code, "the sheet shows “{shown}” as the code");
+            browser.close_sheets().await?;
+        }
+        testbed.player("Ben", Device::Desktop).await?.join_game(&link).await?;
+        browser.find(Role::Button, "Invite").await.map(drop)
+    })
+}
