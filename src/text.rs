@@ -30,6 +30,7 @@ mod number;
 mod pause;
 mod place;
 mod result;
+mod scorecard;
 mod show;
 mod standing;
 mod statistics;
@@ -61,6 +62,7 @@ pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, ended_by, excluded_presses, in_words,
     new_best, pot_from_sums, why, won_alone,
 };
+pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;

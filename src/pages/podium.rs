@@ -10,7 +10,7 @@ use crate::components::{
     Caveats, Column, EarlyEnd, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards,
     confetti, match_chart, scorecard, steps, use_words,
 };
-use crate::text::{self, Words};
+use crate::text::{self, ScorecardText, Words};
 use crate::view_model::{Page, Scorecard};
 
 /// The awards that the page has space for. The sheet of the scores has all.
@@ -58,7 +58,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     <Waiting {snapshot} />
                 }
                 <div class="links">
-                    { numbers(words, snapshot) }
+                    { numbers(words, snapshot, card) }
                     { challenge.clone() }
                     if is_online && snapshot.is_host() {
                         <OtherRules {snapshot} {on_control} />
@@ -81,15 +81,20 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     }
 }
 
-fn numbers(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
+fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
     // Between teams the points decide nothing.
     let columns: &[_] = match snapshot.teams {
         Some(_) => &[Column::Total],
         None => &[Column::Place, Column::Total, Column::Points],
     };
+    // The sums of the players' scores do not show which team has won.
+    let note = snapshot.teams.and_then(|_| ScorecardText { words, snapshot, card }.note());
     html! {
         <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
             <ScoreTable {snapshot} label={words.final_standings()} {columns} />
+            if snapshot.teams.is_some() {
+                <p class="why">{ words.team_rule() }{ " " }{ note }</p>
+            }
             if snapshot.late > 0 {
                 <p class="why">{ text::fill_in(words.late(), &[], &[snapshot.late]) }</p>
             }

@@ -53,6 +53,11 @@ pub(crate) fn team_numbers(words: &Words, per_head: [u64; 2]) -> [String; 3] {
     })
 }
 
+/// Whether a score per head has more decimals than [`team_numbers`] usually shows.
+pub(super) const fn is_rounded(per_head: u64) -> bool {
+    !per_head.is_multiple_of(WHOLE / 100)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

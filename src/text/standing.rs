@@ -17,7 +17,11 @@ pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if let Some(teams) = snapshot.teams {
         let [left, right] = teams.map(|team| team.per_head);
         let [better, worse, _] = team_numbers(words, [left.max(right), left.min(right)]);
-        return (left + right > 0).then(|| fill(words.average_scores(), &[&better, &worse]));
+        let mut note = fill(words.average_scores(), &[&better, &worse]);
+        if snapshot.round_kind() == RoundKind::Final {
+            note = format!("{note}. {}", words.final_counts_double());
+        }
+        return (left + right > 0).then_some(note);
     }
     let player = reader(snapshot).or(snapshot.players.first())?;
     let rival = view_model::place_of(snapshot, player)?.rival?;

@@ -441,6 +441,14 @@ catalogue_with_groups! {
         scores_by_round: "Score, round by round",
         /// Before the numbers of the rounds in a table.
         round: "Round",
+        /// The heading of a team’s sum in that table.
+        total: "Total",
+        /// Said of the scores of teams.
+        final_counts_double: "The final counts double.",
+        /// Below a table of points.
+        final_had_double_pot: "The final had a double pot.",
+        /// Below a table whose rows may miss their totals by some hundredths.
+        averages_are_rounded: "Averages are rounded.",
         /// Said to a loser of the match; 0 is the number of one round, or a list of several.
         came_close {
             came_close_once: "You came close in round {0}",

@@ -1,4 +1,4 @@
-//! The table of a match's scores, round by round.
+//! The table of a match's scores or points, round by round.
 
 use game::Snapshot;
 use protocol::delta::Team;
@@ -7,42 +7,52 @@ use yew::prelude::*;
 use crate::components::shared::mark::character;
 use crate::components::shared::name::fitted_name;
 use crate::components::shared::reactions::floating;
-use crate::text::{self, Words};
-use crate::view_model::{self, Entry, Mood, Row, Scorecard};
+use crate::text::{self, Cell, ScorecardText, Words};
+use crate::view_model::{self, Mood, Row, Scorecard};
 
 /// A row for each of the best players and the reader, or for each team. Nothing if the scorecard is empty.
 pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> Html {
     if card.is_empty() {
         return Html::default();
     }
+    let table = ScorecardText { words, snapshot, card };
     let rows: Html = match snapshot.teams {
         Some(both) => {
             let order = view_model::better_first(both.map(|it| it.per_head));
-            order.into_iter().map(|it| team(words, snapshot, card, it)).collect()
+            order.into_iter().map(|it| team(table, it)).collect()
         }
-        None => view_model::ranking(snapshot)
-            .iter()
-            .map(|it| player(words, snapshot, card, it))
-            .collect(),
+        None => view_model::ranking(snapshot).iter().map(|it| player(table, it)).collect(),
     };
+    let headings = table.headings();
+    let style = format!("--columns: {}", headings.len());
     html! {
         // If many rounds don't fit even in small type, the table scrolls sideways.
-        <section class="scorecard" aria-label={words.scores_by_round()} tabindex="0"
-            data-teams={snapshot.teams.map(|_| "")} style={format!("--rounds: {}", card.rounds().count())}>
+        <section class="scorecard" aria-label={table.title()} tabindex="0" {style}
+            data-teams={snapshot.teams.map(|_| "")} data-totals={table.has_totals().then_some("")}>
             <table>
                 <thead>
                     <tr>
                         <th scope="row">{ words.round() }</th>
-                        { for card.rounds().map(|round| html! { <th scope="col">{ round }</th> }) }
+                        { for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }
                     </tr>
                 </thead>
                 <tbody>{ rows }</tbody>
+                if let Some(pots) = table.pots() {
+                    <tfoot>
+                        <tr>
+                            <th scope="row">{ words.pot() }</th>
+                            { for pots.into_iter().map(|pot| html! { <td>{ pot }</td> }) }
+                        </tr>
+                    </tfoot>
+                }
             </table>
+            <p>{ table.note() }</p>
         </section>
     }
 }
 
-fn player(words: &Words, snapshot: &Snapshot, card: &Scorecard, row: &Row<'_>) -> Html {
+fn player(table: ScorecardText<'_>, row: &Row<'_>) -> Html {
+    let ScorecardText { words, snapshot, .. } = table;
     let player = row.player;
     html! {
         <tr key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
@@ -54,31 +64,34 @@ fn player(words: &Words, snapshot: &Snapshot, card: &Scorecard, row: &Row<'_>) -
                     { fitted_name(text::name(words, snapshot, player)) }
                 </div>
             </th>
-            { cells(card.of_player(player.id), &|entry| entry.score.to_string()) }
+            { for table.of_player(player).into_iter().map(cell) }
         </tr>
     }
 }
 
-fn team(words: &Words, snapshot: &Snapshot, card: &Scorecard, team: Team) -> Html {
+fn team(table: ScorecardText<'_>, team: Team) -> Html {
+    let ScorecardText { words, snapshot, .. } = table;
     let is_own = snapshot.player(snapshot.me).is_some_and(|me| me.team == Some(team));
-    let number = |entry: Entry| {
-        let [own, ..] = text::team_numbers(words, [entry.score, entry.against]);
-        own
-    };
     html! {
         <tr key={team as usize} data-team={(team as usize).to_string()} data-me={is_own.then_some("")} data-near="">
             <th scope="row"><div><span class="name">{ words.team_name(team) }</span></div></th>
-            { cells(card.of_team(team, snapshot), &number) }
+            { for table.of_team(team).into_iter().map(cell) }
         </tr>
     }
 }
 
-/// A winning score is marked.
-fn cells(entries: Vec<Option<Entry>>, number: &dyn Fn(Entry) -> String) -> Html {
-    let cell = |entry: Option<Entry>| match entry {
-        Some(entry) if entry.has_won => html! { <td><mark>{ number(entry) }</mark></td> },
-        Some(entry) => html! { <td>{ number(entry) }</td> },
-        None => html! { <td>{ "–" }</td> },
-    };
-    entries.into_iter().map(cell).collect()
+/// The number of a round's winner is marked.
+fn cell(Cell { number, has_won, counts_double }: Cell) -> Html {
+    html! {
+        <td>
+            if has_won {
+                <mark>{ number }</mark>
+            } else {
+                { number }
+            }
+            if counts_double {
+                <b>{ "\u{202f}×2" }</b>
+            }
+        </td>
+    }
 }

@@ -1,7 +1,8 @@
 //! The scores of a match, round by round. Points hide how close a round was, because its winner takes the whole pot.
 
+use game::party::RoundKind;
 use game::rules::{self, Tally};
-use game::{GameState, Snapshot};
+use game::{GameState, PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
@@ -37,7 +38,10 @@ impl Scorecard {
     pub(crate) fn of(state: &GameState, snapshot: &Snapshot) -> Self {
         let is_over =
             snapshot.next_round_kind().is_none() && Page::of(snapshot).section() != Page::Playing;
-        if !is_over || snapshot.outcomes.len() < 2 {
+        // The podium of teams shows twice the scores of a final, which needs explaining even after a single round.
+        let has_doubled_scores =
+            snapshot.teams.is_some() && snapshot.round_kind() == RoundKind::Final;
+        if !is_over || (snapshot.outcomes.len() < 2 && !has_doubled_scores) {
             return Self::default();
         }
         let tallies = |&(round, _): &(RoundId, _)| {
@@ -71,6 +75,26 @@ impl Scorecard {
             })
         };
         self.rounds.iter().map(entry).collect()
+    }
+
+    /// The points that a player has earned in each round.
+    pub(crate) fn points(&self, player: &PlayerSnapshot, snapshot: &Snapshot) -> Vec<u64> {
+        let mut points = Vec::new();
+        // A snapshot computes the shares of its own round only, so a copy gets the counts and the pot of each round.
+        let mut round = snapshot.clone();
+        let with_tally = |&(id, Tally { positive, negative }): &(PlayerId, Tally)| PlayerSnapshot {
+            id,
+            positive,
+            negative,
+            ..player.clone()
+        };
+        for ((_, tallies), (_, outcome)) in self.rounds.iter().zip(&snapshot.outcomes) {
+            round.players = tallies.iter().map(with_tally).collect();
+            round.pot = outcome.pot;
+            let own = tallies.iter().zip(round.shares()).find(|((id, _), _)| *id == player.id);
+            points.push(own.map_or(0, |(_, share)| share));
+        }
+        points
     }
 
     /// A team's entry for each round.
@@ -139,5 +163,17 @@ pub(crate) mod tests {
         let expected = [Some((30_000_000, true)), Some((18_500_000, false))];
         assert_eq!(scores(&card.of_team(Team::Left, &snapshot)), expected);
         assert_eq!(card.close_rounds(&snapshot), [2]);
+    }
+
+    #[test]
+    fn the_points_of_a_party_match_show_why_the_lower_sum_of_scores_wins() {
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0)]);
+        snapshot.settings = snapshot.settings.with_party(true).with_rounds(2);
+        let card = scorecard(&[&[12, 30], &[11, 10, 5]]);
+        for ((round, _), pot) in card.rounds.iter().zip([42, 84]) {
+            snapshot.outcomes.push((*round, rules::Outcome { winners: Vec::new(), pot }));
+        }
+        let points = [0, 1, 2].map(|at| card.points(&snapshot.players[at], &snapshot));
+        assert_eq!(points, [[14, 48], [28, 24], [0, 12]]);
     }
 }

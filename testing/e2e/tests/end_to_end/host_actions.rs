@@ -101,7 +101,7 @@ fn a_knock_outlasts_a_click_beside_it_and_the_escape_from_a_sheet() -> Result<()
 
 #[test]
 fn the_host_removes_a_stranger_between_two_rounds_and_the_podium_has_both() -> Result<()> {
-    const SCORES: &str = "return [...document.querySelectorAll('.scorecard tbody tr')]
+    const SCORES: &str = "return [...document.querySelectorAll('.scorecard :is(tbody, tfoot) tr')]
         .map(row => [...row.cells].map(cell => cell.textContent).join(' '))";
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
@@ -130,7 +130,7 @@ fn the_host_removes_a_stranger_between_two_rounds_and_the_podium_has_both() -> R
         ana.result().await?.to_the_podium().await?;
         ben.podium().await?;
         let scores: Vec<String> = ben.browser().script(SCORES, vec![]).await?;
-        ensure!(scores == ["Ana 2 3", "Ben 1 0"], "{scores:?}");
+        ensure!(scores == ["Ana 2 3", "Ben 1 0", "Pot 3 3"], "{scores:?}");
         ben.inspect("6-podium-of-two-rounds").await
     })
 }

@@ -31,6 +31,29 @@ fn the_better_average_wins_between_teams() -> Result<()> {
     })
 }
 
+/// A Party match of one round has only its final. The light may stop any of Ana's presses, so her score varies.
+#[test]
+fn the_table_of_a_party_match_adds_up_to_the_score_of_the_winning_team() -> Result<()> {
+    const ADDS_UP: &str = "(() => {
+        const [, final, total] = [...document.querySelector('.scorecard [data-me]').cells].map(it => it.textContent);
+        const step = document.querySelector('.steps [data-place=\"1\"] b').textContent;
+        return final.endsWith('×2') && 2 * parseFloat(final) === Number(total) && step === `Score ${total}`;
+    })()";
+    run_test_alone(async |testbed| {
+        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        ana.wait_for_text("Two teams.").await?;
+        ana.lobby().await?.choose_more("Party").await?;
+        start_match(players, 1, round_length::FEW_PRESSES).await?;
+        ana.press_alternately(8).await?;
+        testbed.let_next_begin();
+        ana.result().await?.to_the_podium().await?;
+        ana.podium().await?;
+        until_page(ana, ADDS_UP).await?;
+        ana.inspect("6-podium-of-teams").await
+    })
+}
+
 #[test]
 fn a_match_waits_for_a_team_that_has_left_and_its_host_can_end_it() -> Result<()> {
     run_test(async |testbed| {
