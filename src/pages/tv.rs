@@ -9,7 +9,8 @@ use yew::prelude::*;
 use super::round::round_on_tv;
 use crate::components::{
     Canvas, Caveats, Crowd, DelayedWarning, EarlyEnd, GameCode, QrCode, SharedLink, Verdict,
-    awards, confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
+    awards, confetti, dots, keycaps, line_up, match_standing, standing, steps, use_canvas,
+    use_room, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Page, Scorecard};
@@ -39,7 +40,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
             html! { <>{ canvas_element }{ round_on_tv(words, snapshot, canvas.race()) }</> }
         }
-        Phase::Result { .. } => result(words, snapshot, scorecard),
+        Phase::Result { .. } => result(words, snapshot),
         Phase::Podium { .. } => podium(words, snapshot, scorecard),
     };
     let page = Page::of(snapshot).section();
@@ -57,7 +58,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
                 if page != Page::Lobby && !can_be_joined(snapshot) {
                     <p role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
-                    <p class="way-in"><small>{ link.reach(words) }</small>{ " " }{ link.site() }{ " " }<GameCode /></p>
+                    <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
                 }
             </footer>
         </main>
@@ -111,13 +112,21 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
     }
 }
 
-fn result(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
+/// The winner of the round, the points and the standings. The players' own screens have the other numbers.
+fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
+    let is_party = snapshot.settings.party();
+    // After a single classic round only the winner has points, so the scores tell more.
+    let list = if snapshot.settings.rounds() == 1 && !is_party {
+        standing(words, snapshot, &Scorecard::default())
+    } else {
+        match_standing(words, snapshot)
+    };
     html! {
         <>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
-            <Verdict {snapshot} />
-            { standing(words, snapshot, card) }
+            <Verdict {snapshot} omits_pot={is_party} />
+            { list }
             { confetti(snapshot) }
         </>
     }

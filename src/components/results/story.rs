@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use game::{Snapshot, TeamSnapshot};
+use game::Snapshot;
 use protocol::delta::Team;
 use yew::prelude::*;
 
@@ -23,6 +23,9 @@ pub(crate) struct VerdictProps {
     /// Something notable about the reader's round.
     #[prop_or_default]
     pub(crate) feat: Option<AttrValue>,
+    /// Whether the line about the origin of the pot is left out.
+    #[prop_or_default]
+    pub(crate) omits_pot: bool,
     /// Warnings, which stand above the remark.
     #[prop_or_default]
     pub(crate) children: Html,
@@ -30,12 +33,13 @@ pub(crate) struct VerdictProps {
 
 /// The origin of the pot, one remark about the round, and the outlook for the match.
 #[component]
-pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
+pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &VerdictProps) -> Html {
     let words = use_words();
+    let pot_rule = if *omits_pot { None } else { text::pot_from_sums(words, snapshot) };
     let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
     html! {
         <div class="verdict">
-            if let Some(line) = text::pot_from_sums(words, snapshot) {
+            if let Some(line) = pot_rule {
                 <p class="pot-rule">{ keycaps(&line) }</p>
             }
             { children.clone() }
@@ -53,26 +57,42 @@ pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> 
     if !card.is_empty() {
         return scorecard(words, snapshot, card);
     }
-    let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
     let goes_on = snapshot.next_round_kind().is_some();
-    let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(words, snapshot, row)).collect();
-    let (title, rows): (String, Html) = match (snapshot.teams, view_model::standing(snapshot)) {
-        (Some(both), _) if goes_on => (
-            after_round(words.match_after()),
-            teams(words, snapshot, both.map(|it| it.match_per_head)),
-        ),
-        (Some(both), _) => {
-            (words.score().into(), teams(words, snapshot, both.map(|it: TeamSnapshot| it.per_head)))
-        }
-        (None, Some(rows)) => (after_round(words.points_after()), players(&rows)),
-        (None, None) => (words.score().into(), players(&view_model::ranking(snapshot))),
+    if goes_on {
+        return match_standing(words, snapshot);
+    }
+    let rows = match snapshot.teams {
+        Some(both) => teams(words, snapshot, both.map(|it| it.per_head)),
+        None => players(words, snapshot, &view_model::ranking(snapshot)),
     };
+    ranking(words, snapshot, words.score(), rows)
+}
+
+/// The players or teams in the match so far, also after its last round.
+pub(crate) fn match_standing(words: &Words, snapshot: &Snapshot) -> Html {
+    let (title, rows) = match snapshot.teams {
+        Some(both) => {
+            (words.match_after(), teams(words, snapshot, both.map(|it| it.match_per_head)))
+        }
+        None => {
+            let rows = view_model::standing(snapshot).unwrap_or_default();
+            (words.points_after(), players(words, snapshot, &rows))
+        }
+    };
+    ranking(words, snapshot, &text::fill_in(title, &[], &[snapshot.round.into()]), rows)
+}
+
+fn ranking(words: &Words, snapshot: &Snapshot, title: &str, rows: Html) -> Html {
     html! {
         <section class="ranking">
             <div class="heading"><h2>{ title }</h2><p>{ text::coming_up(words, snapshot) }</p></div>
             <ol role="list">{ rows }</ol>
         </section>
     }
+}
+
+fn players(words: &Words, snapshot: &Snapshot, rows: &[Row<'_>]) -> Html {
+    rows.iter().map(|row| player(words, snapshot, row)).collect()
 }
 
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {

@@ -42,9 +42,9 @@ pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
 }
 
 /// The best players of the match by their points, and this player in any case. `None` between teams, where points
-/// decide nothing, and after the last round, where they would give away the podium.
+/// decide nothing, and outside of a result.
 pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
-    if snapshot.teams.is_some() || !matches!(snapshot.phase, Phase::Result { last: false, .. }) {
+    if snapshot.teams.is_some() || !matches!(snapshot.phase, Phase::Result { .. }) {
         return None;
     }
     let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
@@ -154,7 +154,7 @@ mod tests {
         let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
         assert_eq!(rows.collect::<Vec<_>>(), expected);
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
-        assert_eq!(standing(&snapshot), None);
+        assert_eq!(standing(&snapshot).unwrap()[0].number, 30);
     }
 
     #[test]

@@ -6,6 +6,10 @@ use e2e::{
     start_match, wait::until_page, wait_for_result, wait_for_round,
 };
 
+/// The numbers that a television shows above its footer.
+const NUMBERS: &str = "return [...document.querySelectorAll('.tv > :not(footer)')]
+    .flatMap(part => part.innerText.match(/\\d+/g) ?? []).join(' ')";
+
 const LIGHT_IS_CLEAR_OF_POT: &str = "document.querySelector('.pot')?.getBoundingClientRect().left
     - document.querySelector('.light')?.getBoundingClientRect().right > 16";
 
@@ -50,6 +54,13 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ben.wait_for_text("Presses on red: 1").await?;
         let rows = ben.result().await?.rows().await?;
         ensure!(rows.iter().all(|row| row.left == 0), "the press on red has counted: {rows:?}");
+
+        tv.wait_for_text("Points after round 2").await?;
+        let numbers: String = tv.browser().script(NUMBERS, vec![]).await?;
+        ensure!(
+            numbers == "2 0 0 2 6 3",
+            "besides the round, the scores and the points: {numbers}"
+        );
         Ok(())
     })
 }
