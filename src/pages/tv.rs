@@ -21,6 +21,9 @@ const AWARDS: usize = 3;
 /// The space beside the podium, in rows of the list of players. An award takes two, and the players come first.
 const LIST_ROWS: usize = 10;
 
+/// From this number of players on, the invitation in the lobby is smaller, which leaves space for more rows of players.
+const CROWDED: usize = 7;
+
 #[derive(PartialEq, Properties)]
 pub(crate) struct TvProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -55,10 +58,12 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
             { content }
             <footer>
                 <p class="waiting">{ line }</p>
-                if page != Page::Lobby && !can_be_joined(snapshot) {
+                if page == Page::Lobby {
+                    <p class="hint">{ text::matches_won(words, snapshot) }</p>
+                } else if !can_be_joined(snapshot) {
                     <p role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
-                } else if page != Page::Lobby && !snapshot.door_closed {
-                    <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
+                } else if !snapshot.door_closed {
+                    <p class="way-in">{ fitted_address(link.site()) }{ " " }<GameCode /></p>
                 }
             </footer>
         </main>
@@ -70,11 +75,16 @@ fn can_be_joined(snapshot: &Snapshot) -> bool {
     snapshot.connection == Connection::Connected { server: true }
 }
 
+/// A text with the site's address. The style sheet shrinks it by its width, because a tunnel's address is very long.
+fn fitted_address(text: &str) -> Html {
+    html! { <span class="site" style={format!("--whole: {}", view_model::text_width(text))}>{ text }</span> }
+}
+
 fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
     let is_open = can_be_joined(snapshot) && !snapshot.door_closed;
     html! {
         <>
-            <div class="welcome">
+            <div class="welcome" data-crowded={(snapshot.players.len() >= CROWDED).then_some("")}>
                 <div>
                     <div class="headline">
                         <h1 tabindex="-1">{ words.title() }</h1>
@@ -88,7 +98,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                         <p class="how">{ words.door_is_closed() }</p>
                     } else {
                         if has_code {
-                            <p class="how">{ text::fill(words.go_and_type(), &[link.site()]) }</p>
+                            <p class="how">{ fitted_address(&text::fill(words.go_and_type(), &[link.site()])) }</p>
                         } else {
                             // A host of an older version holds no code, and then the link is all there is.
                             <p class="how">{ words.scan() }<small>{ &link.url }</small></p>
@@ -107,7 +117,6 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
             <EarlyEnd />
             <Crowd {snapshot} />
             <p class="rule">{ keycaps(text::Keys::Arrows.choose(words.tagline())) }{ " " }{ text::settings(words, snapshot.settings) }</p>
-            <p class="hint">{ text::matches_won(words, snapshot) }</p>
         </>
     }
 }

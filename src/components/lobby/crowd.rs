@@ -15,6 +15,9 @@ use crate::view_model::{Balance, ConnectionQuality, Mood};
 /// The player counts at which the characters shrink by one size.
 const SIZES: [usize; 4] = [4, 7, 15, 41];
 
+/// The player counts at which a TV adds a row.
+const TV_ROWS: [usize; 6] = [7, 15, 25, 41, 61, 91];
+
 /// A player's character in the warm-up.
 fn warming_up(player: &PlayerSnapshot) -> Rider {
     let (positive, negative) = player.warm_up;
@@ -34,8 +37,12 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let largest = groups.iter().map(|&team| members(team).count()).max().unwrap_or(0).max(1);
     let size = SIZES.iter().filter(|&&from| largest * groups.len() >= from).count();
     let per_row = (1..).find(|it| it * it * groups.len().max(1) >= largest).unwrap_or(1);
-    let style =
-        format!("--columns: {}; --rows: {}", per_row * groups.len(), largest.div_ceil(per_row));
+    let style = format!(
+        "--columns: {}; --rows: {}; {}",
+        per_row * groups.len(),
+        largest.div_ceil(per_row),
+        grid_on_tv(largest, groups.len())
+    );
     let group = |&team: &Option<Team>| {
         let heading = text::team(words, team).or(has_teams.then(|| words.also_watching()));
         html! {
@@ -49,6 +56,13 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
         }
     };
     html! { <div class="gathering" {style}>{ for groups.iter().map(group) }</div> }
+}
+
+/// The CSS properties with the rows and columns of each group on a TV, where the crowd fills a wide strip and can't be
+/// scrolled. `largest` is the size of the largest group.
+fn grid_on_tv(largest: usize, groups: usize) -> String {
+    let rows = 1 + TV_ROWS.iter().filter(|&&from| largest * groups >= from).count();
+    format!("--groups: {groups}; --tv-rows: {rows}; --tv-columns: {}", largest.div_ceil(rows))
 }
 
 fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {

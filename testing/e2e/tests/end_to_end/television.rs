@@ -138,6 +138,7 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
 
 #[test]
 fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Result<()> {
+    const TUNNEL: &str = "recommendations-pharmaceutical-women.tunnel.example";
     const GUESTS: [&str; 7] = [
         "Annemarie",
         "Ben",
@@ -148,10 +149,14 @@ fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Resul
         "Jo",
     ];
     run_test_alone(async |testbed| {
+        let _server = testbed.start_server(&[format!("--public-url=https://{TUNNEL}/")]).await?;
         let [ana, guests, tv] = testbed.players(["Anastasia-Wilhelmine", "Guests", "TV"]).await?;
-        let link = ana.start_game().await?;
+        ana.start_game().await?;
+        // The tunnel's address is only shown. The browsers use the server's own.
+        let link = ana.browser().address().await?;
         tv.browser().set_viewport(SCREEN).await?;
         tv.browser().open(&format!("{link}/tv")).await?;
+        tv.wait_for_text(TUNNEL).await?;
         for (before, name) in GUESTS.into_iter().enumerate() {
             guests.browser().new_tab().await?;
             guests.browser().open(&link).await?;
@@ -180,7 +185,8 @@ fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Resul
 /// Checks that this many players are named, and that no name is cut off, covered, or broken within a word.
 async fn check_names(tv: &Player, players: usize) -> Result<()> {
     const NAMES: &str = "const names = [...document.querySelectorAll('.name')].filter(it => it.offsetWidth > 0);
-        const end = document.querySelector('footer').getBoundingClientRect().top;
+        const end = document.querySelector('.gathering')?.getBoundingClientRect().bottom
+            ?? document.querySelector('footer').getBoundingClientRect().top;
         const isBroken = name => [...name.textContent.matchAll(/[^ -]+/g)].some(word => {
             const range = new Range();
             range.setStart(name.firstChild, word.index);
