@@ -13,6 +13,8 @@ use crate::view_model::shared::page::Page;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Scorecard {
     rounds: Vec<(RoundId, Vec<(PlayerId, Tally)>)>,
+    /// The teams of the players whom the snapshot lacks. A player who left without a press still lowers the average.
+    teams_of_absent: Vec<(PlayerId, Team)>,
 }
 
 /// The score of a player or a team in one round.
@@ -51,7 +53,11 @@ impl Scorecard {
             }
             (round, tallies.iter().map(|(&player, &tally)| (player, tally)).collect())
         };
-        Self { rounds: snapshot.outcomes.iter().map(tallies).collect() }
+        let teams = state.stage().into_iter().flat_map(|record| record.teams.iter().copied());
+        Self {
+            rounds: snapshot.outcomes.iter().map(tallies).collect(),
+            teams_of_absent: teams.filter(|&(id, _)| snapshot.player(id).is_none()).collect(),
+        }
     }
 
     pub(crate) const fn is_empty(&self) -> bool {
@@ -101,7 +107,7 @@ impl Scorecard {
     pub(crate) fn of_team(&self, team: Team, snapshot: &Snapshot) -> Vec<Option<Entry>> {
         let entry = |(_, tallies): &(_, Vec<(PlayerId, Tally)>)| {
             let members =
-                tallies.iter().filter_map(|&(id, it)| Some((snapshot.player(id)?.team?, it)));
+                tallies.iter().filter_map(|&(id, it)| Some((self.team_of(id, snapshot)?, it)));
             let scores = rules::team_scores(members).map(|score| rules::per_head([score]));
             let at = team as usize;
             Some(Entry {
@@ -122,6 +128,13 @@ impl Scorecard {
         let close = self.rounds().zip(entries).filter(|(_, it)| it.is_some_and(Entry::came_close));
         close.map(|(round, _)| round).collect()
     }
+
+    fn team_of(&self, id: PlayerId, snapshot: &Snapshot) -> Option<Team> {
+        match snapshot.player(id) {
+            Some(player) => player.team,
+            None => self.teams_of_absent.iter().find(|(it, _)| *it == id).map(|&(_, team)| team),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -135,7 +148,7 @@ pub(crate) mod tests {
         let round = |(round_no, scores): (u8, &&[u64])| {
             (RoundId { match_no: 1, round_no }, (0..).zip(scores.to_vec()).map(tally).collect())
         };
-        Scorecard { rounds: (1..).zip(rounds).map(round).collect() }
+        Scorecard { rounds: (1..).zip(rounds).map(round).collect(), ..Scorecard::default() }
     }
 
     fn scores(entries: &[Option<Entry>]) -> Vec<Option<(u64, bool)>> {
@@ -175,5 +188,14 @@ pub(crate) mod tests {
         }
         let points = [0, 1, 2].map(|at| card.points(&snapshot.players[at], &snapshot));
         assert_eq!(points, [[14, 48], [28, 24], [0, 12]]);
+    }
+
+    #[test]
+    fn a_player_who_left_without_a_press_stays_in_the_average_of_the_team() {
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        snapshot.players[0].team = Some(Team::Left);
+        let mut card = scorecard(&[&[30, 0]]);
+        card.teams_of_absent.push((PlayerId::from_random(1), Team::Left));
+        assert_eq!(scores(&card.of_team(Team::Left, &snapshot)), [Some((15_000_000, true))]);
     }
 }
