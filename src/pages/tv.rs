@@ -12,7 +12,7 @@ use crate::components::{
     awards, confetti, dots, keycaps, line_up, match_standing, standing, steps, use_canvas,
     use_room, use_words,
 };
-use crate::text::{self, Words};
+use crate::text::{self, ScorecardText, Words};
 use crate::view_model::{self, Page, Scorecard};
 
 /// The awards beside the podium.
@@ -53,8 +53,10 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
         Page::Lobby if !can_be_joined(snapshot) => None,
         _ => text::waiting_in_pause(words, snapshot),
     };
+    let has_wide_table =
+        !scorecard.is_empty() && ScorecardText { words, snapshot, card: scorecard }.has_totals();
     html! {
-        <main key={page.name()} class="tv" data-shows={page.name()}>
+        <main key={page.name()} class="tv" data-shows={page.name()} data-wide-table={has_wide_table.then_some("")}>
             { content }
             <footer>
                 <p class="waiting">{ line }</p>

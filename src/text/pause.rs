@@ -30,7 +30,7 @@ fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let how_many = || fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64]);
     Some(match snapshot.next_in {
         Some(left) if ready == 0 => next_in(words, left, &snapshot.phase),
-        Some(left) => next_in(words, left, &snapshot.phase) + " · " + &how_many(),
+        Some(left) => format!("{} ({})", next_in(words, left, &snapshot.phase), how_many()),
         // The podium needs no second player.
         None if all < 2 && matches!(snapshot.phase, Phase::Result { last: true, .. }) => {
             return None;
@@ -129,7 +129,7 @@ mod tests {
         snapshot.next_in = Some(Duration::from_millis(7_100));
         assert_eq!(
             waiting_in_pause(words, &snapshot).unwrap(),
-            "The match starts in 8 s · 1 of 3 ready"
+            "The match starts in 8 s (1 of 3 ready)"
         );
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
         snapshot.players[1].ready = false;
@@ -162,6 +162,6 @@ mod tests {
         snapshot.players[0].ready = true;
         assert_eq!(status(&snapshot), "Play again? Waiting for Ben");
         snapshot.next_in = Some(Duration::from_secs(8));
-        assert_eq!(status(&snapshot), "Next match in 8 s · 1 of 2 ready");
+        assert_eq!(status(&snapshot), "Next match in 8 s (1 of 2 ready)");
     }
 }

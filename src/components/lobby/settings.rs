@@ -60,10 +60,12 @@ pub(crate) fn party_card(
     on_change: &Callback<Settings>,
 ) -> Html {
     let onclick = on_change.reform(move |_| settings.with_party(!settings.party()));
+    // Between teams, places earn nothing.
+    let summary = (!settings.teams()).then(|| words.party_in_short());
     html! {
         <button class="switch card" aria-pressed={settings.party().to_string()}
             title={words.party_rule()} {onclick}>
-            <span>{ words.party() }{ " " }<small>{ words.party_in_short() }</small></span>
+            <span>{ words.party() }{ " " }<small>{ summary }</small></span>
         </button>
     }
 }

@@ -44,11 +44,11 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ana.result().await?.next_round().await?;
         tv.wait_for_text("Ana starts 2 s late").await?;
         ana.wait_for_text("In the lead: you start later").await?;
+        until_page(&tv, LIGHT_IS_CLEAR_OF_POT).await?;
         until_page(ben, "document.querySelector('[data-light=red]')").await?;
         ben.press(Left, 1).await?;
         ben.start_clock().await?;
         ben.wait_for_text("Pressed on red: wait!").await?;
-        until_page(&tv, LIGHT_IS_CLEAR_OF_POT).await?;
         testbed.let_next_begin();
 
         ben.wait_for_text("Presses on red: 1").await?;
