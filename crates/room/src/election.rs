@@ -86,9 +86,9 @@ impl Cause {
     const fn description(self) -> &'static str {
         match self {
             Self::Alone => "nobody else is in the room",
-            Self::FirstInLine(_) => "the host is gone, and this page is next in line (rule 4)",
-            Self::FoundNobody => "no other host was found (rule 1)",
-            Self::Asked => "the host has handed over (rule 6)",
+            Self::FirstInLine(_) => "it lost its host, and is next in line (rule 4)",
+            Self::FoundNobody => "no other host was found",
+            Self::Asked => "the host has named this page as the next host (rule 6)",
             Self::TermOver => "the host was removed, or has reloaded its page (rule 1)",
             Self::HostDenied => "the host says that it no longer hosts",
         }
@@ -534,7 +534,7 @@ impl Election {
                 self.events.push(Event::HostVanished(host.player));
             }
         } else {
-            let cause = "the host is gone, and another page is next in line (rule 4)";
+            let cause = "this page lost its host, and another is next in line (rule 4)";
             self.become_searching(Discovery::after_loss(succession, context.now), cause, context);
         }
     }

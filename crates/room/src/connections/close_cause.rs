@@ -75,10 +75,10 @@ impl fmt::Display for CloseCause {
             Self::Goodbye => f.write_str("the player left, or closed or reloaded the page"),
             Self::Down => f.write_str("its connection has ended"),
             Self::Silent(span) => write!(f, "no message for {}", seconds(*span)),
+            Self::RefusedByPeer(Refusal::Uninvited)
+            | Self::Refused(RefusalReason::Uninvited)
+            | Self::Stranger => f.write_str("the two pages have different invitations"),
             Self::RefusedByPeer(refusal) => write!(f, "the other page refused it ({refusal})"),
-            Self::Refused(RefusalReason::Uninvited) | Self::Stranger => {
-                f.write_str("the two pages have different invitations")
-            }
             Self::Refused(RefusalReason::Outdated) => {
                 f.write_str("the other page is too old for a feature that this room uses")
             }

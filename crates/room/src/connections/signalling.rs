@@ -307,6 +307,11 @@ impl Signalling {
                     "it got no answer while opening"
                 };
                 self.log.warn(now, format_args!("signalling socket timed out: {cause}"));
+            } else if !self.is_for_beacons(socket) {
+                self.log.warn(
+                    now,
+                    format_args!("the socket on which newcomers reach this host timed out"),
+                );
             }
             self.client.close(socket);
             self.forget_socket(now, socket);
@@ -355,6 +360,10 @@ impl Signalling {
 
         let Some(host) = &mut self.host else { return ServerEvent::Nothing };
         let taken_index = host.handle_address_taken(now, id, &mut self.client);
+        if taken_index == Some(0) {
+            self.log
+                .info(now, format_args!("the server still lists another page as this room's host"));
+        }
         taken_index.map_or(ServerEvent::Nothing, ServerEvent::HostAddressTaken)
     }
 

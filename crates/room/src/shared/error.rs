@@ -82,7 +82,7 @@ impl ErrorQueue {
         if !self.active.contains(&error) {
             match error {
                 Error::NotKept(_) | Error::ShortKey => {
-                    log::warn!("the room is not saved on the server: {error}")
+                    log::warn!("the room is not saved on the server: {error}");
                 }
                 Error::Storage => log::warn!("the room is not saved on this device: {error}"),
                 _ => log::warn!("the room is not fully synced: {error}"),

@@ -231,7 +231,7 @@ impl<D: State> Keeping<D> {
     fn log_server_reachability(&mut self, is_unreachable: bool) {
         match (self.is_server_unreachable, is_unreachable) {
             (false, true) => {
-                log::warn!("the room is not synced with the server: a request got no response")
+                log::warn!("the room is not synced with the server: a request got no response");
             }
             (true, false) => log::info!("the server responds to requests for the room again"),
             _ => {}

@@ -25,7 +25,7 @@ fn a_takeover_is_logged_after_the_silence_that_caused_it() {
         logged(|| script.pass(5 * SECOND)),
         [
             r#"link 2 to "Ana" closed: no message for 3.0 s"#,
-            "this page is the host in term 2: the host is gone, and this page is next in line (rule 4)",
+            "this page is the host in term 2: it lost its host, and is next in line (rule 4)",
         ]
     );
 }

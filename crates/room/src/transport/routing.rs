@@ -305,7 +305,7 @@ impl Transport {
             Some(LinkState::WebRtcOnly(link)) => {
                 link.record_input(&input);
                 if matches!(input, Input::LinkDown { .. }) {
-                    link.log_missing_path(now, id, outbox);
+                    link.log_failure(now, id, outbox);
                     self.links.remove(&id);
                 }
                 outbox.notify_session(input);

@@ -52,6 +52,16 @@ impl WebRtcOnlyLink {
         }
     }
 
+    /// Call this when the shell reports the peer connection as down.
+    pub(super) fn log_failure(&self, now: Instant, id: LinkId, outbox: &mut Outbox) {
+        if self.has_opened {
+            let cause = "its WebRTC connection failed or was closed, and it has no relay";
+            outbox.path_log.info(now, format_args!("link {} is down: {cause}", id.0));
+        } else {
+            self.log_missing_path(now, id, outbox);
+        }
+    }
+
     /// Call this when the link ends. Logs the candidates if a peer was there, but no path to it has opened.
     pub(super) fn log_missing_path(&self, now: Instant, id: LinkId, outbox: &mut Outbox) {
         if self.has_peer_description && !self.has_opened {

@@ -144,6 +144,9 @@ impl Finality {
         let was_provisional = self.declared_hash != Some(hash);
         if was_provisional {
             if !shown.may_be_declared(context, out) {
+                if context.role.is_host() && shown.may_be_partitioned(context) {
+                    log.result_awaits_lost_players(context.now, shown.stage_round);
+                }
                 return None;
             }
             self.declared_hash = Some(hash);

@@ -15,11 +15,13 @@ use crate::state::GameState;
 pub(crate) struct MatchLog {
     log: Log,
     logged_stage: Option<(RoundId, Discriminant<Stage>)>,
+    /// The last round whose result was logged as provisional.
+    logged_provisional: Option<RoundId>,
 }
 
 impl MatchLog {
     pub(super) const fn new() -> Self {
-        Self { log: Log::new("game::rounds"), logged_stage: None }
+        Self { log: Log::new("game::rounds"), logged_stage: None, logged_provisional: None }
     }
 
     /// Logs the state's stage if it is a new one. A host also calls the same stage again, such as for each setting.
@@ -59,6 +61,17 @@ impl MatchLog {
             _ => write!(f, "the wait for the last counts of {} players is over", unsealed.len()),
         });
         self.log.info(now, format_args!("the result of round {round} is final: {cause}"));
+    }
+
+    /// May be called repeatedly for one round.
+    pub(super) fn result_awaits_lost_players(&mut self, now: Instant, round: RoundId) {
+        if self.logged_provisional == Some(round) {
+            return;
+        }
+        self.logged_provisional = Some(round);
+        let round = round.round_no;
+        let cause = "the players who vanished may have played on without this host";
+        self.log.warn(now, format_args!("the result of round {round} stays provisional: {cause}"));
     }
 
     pub(super) fn result_is_corrected(&mut self, now: Instant, round: RoundId) {

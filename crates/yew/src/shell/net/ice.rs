@@ -9,6 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
+use super::ice_log;
 use crate::shell::web::wants_relay;
 use crate::shell::web::{fetch, has, meta, property, spawn, window};
 
@@ -147,6 +148,7 @@ fn apply_accepted_parts(
 }
 
 fn warn(problem: &str, cause: &JsValue) {
+    ice_log::log_invalid_configuration();
     web_sys::console::warn_2(&format!("The site's file `{CONFIG_FILE}`: {problem}:").into(), cause);
 }
 

@@ -122,6 +122,13 @@ pub(super) fn log_failure(step: &str, error: &JsValue) {
     warn(format_args!("WebRTC failed to {step}: {cause}"));
 }
 
+/// Logs that the ICE configuration has a mistake. The details are left out, because they may quote credentials.
+pub(super) fn log_invalid_configuration() {
+    warn(format_args!(
+        "a part of the site's file `ice` is invalid; the browser's console says which"
+    ));
+}
+
 fn warn(message: fmt::Arguments<'_>) {
     LOG.with_borrow_mut(|log| log.warn(clock::now(), message));
 }
