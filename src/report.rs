@@ -87,7 +87,8 @@ impl log::Log for Recorder {
     fn log(&self, record: &Record<'_>) {
         let level = if record.level() <= Level::Warn { "WARN" } else { "info" };
         let message = format!("{level} {}", record.args());
-        EVENTS.with_borrow_mut(|events| events.push(clock::wall_millis(), &message));
+        EVENTS
+            .with_borrow_mut(|events| events.push(clock::wall_millis(), record.target(), &message));
     }
 
     fn flush(&self) {}

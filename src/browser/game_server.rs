@@ -13,23 +13,31 @@ const NEW_ID: &str = "peerjs/id";
 
 /// Whether the page expects its own site to introduce the players, and the site answers that it has no such routes. A
 /// server that is down, or behind a proxy that blocks WebSockets, is not missing.
-///
-/// Also logs what the server has answered, which tells those cases apart.
 pub(crate) async fn is_missing() -> bool {
+    probe().await == Some(Response::Missing) && request(SOCKET).await == Response::Missing
+}
+
+/// Logs whether the server answers an ordinary request, which tells a stopped server from blocked WebSockets.
+pub(crate) async fn log_reachability() {
+    probe().await;
+}
+
+/// Asks the server for an id, and logs the outcome. Returns `None` if the server is not the page's own site.
+async fn probe() -> Option<Response> {
     if meta(SIGNALLING_META).as_deref() != Some(SOCKET) {
         log::info!("this site uses a signalling server at another address");
-        return false;
+        return None;
     }
 
     let response = request(NEW_ID).await;
     let outcome = match response {
-        Response::Success => "succeeds, so only WebSockets fail".into(),
-        Response::Missing => "finds no such route".into(),
+        Response::Success => "succeeds".into(),
+        Response::Missing => "finds no such route, or is forbidden".into(),
         Response::Error(status) => format!("fails with status {status}"),
-        Response::None => "gets no response either".into(),
+        Response::None => "gets no response".into(),
     };
-    log::warn!("an ordinary HTTP request to the signalling server {outcome}");
-    response == Response::Missing && request(SOCKET).await == Response::Missing
+    log::info!("an ordinary HTTP request to the signalling server {outcome}");
+    Some(response)
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,6 +4,7 @@ use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::browser::clipboard::{self, Copied};
+use crate::browser::{self, game_server};
 use crate::components::use_words;
 use crate::report;
 
@@ -55,14 +56,29 @@ pub(super) fn CopyDetails(&CopyDetailsProps { status }: &CopyDetailsProps) -> Ht
     }
 }
 
+#[derive(PartialEq, Properties)]
+pub(super) struct AfterWaitProps {
+    pub(super) status: &'static str,
+    /// Whether the page waits for its socket to the server.
+    #[prop_or_default]
+    pub(super) awaits_server: bool,
+}
+
 /// Shows [`CopyDetails`] after [`LONG_WAIT_MS`].
 #[component]
-pub(super) fn CopyDetailsAfterWait(&CopyDetailsProps { status }: &CopyDetailsProps) -> Html {
+pub(super) fn CopyDetailsAfterWait(
+    &AfterWaitProps { status, awaits_server }: &AfterWaitProps,
+) -> Html {
     let has_waited = use_state_eq(|| false);
     let setter = has_waited.setter();
     use_effect_with((), move |()| {
         let timeout = Timeout::new(LONG_WAIT_MS, move || setter.set(true));
         || drop(timeout)
+    });
+    use_effect_with(*has_waited && awaits_server, |&is_server_overdue| {
+        if is_server_overdue {
+            browser::spawn(game_server::log_reachability());
+        }
     });
     html! { if *has_waited { <CopyDetails {status} /> } }
 }

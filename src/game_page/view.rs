@@ -256,7 +256,11 @@ impl GamePage {
                 let status = words.awaiting_host();
                 html! { <Connecting {status} {on_cancel}><CopyDetailsAfterWait {status} /></Connecting> }
             }
-            Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
+            Page::Connecting => {
+                let status = text::waiting_for(words, snapshot.connection);
+                let awaits_server = snapshot.connection == Connection::ReachingServer;
+                html! { <Connecting {status}><CopyDetailsAfterWait {status} {awaits_server} /></Connecting> }
+            }
             Page::Failure if view.lacks_web_rtc() => failure_page(ctx, text::no_web_rtc(words)),
             Page::Failure => {
                 let is_online = self.window_state.is_online;

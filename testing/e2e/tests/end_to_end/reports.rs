@@ -103,7 +103,7 @@ fn a_phone_reports_a_proxy_without_websockets_also_after_a_retry() -> Result<()>
                 env!("CARGO_PKG_VERSION"),
                 "Chrome",
                 "a WebSocket to the signalling server could not be opened",
-                "only WebSockets fail",
+                "HTTP request to the signalling server succeeds",
                 "the page was loaded again",
                 "could not be opened",
             ],
