@@ -56,7 +56,7 @@ impl Scene {
         self.label(at.scaled((width / text_width(&text)).min(1.0)), paint, text);
     }
 
-    /// A sentence in one line. If it would be wider than `width`, its part in brackets or after a dot gets a second line.
+    /// A sentence in one line. If it is wider than `width`, its part in brackets or after a dot gets a second line.
     pub(super) fn sentence(&mut self, at: Transform, width: f64, text: &str) {
         let parts = match text.strip_suffix(')') {
             Some(unclosed) => unclosed.split_once(" ("),
