@@ -96,6 +96,8 @@ impl Visitor {
         for error in ["CompileError", "SyntaxError", "WebAssembly", "failed to fetch Wasm"] {
             self.player.browser().ignore_console(error);
         }
+        // A broken script never loads the WebAssembly. Chromium warns of that if the page stays open for some seconds.
+        self.player.browser().ignore_console("preloaded using link preload but not used");
     }
 
     pub(super) async fn wait_for_copy(&self, release: usize) -> Result<()> {
