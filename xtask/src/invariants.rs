@@ -1,6 +1,6 @@
 //! The invariants of the design that a program can check: what each package may depend on, that all
-//! packages forbid `unsafe`, what each folder of the app may import, that links lead somewhere, and that
-//! the changelog begins with the packages' version.
+//! packages forbid `unsafe`, what each folder of the app may import, that links lead somewhere, that the
+//! two files of the service worker are equal, and that the changelog begins with the packages' version.
 //!
 //! Each check takes its subject as a value and returns a sentence for each violation, so that its
 //! tests can give it a broken repository.
@@ -10,6 +10,7 @@ mod features;
 mod imports;
 mod links;
 mod manifests;
+mod service_worker;
 mod sources;
 pub(crate) mod version;
 
@@ -44,6 +45,7 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);
     violations.extend(links::check(workspace)?);
+    violations.extend(service_worker::check(workspace)?);
     violations.extend(version::check(workspace)?);
     if !violations.is_empty() {
         bail!("{}", violations.join("\n"));
