@@ -16,8 +16,8 @@ use xtask_play::{
 const EXEMPT: [&str; 3] =
     ["crates/broker/tests/golden/record.mjs", "static/counter.js", "crates/yew/js/keys.js"];
 
-/// The service workers, which have other globals than a page.
-const WORKERS: [&str; 2] = ["static/sw.js", "examples/shopping-list/offline.js"];
+/// The file names of service workers, which have other globals than a page.
+const WORKERS: [&str; 2] = ["sw.js", "offline.js"];
 
 /// The names of folders that hold no sources.
 const GENERATED: [&str; 5] = [".git", "artifacts", "dist", "node_modules", "target"];
@@ -37,7 +37,7 @@ pub(super) fn check(step: &Step, workspace: &Workspace) -> Result<()> {
         return Ok(());
     }
     let tools = Toolbox::obtain(step, workspace, &[&BIOME, &TYPESCRIPT])?;
-    let is_worker = |script: &PathBuf| WORKERS.iter().any(|worker| script == Path::new(worker));
+    let is_worker = |script: &PathBuf| WORKERS.iter().any(|worker| script.ends_with(worker));
     let (workers, others) = scripts.iter().cloned().partition(is_worker);
     for (program, options, scripts) in [
         ("biome", "lint --error-on-warnings", scripts),

@@ -2,6 +2,7 @@
 //! test runs with the service worker of the game, and with that of the shopping list.
 
 mod host;
+mod upgrade;
 mod visitor;
 
 use anyhow::{Context, Result, ensure};
@@ -42,6 +43,16 @@ macro_rules! with_both_workers {
             })*
 
             #[test]
+            fn an_upgrade_of_the_worker_keeps_the_copy() -> Result<()> {
+                run_test(async |testbed| upgrade::keeps_the_copy(testbed, Engine::Chromium, $app).await)
+            }
+
+            #[test]
+            fn an_upgrade_of_the_worker_keeps_the_copy_in_firefox() -> Result<()> {
+                run_test(async |testbed| upgrade::keeps_the_copy(testbed, Engine::Firefox, $app).await)
+            }
+
+            #[test]
             fn a_first_visit_during_an_upload_spoils_no_later_visit() -> Result<()> {
                 run_test(async |testbed| first_visit(testbed, $app, |it| &it.wasm).await)?;
                 run_test(async |testbed| first_visit(testbed, $app, |it| &it.loader).await)
@@ -57,6 +68,8 @@ with_both_workers! {
     a_roll_back_reaches_the_next_visit(Chromium, Long),
     nothing_of_trunk_serve_is_cached(Chromium, Long),
     a_connection_that_dies_after_the_page_opens_the_copy(Chromium, Real),
+    requests_that_hang_do_not_block_a_later_fetch(Chromium, Real),
+    a_page_that_is_late_is_cached_for_the_next_visit(Chromium, Real),
     the_cache_of_a_released_worker_opens_offline(Chromium, Long),
     the_worker_makes_way_for_another_worker_of_its_name(Chromium, Long),
     a_part_that_looks_sound_is_whole_at_the_next_visit(Chromium, Long),
@@ -158,6 +171,23 @@ async fn a_connection_that_dies_after_the_page_opens_the_copy(ana: &Visitor) -> 
         ana.gets(1).await?;
     }
     Ok(())
+}
+
+/// A browser opens only six connections to a server.
+async fn requests_that_hang_do_not_block_a_later_fetch(ana: &Visitor) -> Result<()> {
+    let data = MockResponse::File("data".into());
+    ana.host.serve(&Site::new(), &[("data", data), (ANY, MockResponse::Held)]);
+    ana.gets(1).await?;
+    ana.until("(await fetch('data')).ok").await
+}
+
+async fn a_page_that_is_late_is_cached_for_the_next_visit(ana: &Visitor) -> Result<()> {
+    let site = ana.release(2)?.site;
+    ana.host.serve(&site, &[(HOME, MockResponse::Held)]);
+    ana.gets(1).await?;
+    ana.host.serve(&site, &[]);
+    ana.wait_for_copy(2).await?;
+    ana.has_cached(2).await
 }
 
 /// Each released worker has cached the page and its files under their addresses, in a cache of this name.
@@ -293,6 +323,41 @@ async fn firefox_repairs_its_cache_and_withdraws(ana: &Visitor) -> Result<()> {
     the_worker_withdraws_from_another_site(ana).await
 }
 
+#[test]
+fn the_game_leaves_other_pages_of_its_site_alone() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = Visitor::start(testbed, Engine::Chromium, game(), Limits::Long).await?;
+        let html = r#"<title>Blog</title><script src="blog.js"></script>"#;
+        let site = ana.release(1)?.site;
+        let blog = ("blog", MockResponse::Page(StatusCode::OK, html.into()));
+        let script = ("blog.js", MockResponse::File("window.hasRun = true".into()));
+        ana.host.serve(&site, &[blog, script]);
+        ana.sees("blog", "Blog").await?;
+        ana.until("window.hasRun").await?;
+
+        ana.has_cached(1).await?;
+        ana.sees("blog", "Down").await?;
+        ana.until("!await caches.match('blog.js')").await
+    })
+}
+
+#[test]
+fn the_manifest_and_the_icons_for_installing_the_game_stay_cached() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = Visitor::start(testbed, Engine::Chromium, game(), Limits::Long).await?;
+        ana.host.serve(&ana.release(2)?.site, &[]);
+        ana.gets(2).await?;
+        ana.has_cached(2).await?;
+        let fetch_icons = "return fetch('manifest.webmanifest', { cache: 'no-store' })
+            .then(it => it.json())
+            .then(it => Promise.all(it.icons.map(icon => fetch(icon.src, { cache: 'no-store' }))))
+            .then(icons => icons.map(it => it.status))";
+        let statuses: Vec<u16> = ana.player.browser().script(fetch_icons, Vec::new()).await?;
+        ensure!(statuses == [200; 3], "{statuses:?}");
+        Ok(())
+    })
+}
+
 /// The list's worker is also that of pages which the tutorial's readers write.
 mod copy_of_shopping_list {
     use super::*;
@@ -315,6 +380,21 @@ mod copy_of_shopping_list {
             ana.host.serve(&site, &[]);
             ana.gets(2).await?;
             ana.has_cached(2).await
+        })
+    }
+
+    #[test]
+    fn a_full_storage_does_not_mix_the_scripts_of_two_releases() -> Result<()> {
+        run_test(async |testbed| {
+            let ana = Visitor::start(testbed, Engine::Chromium, list()?, Limits::Long).await?;
+            let site = ana.release(2)?.site;
+            let name = site.keys().find(|it| it.ends_with("/keys.js")).context("no keys.js")?;
+            let script = std::fs::read_to_string(ana.app.dist.join(name))?;
+            let changed = MockResponse::File(format!("window.isNew = true;{script}").into());
+            ana.player.browser().fill_storage().await?;
+            ana.host.serve(&site, &[(name, changed)]);
+            ana.gets(2).await?;
+            ana.until("window.isNew").await
         })
     }
 

@@ -127,8 +127,9 @@ async fn respond(
 
 /// The worst case for a part of a file: browsers may cache it for a year, and it has the date of the whole file.
 fn file(name: &str, bytes: Bytes, request: &HeaderMap) -> Response {
-    // A snippet has the same name in each release, so each upload gives it a new date.
-    if request.contains_key(header::IF_MODIFIED_SINCE) && !name.starts_with("snippets/") {
+    // Snippets and workers have the same names in each release, so each upload gives them a new date.
+    let has_new_date = name.starts_with("snippets/") || ["sw.js", "offline.js"].contains(&name);
+    if request.contains_key(header::IF_MODIFIED_SINCE) && !has_new_date {
         return StatusCode::NOT_MODIFIED.into_response();
     }
     let kind = match name.rsplit('.').next() {
