@@ -169,18 +169,18 @@ async function isUsableInTime(arriving, preparing, path) {
  */
 async function respondWithFile(event) {
   const [url] = event.request.url.split('#');
-  const [page, copy] = await Promise.all([copiedPage(), fromCopy(url)]);
-  if (!page || !copy) {
+  const copy = await fromCopy(url);
+  if (!copy) {
     const response = await fetch(event.request, { cache: 'no-cache' });
     const belongsInCopy = !IS_GAME || isGameFile(url);
-    if (page && belongsInCopy) {
+    if (belongsInCopy && (await fromCopy(HOME))) {
       inBackground(event, keep(url, wholeFile(url, response.clone())));
     }
     return response;
   }
 
-  const isOfRelease = releaseOf(page.html).includes(url);
-  if (isOfRelease && !(await isBrokenWasm(url, copy))) {
+  const isCurrent = (await isOfRelease(url)) && !(await isBrokenWasm(url, copy));
+  if (isCurrent) {
     return withoutMemoryCache(copy);
   }
 
@@ -238,7 +238,9 @@ async function prepareCopy(event, home, knownHtml) {
   const page = await home;
   if (page.html === knownHtml) {
     await checking;
-    inBackground(event, update(event, page));
+    // Checking the whole release right away would slow down the page's start.
+    const checkingAll = startTimeout().then(() => refresh(release, BACKGROUND_TIMEOUT_MS));
+    inBackground(event, checkingAll);
   } else {
     await update(event, page);
   }
@@ -349,6 +351,19 @@ async function keep(url, arriving) {
     const cache = await caches.open(CACHE);
     await cache.put(url, file.clone());
   }
+}
+
+/**
+ * Whether a file in the copy is part of a release.
+ * @param {string} url
+ */
+async function isOfRelease(url) {
+  if (IS_GAME && HASHED.test(url)) {
+    // The game caches no other hashed files, so its large page need not be read for each of them.
+    return true;
+  }
+  const page = await copiedPage();
+  return releaseOf(page?.html ?? '').includes(url);
 }
 
 /** The copy's page, if there is a copy. */
