@@ -38,6 +38,8 @@ pub(super) async fn keeps_the_copy(testbed: &Testbed, engine: Engine, app: App) 
     let down = MockResponse::page(StatusCode::BAD_GATEWAY, "Down");
     ana.host.serve(&Site::new(), &[(worker, current.clone()), (ANY, down)]);
     ana.gets(2).await?;
+    // Chromium replaces a worker only when that worker is idle, and an application keeps asking for its server.
+    ana.sees("quiet.html", "Down").await?;
     ana.until("await (await navigator.serviceWorker.ready).update()").await?;
     ana.until("await caches.has('upgraded')").await?;
     ana.wait_for_worker().await?;
