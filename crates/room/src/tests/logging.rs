@@ -12,8 +12,15 @@ use crate::{Input, RefusalReason, SocketId};
 
 #[test]
 fn a_quiet_room_logs_nothing() {
-    for mut script in [Script::host(3), Script::guest(1, 3)] {
-        assert_eq!(logged(|| script.pass(60 * SECOND)), [""; 0]);
+    for mut script in [Script::incumbent(3), Script::guest(1, 3)] {
+        let lines = logged(|| {
+            for _ in 0..60 {
+                script.pass(SECOND);
+                // By itself, the scripted server does not answer on the socket of the host address.
+                script.signal(SocketId(2), Kind::Heartbeat);
+            }
+        });
+        assert_eq!(lines, [""; 0]);
     }
 }
 

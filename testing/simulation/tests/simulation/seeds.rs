@@ -162,8 +162,9 @@ fn a_seed_always_gives_the_same_trace_and_another_seed_a_different_one() {
 
 #[test]
 fn a_replay_is_the_same_run_with_a_log() {
-    let (report, lines) = replay(3);
-    assert_eq!(report, run(3));
+    // In this seed, the first round is played to its result.
+    let (report, lines) = replay(1);
+    assert_eq!(report, run(1));
     for text in ["opens", "logs INFO following the host", "called round 1", "round 1 is final"] {
         assert!(lines.iter().any(|line| line.contains(text)), "{text}: {report}");
     }
