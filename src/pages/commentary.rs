@@ -38,11 +38,13 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };
-    let missing =
-        view_model::missing_side(snapshot).filter(|_| !is_blocked).map(|side| match side {
-            Direction::Left => "left",
-            Direction::Right => "right",
-        });
+    let missing = match view_model::missing_side(snapshot) {
+        // A player who must wait is not urged to press.
+        _ if is_blocked => None,
+        Some(Direction::Left) => Some("left"),
+        Some(Direction::Right) => Some("right"),
+        None => None,
+    };
     html! {
         <p class="hint" data-missing={missing} data-late={is_blocked.then_some("")}>{ line }</p>
     }

@@ -35,7 +35,9 @@ fn the_better_average_wins_between_teams() -> Result<()> {
 #[test]
 fn the_table_of_a_party_match_adds_up_to_the_score_of_the_winning_team() -> Result<()> {
     const ADDS_UP: &str = "(() => {
-        const [, final, total] = [...document.querySelector('.scorecard [data-me]').cells].map(it => it.textContent);
+        const { cells } = document.querySelector('.scorecard [data-me]');
+        const final = cells[1].textContent;
+        const total = cells[2].textContent;
         const step = document.querySelector('.steps [data-place=\"1\"] b').textContent;
         return final.endsWith('×2') && 2 * parseFloat(final) === Number(total) && step === `Score ${total}`;
     })()";
