@@ -80,5 +80,6 @@ pub(super) fn CopyDetailsAfterWait(
             browser::spawn(game_server::log_reachability());
         }
     });
-    html! { if *has_waited { <CopyDetails {status} /> } }
+    // With the key, a new status discards the shown report, which describes the previous status.
+    html! { if *has_waited { <CopyDetails key={status} {status} /> } }
 }

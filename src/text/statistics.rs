@@ -5,13 +5,12 @@ use core::time::Duration;
 
 use game::{Connection, SessionStatistics, Snapshot};
 use protocol::id::PlayerId;
-use protocol::limits::PROTOCOL_VERSION;
 use protocol::peer::Channel;
 
 use super::{Words, failure, fill};
 use crate::view_model::{Flow, Statistics, is_blind};
 
-/// The round's counter, and one line each for the page, the connection, the host, the clock, the frames, the channels
+/// The round's counter, and one line each for the connection, the host, the clock, the frames, the channels
 /// and the links. Rates are averages over the time between `before` and `now`.
 #[must_use]
 pub(crate) fn statistics(
@@ -23,7 +22,6 @@ pub(crate) fn statistics(
     let SessionStatistics { me, term, offset, clock_samples, links } = &now.session;
     let mut lines = counter(words, snapshot);
     lines.extend([
-        line(words.page_line(), &[&env!("CARGO_PKG_VERSION"), &PROTOCOL_VERSION]),
         connection(words, snapshot.connection).into(),
         line(words.me_line(), &[&name(words, snapshot, me.player), &me.incarnation]),
     ]);
@@ -127,9 +125,7 @@ mod tests {
         now.traffic.sends(Channel::Live, 20);
         now.frames = 60;
         now.relayed = vec![game::LinkId(2)];
-        let version = env!("CARGO_PKG_VERSION");
         let lines = [
-            &format!("Seesaw {version}, protocol {PROTOCOL_VERSION}"),
             "Connected",
             "You: Ben, incarnation 0",
             "Host: Ana, term 2",
@@ -152,11 +148,11 @@ mod tests {
         snapshot.players[2].plays = false;
         let text =
             |snapshot: &Snapshot| statistics(words, &statistics_at(0), &statistics_at(1), snapshot);
-        let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nSeesaw";
+        let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nConnected";
         assert!(text(&snapshot).starts_with(counter), "{}", text(&snapshot));
 
         snapshot.settings = snapshot.settings.with_twist(Some(Twist::Blind));
         snapshot.phase = Phase::Playing { left: Duration::from_secs(1) };
-        assert!(text(&snapshot).starts_with("Seesaw"), "{}", text(&snapshot));
+        assert!(text(&snapshot).starts_with("Connected"), "{}", text(&snapshot));
     }
 }

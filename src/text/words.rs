@@ -523,8 +523,6 @@ catalogue_with_groups! {
         /// The field that shows that report.
         details: "Details",
         connected: "Connected",
-        /// A line of the statistics: 0 is the version, 1 the version of the protocol.
-        page_line: "Seesaw {0}, protocol {1}",
         /// 0 is the number of the round, 1 and 2 are the sums of all players' counts.
         counter_line: "Counter of round {0}: P {1}, N {2}",
         /// 0 is a name, 1 the incarnation.

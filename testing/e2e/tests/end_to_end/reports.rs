@@ -130,7 +130,12 @@ fn a_long_wait_is_reported_with_the_previous_game_and_without_a_practice() -> Re
         ana.inspect("7-waiting-details").await?;
         check("no-host", &report, &["you have left the room", "no host of this room answers"])?;
         ensure!(report.matches("starting as").count() == 2, "the practice has logged:\n{report}");
-        Ok(())
+
+        // The report disappears with the status that it describes.
+        ana.browser().ignore_console("net::ERR_CONNECTION_REFUSED");
+        testbed.server().kill()?;
+        ana.wait_for_text("Reaching the server").await?;
+        until_page(ana, "!document.getElementById('details')").await
     })
 }
 
@@ -157,13 +162,16 @@ fn a_frozen_guest_and_its_host_both_report_the_gap() -> Result<()> {
     run_test_alone(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        ben.browser().suspend()?;
+        // Only a player with presses keeps a row while disconnected.
+        ben.press_alternately(1).await?;
         let round = ana.round().await?;
+        round.wait_for_score("Ben", Score::of(1, 1)).await?;
+        ben.browser().suspend()?;
         round.wait_for_time_left(round.time_left().await? - 20).await?;
         ben.browser().resume()?;
 
         ben.press_alternately(1).await?;
-        round.wait_for_score("Ben", Score::of(1, 1)).await?;
+        round.wait_for_score("Ben", Score::of(2, 2)).await?;
 
         let report = read_statistics(ana, "closed").await?;
         check(
