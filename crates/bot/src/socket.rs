@@ -109,9 +109,8 @@ async fn run(
                     let envelope = Envelope::bare(Kind::IdTaken);
                     return Some(Input::Signalled { socket: id, envelope });
                 }
-                Some(Ok(Message::Close(Some(CloseFrame { code, reason })))) => {
-                    let reason = server_text(&reason);
-                    tracing::warn!("a WebSocket to the signalling server closed with code {code}: {reason}");
+                Some(Ok(Message::Close(frame))) => {
+                    log_close(frame);
                     return closed;
                 }
                 Some(Err(error)) => {
@@ -123,6 +122,19 @@ async fn run(
             }
         }
     }
+}
+
+fn log_close(frame: Option<CloseFrame>) {
+    let Some(CloseFrame { code, reason }) = frame else {
+        tracing::warn!("a WebSocket to the signalling server closed: the server gave no reason");
+        return;
+    };
+    let meaning = if reason.is_empty() {
+        "the server gave no reason".to_owned()
+    } else {
+        server_text(&reason).to_string()
+    };
+    tracing::warn!("a WebSocket to the signalling server closed with code {code}: {meaning}");
 }
 
 /// A message as PeerJS shapes it.

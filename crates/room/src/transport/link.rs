@@ -151,7 +151,7 @@ impl Link {
                 self.direct.mark_open();
                 cx.outbox.path_log.info(
                     cx.now,
-                    format_args!("link {} moved from the relay to WebRTC", self.id.0),
+                    format_args!("link {} found a WebRTC path, and needs no relay", self.id.0),
                 );
                 // Control messages may still be in flight on the relay, and the peer drops any that arrive out of
                 // order. Repeat the unacknowledged ones on the direct path, so that later ones can't overtake them.

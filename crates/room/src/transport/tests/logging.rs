@@ -58,7 +58,7 @@ fn each_change_of_path_is_logged() {
     assert_eq!(
         lines,
         [
-            "link 1 moved from the relay to WebRTC",
+            "link 1 found a WebRTC path, and needs no relay",
             "link 1 lost its WebRTC path, and tries the relay: the WebRTC connection failed or was closed",
         ]
     );

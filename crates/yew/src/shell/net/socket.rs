@@ -187,10 +187,12 @@ impl Inner {
             return;
         }
 
+        let reason = event.map(CloseEvent::reason).unwrap_or_default();
         let meaning = match code {
             CLOSE_ABNORMAL => "the connection was cut".into(),
             CLOSE_RESTART => "the server is stopping or restarting".into(),
-            _ => server_text(&event.map(CloseEvent::reason).unwrap_or_default()).to_string(),
+            _ if reason.is_empty() => "the server gave no reason".into(),
+            _ => server_text(&reason).to_string(),
         };
         self.report_closed(format_args!("closed with code {code}: {meaning}"));
     }
