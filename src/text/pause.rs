@@ -11,12 +11,15 @@ use crate::view_model::{self, Lack};
 /// The maximum number of players that a pause lists by name when it waits for them.
 const FEW: usize = 2;
 
-/// Says how long a pause lasts, for which players it waits, or both. On the podium it also says what for.
+/// Says how long a pause lasts, for which players it waits, or both. On the podium, a TV and a spectator are also
+/// told what it waits for.
 #[must_use]
 pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let status = status_of_pause(words, snapshot)?;
-    // A countdown names the next match itself.
-    if matches!(snapshot.phase, Phase::Podium { .. }) && snapshot.next_in.is_none() {
+    let is_podium = matches!(snapshot.phase, Phase::Podium { .. });
+    let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
+    // A countdown names the next match itself, and so does a player's button.
+    if is_podium && snapshot.next_in.is_none() && !is_player {
         return Some(fill(words.about_playing_again(), &[&status]));
     }
     Some(status)
@@ -100,6 +103,8 @@ pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static s
 
 #[cfg(test)]
 mod tests {
+    use protocol::id::PlayerId;
+
     use super::*;
     use crate::view_model::tests::snapshot;
 
@@ -158,6 +163,8 @@ mod tests {
         let status = |snapshot: &Snapshot| waiting_in_pause(&Words::english(), snapshot).unwrap();
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
+        assert_eq!(status(&snapshot), "0 of 2 ready", "a player's button says it");
+        snapshot.me = PlayerId::from_random(99);
         assert_eq!(status(&snapshot), "Play again? 0 of 2 ready");
         snapshot.players[0].ready = true;
         assert_eq!(status(&snapshot), "Play again? Waiting for Ben");

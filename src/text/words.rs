@@ -643,7 +643,7 @@ catalogue_with_groups! {
         waiting_for: "Waiting for {0}",
         /// The same if this player alone is missing.
         waiting_for_you: "Only you are missing",
-        /// On the podium; 0 says who is ready, or who is missing.
+        /// On the podium of a TV or a spectator; 0 says who is ready, or who is missing.
         about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.
         match_starts_in: "The match starts in {0} s",
