@@ -6,6 +6,7 @@
 
 mod access;
 mod backup;
+mod batching;
 mod bus;
 mod change;
 mod checkpoints;

@@ -19,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 use uuid::Uuid;
 
+use super::batching::Batching;
 use super::checkpoints::{Checkpoints, Due};
 use super::counting::LARGEST_AMOUNT;
 use super::handle::{Job, Reply, Status, Work, WorldCounter};
@@ -108,6 +109,7 @@ impl Worker {
     pub(crate) async fn run(mut self, readiness: Readiness, stop: CancellationToken) {
         info!(node = %self.counter.status().incarnation, "the counter runs");
         let mut work = Vec::new();
+        let mut batching = Batching::default();
         // The timer is reused across turns, because a new timer wakes the thread with a system call.
         let mut timer = pin!(sleep_until(Instant::now()));
         loop {
@@ -121,6 +123,7 @@ impl Worker {
                 _ = self.inbox.recv_many(&mut work, INBOX) => {}
                 () = &mut timer => self.tell(self.clock.now(), Input::Tick),
             }
+            batching.fill(&mut work, &mut self.inbox, INBOX);
             let now = self.clock.now();
             for Work { job, reply } in work.drain(..) {
                 if let Some((RequestId(id), sender)) = reply {
