@@ -3,6 +3,8 @@
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
+use crate::http::json;
+
 /// Disables the browser APIs that the app does not use, so that injected code can't use them either.
 pub(crate) const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
                            hid=(), midi=(), display-capture=()";
@@ -10,21 +12,31 @@ pub(crate) const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), 
 /// Tells browsers to use only TLS for two years. It does not cover subdomains, which may have other operators.
 const HSTS: &str = "max-age=63072000";
 
-const HEADERS: [(HeaderName, &str); 5] = [
+/// The headers that protect any response.
+const FOR_ALL: [(HeaderName, &str); 3] = [
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
-    // Other sites need not learn which page somebody came from.
-    (header::REFERRER_POLICY, "no-referrer"),
-    // Pages of other sites that open this one get no reference to it, and the reverse.
+    // Pages of other sites that open this one get no reference to it, and the reverse. JSON needs it too, because
+    // another site can open any URL in a window.
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
     // Other sites can't embed the files. Signalling responses are fetched with CORS, to which this header does not
     // apply.
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+];
+
+/// The headers that restrict a document or a script. JSON can neither run code nor load anything, and these would be a
+/// third of a counter's response.
+const FOR_ACTIVE_CONTENT: [(HeaderName, &str); 2] = [
+    // Other sites need not learn which page somebody came from.
+    (header::REFERRER_POLICY, "no-referrer"),
     (HeaderName::from_static("permissions-policy"), PERMISSIONS),
 ];
 
-/// The headers for all responses of a port. By default there are none.
+/// The headers for the responses of a port. By default there are none.
 #[derive(Default)]
-pub(crate) struct Defaults(Vec<(HeaderName, HeaderValue)>);
+pub(crate) struct Defaults {
+    for_all: Vec<(HeaderName, HeaderValue)>,
+    for_active_content: Vec<(HeaderName, HeaderValue)>,
+}
 
 impl Defaults {
     /// The security headers. `hsts` adds HTTP Strict Transport Security (RFC 6797), which tells browsers to use only
@@ -32,14 +44,24 @@ impl Defaults {
     pub(crate) fn secure(hsts: bool) -> Self {
         let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
         let parsed = |(name, value)| (name, HeaderValue::from_static(value));
-        Self(HEADERS.into_iter().chain(hsts).map(parsed).collect())
+        Self {
+            for_all: FOR_ALL.into_iter().chain(hsts).map(parsed).collect(),
+            for_active_content: FOR_ACTIVE_CONTENT.map(parsed).into(),
+        }
     }
 
-    /// Adds those headers that a response has not set itself.
+    /// Adds those headers that a response needs and has not set itself.
     pub(crate) fn add_to(&self, headers: &mut HeaderMap) {
-        headers.reserve(self.0.len());
-        for (name, value) in &self.0 {
-            headers.entry(name).or_insert_with(|| value.clone());
+        add_missing(&self.for_all, headers);
+        let is_json = headers.get(header::CONTENT_TYPE).is_some_and(|it| it == json::MEDIA_TYPE);
+        if !is_json {
+            add_missing(&self.for_active_content, headers);
         }
+    }
+}
+
+fn add_missing(defaults: &[(HeaderName, HeaderValue)], headers: &mut HeaderMap) {
+    for (name, value) in defaults {
+        headers.entry(name).or_insert_with(|| value.clone());
     }
 }

@@ -129,6 +129,23 @@ async fn every_response_restricts_what_pages_may_do() {
 }
 
 #[tokio::test]
+async fn json_gets_only_the_headers_that_protect_it() {
+    let server = TestServer::start(Config::default());
+    let response = server.get("/ice", &[]).await;
+    let expected = [
+        ("content-type", Some("application/json")),
+        ("x-content-type-options", Some("nosniff")),
+        ("cross-origin-opener-policy", Some("same-origin")),
+        ("cross-origin-resource-policy", Some("same-origin")),
+        ("referrer-policy", None),
+        ("permissions-policy", None),
+    ];
+    for (name, value) in expected {
+        assert_eq!(response.header(name), value, "{name}");
+    }
+}
+
+#[tokio::test]
 async fn sockets_of_other_origins_are_refused_if_origins_are_listed() {
     let origins = vec!["https://a.example".parse().expect("an origin")];
     let origins = AllowedOrigins::only(origins);
