@@ -6,18 +6,18 @@ pub(crate) mod counts;
 mod crdt;
 mod library;
 
-use std::{num::NonZeroUsize, path::PathBuf};
+use std::{num::NonZeroUsize, path::PathBuf, process::Command};
 
 use anstream::println;
 use anyhow::Result;
 use clap::{Args, ValueEnum};
 use xtask_play::{
-    program::{self, BOT, Build},
+    program::{self, BOT, Build, SERVER},
     progress, tools,
     workspace::Workspace,
 };
 
-use crate::{counterparts, e2e, example, load, report, suite::Suite, table::Table};
+use crate::{counterparts, dist, e2e, example, load, report, suite::Suite, table::Table};
 
 /// The document with the tables of [`Measurement::Crdt`].
 const CRDT_PAGE: &str = "crates/crdt/BENCHMARKS.md";
@@ -126,20 +126,18 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 
 impl Measurement {
     fn take(self, workspace: &Workspace, name: &str, options: &Options) -> Result<Vec<Table>> {
-        // The other measurements in browsers give the server so little work that it need not be optimised.
-        let server = if matches!(self, Self::Relay) { Build::Release } else { Build::Tested };
         let mut program = match self {
-            Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name, server)?,
+            Self::Loading | Self::Latency | Self::Drawing => self.in_browsers(workspace, name)?,
             Self::Example => {
                 let dist = progress::step("the example", |step| {
                     example::build(step, workspace, example::SHARED_COUNTER)
                 })?;
-                let mut program = e2e::program(workspace, name, server)?;
+                let mut program = self.in_browsers(workspace, name)?;
                 program.env("SEESAW_EXAMPLE", dist);
                 program
             }
             Self::Library => {
-                let mut program = e2e::program(workspace, name, server)?;
+                let mut program = self.in_browsers(workspace, name)?;
                 progress::step("the two pages", |step| {
                     library::build_for(step, workspace, &mut program)
                 })?;
@@ -151,7 +149,7 @@ impl Measurement {
             | Self::Players
             | Self::Relay
             | Self::Memory => {
-                let mut program = e2e::program(workspace, name, server)?;
+                let mut program = self.in_browsers(workspace, name)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program
             }
@@ -188,6 +186,16 @@ impl Measurement {
             }
         }
         report::measure(program)
+    }
+
+    /// The command for a measurement that runs in browsers.
+    fn in_browsers(self, workspace: &Workspace, name: &str) -> Result<Command> {
+        let server = match self {
+            Self::Relay => dist::build_server(workspace)?,
+            // These give the server so little work that it need not be optimised.
+            _ => program::build(workspace, SERVER, Build::Tested)?,
+        };
+        e2e::program(workspace, name, server)
     }
 }
 

@@ -24,7 +24,7 @@ use xtask_play::{
 };
 
 use self::{
-    binaries::{Binaries, IS_STATIC},
+    binaries::{Binaries, IS_STATIC, Toolchain},
     tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
 };
 
@@ -81,6 +81,15 @@ pub(crate) fn build(workspace: &Workspace) -> Result<Packages> {
     let debian = debian.map(Ok).or_else(|error| error.downcast::<Skip>().map(Err))?;
     fs::write(out.join("SHA256SUMS"), checksums(&out)?)?;
     Ok(Packages { archive, debian })
+}
+
+/// Builds the app, and the server as the packages contain it. Returns the server's path.
+///
+/// # Errors
+/// A tool is missing, or a build fails.
+pub(crate) fn build_server(workspace: &Workspace) -> Result<PathBuf> {
+    app::build(workspace)?;
+    Toolchain::obtain()?.build_server(workspace)
 }
 
 fn folder(workspace: &Workspace) -> PathBuf {

@@ -33,14 +33,14 @@ pub(crate) struct Setup {
     pub(crate) axe_core: PathBuf,
 }
 
-/// The command that runs a measurement of `e2e` on the released app, with a `server` of this build. Obtains and builds
-/// what it needs first.
+/// The command that runs a measurement of `e2e` on the released app, with the program `server`. Obtains and builds
+/// what else it needs first.
 ///
 /// # Errors
 /// Something can't be installed or built.
-pub(crate) fn program(workspace: &Workspace, name: &str, server: Build) -> Result<Command> {
+pub(crate) fn program(workspace: &Workspace, name: &str, server: PathBuf) -> Result<Command> {
     app::build(workspace)?;
-    let setup = Setup::obtain(workspace, program::build(workspace, SERVER, server)?)?;
+    let setup = Setup::obtain(workspace, server)?;
     let mut program = Command::new(program::build(workspace, ("e2e", name), Build::Tested)?);
     program.current_dir(workspace.root());
     setup.pass_to(&mut program);

@@ -9,13 +9,12 @@ use std::{
 
 use anyhow::Result;
 use xtask_play::{
-    app,
     program::{Build, Program, build},
     progress::Skip,
     workspace::Workspace,
 };
 
-use crate::report;
+use crate::{dist, report};
 
 /// The program that makes the load.
 const LOAD: Program = ("load", "load");
@@ -23,7 +22,7 @@ const LOAD: Program = ("load", "load");
 /// The processors for the load. The server is pinned to the first.
 const PROCESSORS: &str = "1-1023";
 
-/// The command that takes a measurement of the server. `others` are the programs that are measured beside it.
+/// The command that takes a measurement of the packaged server. `others` are the programs that are measured beside it.
 ///
 /// # Errors
 /// Something can't be built.
@@ -32,7 +31,7 @@ pub(crate) fn measurement(
     name: &str,
     others: &[PathBuf],
 ) -> Result<Command> {
-    let server = app::build_server(workspace)?;
+    let server = dist::build_server(workspace)?;
     let mut command = load(workspace, Build::Release)?;
     command.arg(name).arg(server).args(others);
     Ok(command)

@@ -1,4 +1,4 @@
-//! Builds the programs as they are released: small, and on Linux linked statically.
+//! Builds the programs as they are released: fully optimised, and on Linux linked statically.
 
 use std::{
     env::consts,
@@ -22,7 +22,7 @@ use crate::packages::find_or_install;
 const PROFILE: &str = "dist";
 
 /// The largest server, in bytes, with the app inside it. The limit holds only for the target on which it was measured.
-const MAX_BYTES: u64 = 13_000_000;
+const MAX_BYTES: u64 = 20_000_000;
 const MEASURED_TARGET: &str = "x86_64-unknown-linux-musl";
 
 /// Links the C runtime into programs for Windows, which otherwise need `VCRUNTIME140.dll`. Cargo adds these flags to
@@ -33,7 +33,7 @@ const STATIC_RUNTIME: &str = "target.'cfg(windows)'.rustflags=['-Ctarget-feature
 /// smaller. The program's own copy of musl reads the bitmap, so this asks nothing of the system that runs the program.
 const PACKED_RELOCATIONS: &str = "-Clink-arg=-Wl,-z,pack-relative-relocs";
 
-/// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
+/// The C compiler for Linux, which the allocator and the libraries for cryptography need, and Debian's package of it.
 const MUSL_GCC: &str = "musl-gcc";
 const MUSL_PACKAGE: &str = "musl-tools";
 
@@ -53,46 +53,78 @@ impl Binaries {
     /// # Errors
     /// A tool is missing, a build fails, or the server is too large or needs other files.
     pub(super) fn build(workspace: &Workspace) -> Result<Self> {
-        let target =
-            if IS_STATIC { format!("{}-unknown-linux-musl", consts::ARCH) } else { rust::host()? };
-        progress::step("Rust's target", |step| rust::ensure_target(step, &target))?;
-        let gcc = if IS_STATIC { Some(obtain_musl()?) } else { None };
-
+        let toolchain = Toolchain::obtain()?;
         // Build one at a time, because cargo would otherwise unify the features of their dependencies.
-        let build = |(package, program): Program, features: &str| {
-            progress::step(program, |step| {
-                let mut build = workspace.cargo(&format!(
-                    "rustc --locked --profile {PROFILE} --target {target} --package {package} \
-                     --bin {program} {features}"
-                ));
-                build.args(["--config", STATIC_RUNTIME]);
-                if target == MEASURED_TARGET {
-                    build.args(["--", PACKED_RELOCATIONS]);
-                }
-                if let Some(gcc) = &gcc {
-                    build.env(format!("CC_{}", target.replace('-', "_")), gcc);
-                }
-                run_quietly(step, build)?;
-
-                let folder = workspace.target().join(&target).join(PROFILE);
-                let built = folder.join(format!("{program}{}", consts::EXE_SUFFIX));
-                let bytes = fs::read(&built)?;
-                check_runtime(&target, &bytes)?;
-                step.outcome(&format!("{} bytes", bytes.len()));
-                Ok(built)
-            })
-        };
-
-        let server = build(SERVER, "--features packed")?;
-        check_size(&target, fs::metadata(&server)?.len())?;
-        progress::step("the server alone", |step| check(step, &server))?;
-        let bot = build(BOT, "")?;
-        Ok(Self { target, server, bot })
+        let server = toolchain.build_server(workspace)?;
+        let bot = toolchain.build(workspace, BOT, "")?;
+        Ok(Self { target: toolchain.target, server, bot })
     }
 
     /// The name and the path of each program.
     pub(super) fn each(&self) -> [(&'static str, &Path); 2] {
         [(SERVER.1, &self.server), (BOT.1, &self.bot)]
+    }
+}
+
+/// What compiles the released programs for this machine's system and processor.
+pub(super) struct Toolchain {
+    target: String,
+    /// The C compiler, if it is not the system's default.
+    gcc: Option<PathBuf>,
+}
+
+impl Toolchain {
+    /// Finds or installs Rust's target and the C compiler.
+    ///
+    /// # Errors
+    /// One of them is missing and can't be installed.
+    pub(super) fn obtain() -> Result<Self> {
+        let target =
+            if IS_STATIC { format!("{}-unknown-linux-musl", consts::ARCH) } else { rust::host()? };
+        progress::step("Rust's target", |step| rust::ensure_target(step, &target))?;
+        let gcc = if IS_STATIC { Some(obtain_musl()?) } else { None };
+        Ok(Self { target, gcc })
+    }
+
+    /// Builds the server with the app that is in `dist/`, and returns its path.
+    ///
+    /// # Errors
+    /// The build fails, or the server is too large or needs other files.
+    pub(super) fn build_server(&self, workspace: &Workspace) -> Result<PathBuf> {
+        let server = self.build(workspace, SERVER, "--features packed")?;
+        check_size(&self.target, fs::metadata(&server)?.len())?;
+        progress::step("the server alone", |step| check(step, &server))?;
+        Ok(server)
+    }
+
+    fn build(
+        &self,
+        workspace: &Workspace,
+        (package, program): Program,
+        features: &str,
+    ) -> Result<PathBuf> {
+        let Self { target, gcc } = self;
+        progress::step(program, |step| {
+            let mut build = workspace.cargo(&format!(
+                "rustc --locked --profile {PROFILE} --target {target} --package {package} \
+                 --bin {program} {features}"
+            ));
+            build.args(["--config", STATIC_RUNTIME]);
+            if target == MEASURED_TARGET {
+                build.args(["--", PACKED_RELOCATIONS]);
+            }
+            if let Some(gcc) = gcc {
+                build.env(format!("CC_{}", target.replace('-', "_")), gcc);
+            }
+            run_quietly(step, build)?;
+
+            let folder = workspace.target().join(target).join(PROFILE);
+            let built = folder.join(format!("{program}{}", consts::EXE_SUFFIX));
+            let bytes = fs::read(&built)?;
+            check_runtime(target, &bytes)?;
+            step.outcome(&format!("{} bytes", bytes.len()));
+            Ok(built)
+        })
     }
 }
 
