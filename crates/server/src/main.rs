@@ -1,6 +1,8 @@
 //! The program `seesaw-server`: reads the command line, opens the port, prints the address, and
 //! serves until it receives a signal to stop. `seesaw-server counter` and `rooms` work on a store instead.
 
+#[cfg(target_env = "musl")]
+mod allocator;
 mod completions;
 mod rooms_command;
 
@@ -28,6 +30,8 @@ const LAST_WAIT: Duration = Duration::from_millis(50);
 const READY_SOCKETS: usize = 16;
 
 fn main() -> ExitCode {
+    #[cfg(target_env = "musl")]
+    allocator::configure();
     let mut command = completions::with_option(rooms_command::add_to(Cli::command()));
     let read = Cli::read(&command, env::args_os(), env::vars_os());
     let (cli, matches, warnings) = read.unwrap_or_else(|error| error.exit());
