@@ -26,4 +26,5 @@ USER 65534:65534
 ENV SEESAW_METRICS=0.0.0.0:9464 container=oci
 EXPOSE 8080 8080/udp 9464
 STOPSIGNAL SIGTERM
+HEALTHCHECK --interval=5s --timeout=5s --start-period=1m CMD ["/seesaw-server", "health"]
 ENTRYPOINT ["/seesaw-server"]

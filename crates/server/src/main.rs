@@ -1,9 +1,12 @@
 //! The program `seesaw-server`: reads the command line, opens the port, prints the address, and
-//! serves until it receives a signal to stop. `seesaw-server counter` and `rooms` work on a store instead.
+//! serves until it receives a signal to stop. `seesaw-server counter` and `rooms` work on a store instead, and
+//! `seesaw-server health` checks a running server.
 
 #[cfg(target_env = "musl")]
 mod allocator;
 mod completions;
+#[cfg(target_os = "linux")]
+mod health_command;
 mod rooms_command;
 
 use std::env;
@@ -32,7 +35,10 @@ const READY_SOCKETS: usize = 16;
 fn main() -> ExitCode {
     #[cfg(target_env = "musl")]
     allocator::configure();
-    let mut command = completions::with_option(rooms_command::add_to(Cli::command()));
+    let command = rooms_command::add_to(Cli::command());
+    #[cfg(target_os = "linux")]
+    let command = health_command::add_to(command);
+    let mut command = completions::with_option(command);
     let read = Cli::read(&command, env::args_os(), env::vars_os());
     let (cli, matches, warnings) = read.unwrap_or_else(|error| error.exit());
     if completions::print_if_asked(&mut command, &matches) {
@@ -40,6 +46,8 @@ fn main() -> ExitCode {
     }
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
+        #[cfg(target_os = "linux")]
+        None if health_command::is_given(&matches) => health_command::run().map_err(Into::into),
         None => match rooms_command::given(&matches) {
             Some(command) => rooms_command::run(&command).map_err(Into::into),
             None => start(&cli, &warnings),
@@ -80,6 +88,8 @@ async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     let server = server.with_kept_rooms(cli.kept_rooms())?.with_private_files(cli.private_files());
     let server = server.with_page_allowances(cli.page_allowances());
     info!(files, "the limit of open files, which bounds the number of connections");
+    #[cfg(target_os = "linux")]
+    health_command::start_answering();
     let mut out = stdout();
     let with_qr = cli.qr || out.is_terminal() || has_no_options();
     if let Err(error) = announce::announce(&mut out, &server, with_qr) {

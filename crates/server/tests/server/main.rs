@@ -12,6 +12,8 @@ mod counter_released;
 mod deploy;
 mod domain;
 mod files;
+#[cfg(target_os = "linux")]
+mod health_command;
 mod http;
 mod ice;
 mod invitation;

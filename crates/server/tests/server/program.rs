@@ -29,7 +29,7 @@ pub(crate) async fn limit_files(child: &Child, bytes: &str) {
     assert!(status.await.expect("Linux has prlimit").success());
 }
 
-fn piped(program: &str, arguments: &[&str]) -> Command {
+pub(crate) fn piped(program: &str, arguments: &[&str]) -> Command {
     let mut command = Command::new(program);
     command.args(arguments).kill_on_drop(true);
     // With a terminal, SIGHUP would end the program.
