@@ -1,4 +1,5 @@
-# For a tag such as v0.2.0: the packages of `cargo xtask dist` for each system, in a draft of a release.
+# For a tag such as v0.2.0: the packages of `cargo xtask dist` for each system, in a draft of a release, and the
+# container image, in the repository's GitHub Container Registry.
 name: Release
 
 on:
@@ -67,3 +68,51 @@ jobs:
         run: |
           cat ./*/SHA256SUMS > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes SHA256SUMS ./*/seesaw*
+
+  image:
+    needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v6
+
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: ubuntu-*
+          path: packages
+          merge-multiple: true
+
+      - name: Log in to the registry
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+
+      # The Dockerfile runs no program, so an image for another processor needs no emulator.
+      - name: Publish the image for amd64 and arm64
+        run: |
+          # An image's name must be in lower case.
+          image="ghcr.io/${GITHUB_REPOSITORY,,}"
+          version="${GITHUB_REF_NAME#v}"
+
+          publish() {
+            local architecture=$1
+            local archive="seesaw-$version-$2"
+            local tag="$image:$version-$architecture"
+            tar --extract --file "packages/$archive.tar.gz" --directory deploy --strip-components 1 \
+              "$archive/seesaw-server"
+            docker build --platform "linux/$architecture" --tag "$tag" \
+              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" deploy
+            docker push "$tag"
+          }
+          publish amd64 x86_64-unknown-linux-musl
+          publish arm64 aarch64-unknown-linux-musl
+
+          tags=(--tag "$image:$version")
+          # A pre-release, such as 0.2.0-rc.1, is not the latest version.
+          if [[ $version != *-* ]]; then
+            tags+=(--tag "$image:latest")
+          fi
+          docker buildx imagetools create "${tags[@]}" "$image:$version-amd64" "$image:$version-arm64"
