@@ -7,6 +7,8 @@
 #     cargo xtask dist
 #     docker compose --file deploy/compose.yaml up --build --detach --remove-orphans
 #
+# Instead of running `cargo xtask dist`, you can copy `seesaw-server` from a release's archive into this folder.
+#
 # The domain's A and AAAA records must lead to this machine, and its ports below must be open.
 name: seesaw
 
