@@ -103,7 +103,7 @@ jobs:
             local tag="$image:$version-$architecture"
             tar --extract --file "packages/$archive.tar.gz" --directory deploy --strip-components 1 \
               "$archive/seesaw-server"
-            docker build --platform "linux/$architecture" --tag "$tag" \
+            docker buildx build --load --platform "linux/$architecture" --tag "$tag" \
               --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" deploy
             docker push "$tag"
           }
