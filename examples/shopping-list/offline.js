@@ -171,7 +171,7 @@ async function respondWithFile(event) {
   const [url] = event.request.url.split('#');
   const copy = await fromCopy(url);
   if (!copy) {
-    const response = await fetch(event.request, { cache: 'no-cache' });
+    const response = await fetchUncopied(event.request);
     const belongsInCopy = !IS_GAME || isGameFile(url);
     if (belongsInCopy && (await fromCopy(HOME))) {
       inBackground(event, keep(url, wholeFile(url, response.clone())));
@@ -386,6 +386,15 @@ function fromCopy(url) {
 async function fetchHome() {
   const response = await fetchWithin(BACKGROUND_TIMEOUT_MS, HOME, { cache: 'no-store' });
   return readPage(response);
+}
+
+/**
+ * Fetches a file that the copy lacks. If the server is unreachable, the HTTP cache may still have the file, as it would
+ * without this worker.
+ * @param {Request} request
+ */
+function fetchUncopied(request) {
+  return fetch(request, { cache: 'no-cache' }).catch(() => fetch(request));
 }
 
 /**

@@ -49,6 +49,24 @@ fn the_page_loads_without_the_server() -> Result<()> {
     })
 }
 
+/// A first visit has no copy if the connection fails while the worker is being installed.
+#[test]
+fn a_page_without_a_copy_gets_files_from_the_http_cache_when_the_server_is_gone() -> Result<()> {
+    const DELETE_COPY: &str =
+        "return caches.keys().then(names => Promise.all(names.map(name => caches.delete(name))))";
+    const FETCH_SCRIPT: &str =
+        "return fetch(document.getElementById('keys').src).then(it => it.status, () => 0)";
+    run_test(async |testbed| {
+        let ana = visitor(testbed).await?;
+        let deleted: Vec<bool> = ana.browser().script(DELETE_COPY, vec![]).await?;
+        ensure!(deleted == [true], "the worker had no copy");
+        testbed.server().kill()?;
+        let status: u16 = ana.browser().script(FETCH_SCRIPT, vec![]).await?;
+        ensure!(status == 200, "the script has status {status}");
+        Ok(())
+    })
+}
+
 #[test]
 fn a_player_who_reloads_without_a_network_reads_that_it_is_gone() -> Result<()> {
     run_test(async |testbed| {
