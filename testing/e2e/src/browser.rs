@@ -204,6 +204,11 @@ impl Browser {
         Ok(self.driver.switch_to_window(self.driver.new_tab().await?).await?)
     }
 
+    /// Opens an empty window, and switches to it. Unlike a new tab, it leaves the previous page visible.
+    pub async fn new_window(&self) -> Result<()> {
+        Ok(self.driver.switch_to_window(self.driver.new_window().await?).await?)
+    }
+
     /// Switches to the other one of two tabs.
     pub async fn switch_tab(&self) -> Result<()> {
         let this = self.driver.window().await?;

@@ -141,6 +141,8 @@ fn in_chromium_and_firefox_a_flaw_in_the_file_ice_is_named_and_drops_no_good_ser
                     said.contains(named) && said.is_empty() == named.is_empty(),
                     "{file}: {said}"
                 );
+                // The code's socket opens last. Firefox reports an error if the page is left while it is opening.
+                ana.lobby().await?.code().await?;
             }
         }
         Ok(())

@@ -259,7 +259,7 @@ fn the_code_in_a_guests_second_window_makes_no_second_player_of_one_name() -> Re
         let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let code = ana.lobby().await?.code().await?;
         ana.lobby().await?.choose_more("Everybody with the link or the code").await?;
-        ben.browser().new_tab().await?;
+        ben.browser().new_window().await?;
         ben.open_landing_page().await?.enter_code("Ben", &code).await?;
         wait_for_main_button(ben, "Continue here as Ben").await?;
         ben.open_landing_page().await?.enter_code("Cid", &code).await?;
