@@ -51,6 +51,8 @@ pub(super) struct Link {
     is_relaying: bool,
     /// Whether the session was last told that the peer is heard through the relay.
     is_reported_as_relayed: bool,
+    /// Whether a direct path has opened, and nothing has arrived on it yet.
+    is_direct_path_new: bool,
     resends: Resends,
     congestion: Congestion,
     is_over: bool,
@@ -94,6 +96,7 @@ impl Link {
             duplicates: Duplicates::default(),
             is_relaying: true,
             is_reported_as_relayed: false,
+            is_direct_path_new: false,
             resends: Resends::default(),
             congestion: Congestion::default(),
             is_over: false,
@@ -149,10 +152,7 @@ impl Link {
             Input::Gathered { candidate, .. } => self.direct.send_candidate(candidate, cx.outbox),
             Input::LinkUp { link } => {
                 self.direct.mark_open();
-                cx.outbox.path_log.info(
-                    cx.now,
-                    format_args!("link {} found a WebRTC path, and needs no relay", self.id.0),
-                );
+                self.is_direct_path_new = true;
                 // Control messages may still be in flight on the relay, and the peer drops any that arrive out of
                 // order. Repeat the unacknowledged ones on the direct path, so that later ones can't overtake them.
                 for item in self.stream.unacknowledged() {
@@ -169,6 +169,7 @@ impl Link {
             Input::Received { channel, bytes, .. } => {
                 self.health.record_direct_arrival();
                 self.report_path(false, cx.outbox);
+                self.log_new_direct_path(cx);
                 if channel == Channel::Control {
                     self.receive_packet(&bytes, cx);
                 } else if !self.duplicates.check_duplicate(Path::Direct, &bytes) {
@@ -226,6 +227,14 @@ impl Link {
         if self.is_reported_as_relayed != is_relayed {
             self.is_reported_as_relayed = is_relayed;
             outbox.report_path(self.id, is_relayed);
+        }
+    }
+
+    /// Logs a direct path at its first message. The session counts the link as relayed until then, and may log that too.
+    fn log_new_direct_path(&mut self, cx: &mut Context<'_>) {
+        if self.is_direct_path_new {
+            self.is_direct_path_new = false;
+            cx.outbox.path_log.info(cx.now, format_args!("link {} now uses WebRTC", self.id.0));
         }
     }
 

@@ -51,14 +51,18 @@ fn a_link_without_a_relay_names_its_candidates_unless_it_had_opened() {
 #[test]
 fn each_change_of_path_is_logged() {
     let (mut page, _) = Page::linked();
+    let at_opening = logged(|| page.input(Input::LinkUp { link: LINK }));
+    assert!(at_opening.is_empty(), "the link still counts as relayed: {at_opening:?}");
     let lines = logged(|| {
-        page.input(Input::LinkUp { link: LINK });
+        for bytes in [b"one", b"two"] {
+            page.input(Input::Received { link: LINK, channel: Channel::Live, bytes: bytes.into() });
+        }
         page.input(Input::LinkDown { link: LINK });
     });
     assert_eq!(
         lines,
         [
-            "link 1 found a WebRTC path, and needs no relay",
+            "link 1 now uses WebRTC",
             "link 1 lost its WebRTC path, and tries the relay: the WebRTC connection failed or was closed",
         ]
     );
