@@ -1,4 +1,4 @@
-//! The button "Copy details", which copies the [report](crate::report) on a page that fails to connect.
+//! The button "Copy details", which copies the [report] on a page that fails to connect.
 
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
