@@ -102,6 +102,11 @@ const RECORD_ICE: &str = "const set = RTCPeerConnection.prototype.setConfigurati
     window.warnings = '';
     window.console.warn = (...words) => { window.warnings += words.join(' ') };";
 
+/// Keeps the landing page from opening a socket to look for the previous game. Firefox reports an error if a new game
+/// starts while that socket is opening. The script also runs in `about:blank`, which has no storage.
+const FORGET_LAST_GAME: &str =
+    "if (location.protocol === 'http:') localStorage.removeItem('seesaw.last-game');";
+
 /// The text of `ice`, the policy and the URLs that must get through, and what the console must name.
 const ICE_FILES: [(&str, &str, &str); 6] = [
     (r#"{"iceServers":[{"urls":["127.0.0.1:7","GOOD"]}]}"#, "all GOOD", "127.0.0.1:7"),
@@ -127,10 +132,13 @@ fn in_chromium_and_firefox_a_flaw_in_the_file_ice_is_named_and_drops_no_good_ser
             let ana = testbed.player_in(engine, &format!("{engine:?}"), Device::Desktop).await?;
             let browser = ana.browser();
             browser.ignore_console("invite.json");
+            browser.add_preload_script(FORGET_LAST_GAME).await?;
             fs::write(site.join("ice"), "{}")?;
             let link = ana.start_game().await?;
             let home = link.split('#').next().unwrap_or_default();
             for (number, (file, accepted, named)) in ICE_FILES.into_iter().enumerate() {
+                // The code's socket opens last. Firefox reports an error if the page is left while it is opening.
+                ana.lobby().await?.code().await?;
                 fs::write(site.join("ice"), fill(file))?;
                 browser.open(&format!("{home}?{number}")).await?;
                 browser.script::<()>(RECORD_ICE, Vec::new()).await?;
@@ -141,8 +149,6 @@ fn in_chromium_and_firefox_a_flaw_in_the_file_ice_is_named_and_drops_no_good_ser
                     said.contains(named) && said.is_empty() == named.is_empty(),
                     "{file}: {said}"
                 );
-                // The code's socket opens last. Firefox reports an error if the page is left while it is opening.
-                ana.lobby().await?.code().await?;
             }
         }
         Ok(())
