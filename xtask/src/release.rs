@@ -38,8 +38,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.8. Each release keeps the API of the releases before it.
-const COMMIT: &str = "5da3478b3f10e7ff3f4186394b83ff593b705288";
+/// The commit of version 0.1.9. Each release keeps the API of the releases before it.
+const COMMIT: &str = "df01dd6658c45ee74ae405cc0f7f620d35b31042";
 
 /// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
 pub(crate) const AS_JSON: &str = "--output-format=json";
