@@ -7,6 +7,8 @@ mod allocator;
 mod completions;
 #[cfg(target_os = "linux")]
 mod health_command;
+#[path = "system/permission.rs"]
+mod permission;
 mod rooms_command;
 
 use std::env;
@@ -160,21 +162,5 @@ fn with_causes(error: &(dyn Error + 'static)) -> String {
     let line = all().map(ToString::to_string).collect::<Vec<_>>().join(": ");
     let mut io_errors = all().filter_map(|cause| cause.downcast_ref::<io::Error>());
     let is_denied = io_errors.any(|cause| cause.kind() == io::ErrorKind::PermissionDenied);
-    if is_denied && let Some(user) = user() {
-        format!("{line}; the server runs as {user}, which needs access to that path and its folder")
-    } else {
-        line
-    }
-}
-
-/// The ids of this process, as `chown` takes them. A container has no names for its users.
-#[cfg(unix)]
-fn user() -> Option<String> {
-    use rustix::process::{getegid, geteuid};
-    Some(format!("user {} and group {}", geteuid().as_raw(), getegid().as_raw()))
-}
-
-#[cfg(not(unix))]
-fn user() -> Option<String> {
-    env::var("USERNAME").ok().map(|name| format!("user {name}"))
+    if is_denied { permission::with_hint(line) } else { line }
 }

@@ -4,4 +4,5 @@
 pub(crate) mod clock;
 pub(crate) mod container;
 pub(crate) mod file_limit;
+mod permission;
 pub(crate) mod text_file;

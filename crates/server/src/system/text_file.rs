@@ -5,6 +5,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
+use super::permission;
+
 /// The size limit for a file with a secret or with certificates, in bytes. A bundle of all public authorities is a
 /// quarter of this size.
 const FILE_BYTES: u64 = 1024 * 1024;
@@ -15,13 +17,23 @@ const MARK: char = '\u{feff}';
 /// The text of a small file.
 pub(crate) fn read(path: &Path) -> io::Result<String> {
     let mut bytes = Vec::new();
-    File::open(path)?.take(FILE_BYTES + 1).read_to_end(&mut bytes)?;
+    open(path)?.take(FILE_BYTES + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > FILE_BYTES {
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, "it is longer than 1 MiB"));
     }
     let binary =
         || io::Error::new(io::ErrorKind::InvalidData, "it is not a text in UTF-8 or UTF-16");
     decode(&bytes).ok_or_else(binary)
+}
+
+/// Opens a file. The hint about a missing permission is added here, because callers keep only the error's text.
+fn open(path: &Path) -> io::Result<File> {
+    File::open(path).map_err(|error| match error.kind() {
+        kind @ io::ErrorKind::PermissionDenied => {
+            io::Error::new(kind, permission::with_hint(error.to_string()))
+        }
+        _ => error,
+    })
 }
 
 /// Decodes text, and removes its byte order marks. Returns `None` if the bytes are not text.

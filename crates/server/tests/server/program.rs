@@ -280,7 +280,7 @@ async fn a_log_that_nobody_reads_is_dropped_and_the_server_serves_on_and_stops()
 
 #[cfg(unix)]
 #[tokio::test]
-async fn a_store_in_a_folder_of_another_user_is_refused_with_the_servers_user() {
+async fn a_store_key_or_secret_of_another_user_is_refused_with_the_servers_user() {
     use std::os::unix::fs::PermissionsExt;
     /// The user of the container image.
     const NOBODY: u32 = 65_534;
@@ -289,19 +289,45 @@ async fn a_store_in_a_folder_of_another_user_is_refused_with_the_servers_user() 
     let copy = folder.path().join("server");
     let copied = Command::new("cp").arg(env!("CARGO_BIN_EXE_seesaw-server")).arg(&copy).status();
     assert!(copied.await.expect("every Unix has cp").success());
-    let permit = |mode| std::fs::set_permissions(&folder, PermissionsExt::from_mode(mode));
-    permit(0o555).expect("the folder is ours");
-    let mut command = Command::new(copy);
-    command.args(["--port=0", "--store"]).arg(folder.path().join("counter")).kill_on_drop(true);
-    let mut user = rustix::process::geteuid().as_raw();
-    if user == 0 {
-        user = NOBODY;
-        command.uid(NOBODY).gid(NOBODY);
+    let permit = |name: &str, mode| {
+        let permitted =
+            std::fs::set_permissions(folder.path().join(name), PermissionsExt::from_mode(mode));
+        permitted.expect("the path is ours");
+    };
+    for (name, mode) in [("public", 0o444), ("private", 0o000)] {
+        let content = include_str!("../released/authority.crt");
+        std::fs::write(folder.path().join(name), content).expect("the folder is ours");
+        permit(name, mode);
     }
-    let output = within(command.output()).await.expect("the program starts");
-    permit(0o755).expect("the folder is ours");
-    let message = String::from_utf8(output.stderr).expect("the message is text");
-    assert!(message.contains(&format!("the server runs as user {user} and group ")), "{message}");
+    permit(".", 0o555);
+
+    for options in [
+        "--store=counter",
+        "--keep-rooms=rooms",
+        "--tls-cert=public --tls-key=private",
+        "--tls-cert=private --tls-key=private",
+        "--self-signed --tls-cert=new.crt --tls-key=new.key",
+        "--counter-secret-file=private",
+        "--turn-secret-file=private",
+        "--nats-creds=private",
+        "--nats-nkey=private",
+        "--nats-ca=private",
+    ] {
+        let mut command = Command::new(&copy);
+        command.arg("--port=0").args(options.split(' ')).current_dir(&folder).kill_on_drop(true);
+        let mut user = rustix::process::geteuid().as_raw();
+        if user == 0 {
+            user = NOBODY;
+            command.uid(NOBODY).gid(NOBODY);
+        }
+
+        let output = within(command.output()).await.expect("the program starts");
+
+        let message = String::from_utf8(output.stderr).expect("the message is text");
+        let hint = format!("the server runs as user {user} and group ");
+        assert_eq!(message.matches(&hint).count(), 1, "{options}: {message}");
+    }
+    permit(".", 0o755);
 }
 
 #[tokio::test]

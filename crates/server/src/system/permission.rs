@@ -1,0 +1,20 @@
+//! The advice that follows "Permission denied". The library and the program both compile this file, so that it need not
+//! be public.
+
+/// Appends to an error message which user lacks the permission.
+pub(crate) fn with_hint(message: String) -> String {
+    let Some(user) = user() else { return message };
+    format!("{message}; the server runs as {user}, which needs access to that path and its folder")
+}
+
+/// The ids of this process, as `chown` takes them. A container has no names for its users.
+#[cfg(unix)]
+fn user() -> Option<String> {
+    use rustix::process::{getegid, geteuid};
+    Some(format!("user {} and group {}", geteuid().as_raw(), getegid().as_raw()))
+}
+
+#[cfg(not(unix))]
+fn user() -> Option<String> {
+    std::env::var("USERNAME").ok().map(|name| format!("user {name}"))
+}
