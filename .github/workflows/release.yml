@@ -1,5 +1,6 @@
-# For a tag such as v0.2.0: the packages of `cargo xtask dist` for each system, in a draft of a release, and the
-# container image, in the repository's GitHub Container Registry.
+# For a tag such as v0.2.0: publishes a release with the packages of `cargo xtask dist` for each system, and the
+# container image in the repository's GitHub Container Registry. The release stays a draft, and the image gets neither
+# its version's tag nor `latest`, until everything has been built and uploaded.
 name: Release
 
 on:
@@ -53,7 +54,7 @@ jobs:
           path: target/packages
           if-no-files-found: error
 
-  release:
+  draft:
     needs: packages
     runs-on: ubuntu-24.04
     permissions:
@@ -61,7 +62,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v8
 
-      - name: Publish the packages with one list of checksums
+      - name: Upload the packages with one list of checksums
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
@@ -69,12 +70,12 @@ jobs:
           cat ./*/SHA256SUMS > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes SHA256SUMS ./*/seesaw*
 
-  image:
-    needs: packages
+  publish:
+    needs: draft
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
-      contents: read
+      contents: write
       packages: write
     steps:
       - uses: actions/checkout@v6
@@ -116,3 +117,13 @@ jobs:
             tags+=(--tag "$image:latest")
           fi
           docker buildx imagetools create "${tags[@]}" "$image:$version-amd64" "$image:$version-arm64"
+
+      - name: Publish the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          if [[ $GITHUB_REF_NAME == *-* ]]; then
+            gh release edit "$GITHUB_REF_NAME" --draft=false --prerelease
+          else
+            gh release edit "$GITHUB_REF_NAME" --draft=false --latest
+          fi

@@ -3,9 +3,10 @@
 
 // To make a release:
 //
-// 1. Push a tag with the version in `Cargo.toml`, such as `v0.2.0` for version 0.2.0. A workflow then drafts a GitHub
-//    release with the packages for each system, and publishes the container image. After the first release, check in
-//    the settings of the image's GitHub package that it is public.
+// 1. Push a tag with the version in `Cargo.toml`, such as `v0.2.0` for version 0.2.0. A workflow then publishes a
+//    GitHub release with the packages for each system, together with the container image. If a job fails, the release
+//    stays a draft until you re-run that job. After the first release, check in the settings of the image's GitHub
+//    package that it is public.
 // 2. Write the hash of the released commit in two places: the release's heading in `CHANGELOG.md`, and the constant
 //    `COMMIT` here.
 // 3. Raise the version in `Cargo.toml`, also in its dependencies on the library's crates, and start a section for that
