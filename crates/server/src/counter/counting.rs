@@ -35,7 +35,7 @@ const KEY_PRESSES: u64 = 600;
 /// up to twice that time, so one address can occupy half of all slots.
 const SLOTS_OF_ADDRESS: usize = SLOTS / 4;
 
-/// How many hand-offs are tracked by address, which takes about 10 MB. Further hand-offs are not limited: they come
+/// How many hand-offs are tracked by address, which takes about 15 MB. Further hand-offs are not limited: they come
 /// from so many addresses that a per-address limit would not help.
 const REMEMBERED_SLOTS: usize = 8 * SLOTS;
 
