@@ -17,7 +17,9 @@ use xtask_play::{
     workspace::Workspace,
 };
 
-use crate::{counterparts, dist, e2e, example, load, report, suite::Suite, table::Table};
+use crate::{
+    browser::Firefox, counterparts, dist, e2e, example, load, report, suite::Suite, table::Table,
+};
 
 /// The document with the tables of [`Measurement::Crdt`].
 const CRDT_PAGE: &str = "crates/crdt/BENCHMARKS.md";
@@ -54,7 +56,7 @@ pub(crate) struct Options {
 enum Measurement {
     /// The time until the first page works and until the lobby is shown (1 minute)
     Loading,
-    /// The frames of rounds with 2 to 100 players, also on slow devices (4 minutes)
+    /// The frame rate of a round on ordinary devices, and the frames with 2 to 100 players (7 minutes)
     Frames,
     /// The cost of a round and the time from a key to the screens, beside pages without a game (3 minutes)
     Drawing,
@@ -66,7 +68,7 @@ enum Measurement {
     Library,
     /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
     Show,
-    /// Whether a slow phone keeps up, as host and as guest, direct and relayed (3 minutes)
+    /// Whether a slow phone keeps up, as host and as guest, direct and relayed (4 minutes)
     Phone,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
@@ -88,6 +90,8 @@ enum Measurement {
     Rooms,
     /// The signalling server under attack, and the delays of well-behaved clients (2 minutes)
     Abuse,
+    /// Whether the server leaks memory or open files when it repeats its daily work (4 minutes)
+    Soak,
 }
 
 /// Takes measurements. One that fails does not keep the others from running.
@@ -172,8 +176,12 @@ impl Measurement {
                 let others = progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
                 load::measurement(workspace, name, &others)?
             }
-            Self::Rooms | Self::Abuse => load::measurement(workspace, name, &[])?,
+            Self::Rooms | Self::Abuse | Self::Soak => load::measurement(workspace, name, &[])?,
         };
+        if matches!(self, Self::Frames) {
+            let firefox = progress::step("Firefox", |step| Firefox::obtain(step, workspace))?;
+            firefox.pass_to(&mut program);
+        }
         if matches!(
             self,
             Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Phone | Self::Players

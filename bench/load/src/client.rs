@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use harness::http::{Request, Response};
-use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use tungstenite::protocol::frame::FrameHeader;
@@ -18,9 +18,14 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// How much is read at once.
 const READ_BYTES: usize = 16 * 1024;
 
+/// A connection, with or without TLS.
+pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
+
 /// A registered client.
-pub(crate) struct Client {
-    stream: TcpStream,
+pub(crate) struct Client<S = TcpStream> {
+    stream: S,
     /// Bytes that were read and not taken.
     unread: Vec<u8>,
 }
@@ -73,7 +78,25 @@ impl Client {
 
     /// Opens the WebSocket at a path.
     pub(crate) async fn open_path(from: Ipv4Addr, to: SocketAddr, path: &str) -> Result<Self> {
-        let mut stream = BufReader::new(connect(from, to).await?);
+        Self::upgrade(connect(from, to).await?, to, path).await
+    }
+
+    /// The connection, to be used on another thread. Nothing may have arrived that was not taken.
+    pub(crate) fn into_std(self) -> Result<std::net::TcpStream> {
+        ensure!(self.unread.is_empty(), "a message was not taken");
+        Ok(self.stream.into_std()?)
+    }
+
+    /// The client of a connection from [`Client::into_std`].
+    pub(crate) fn from_std(stream: std::net::TcpStream) -> Result<Self> {
+        Ok(Self { stream: TcpStream::from_std(stream)?, unread: Vec::new() })
+    }
+}
+
+impl<S: Stream> Client<S> {
+    /// Opens the WebSocket at a path, on an existing connection.
+    pub(crate) async fn upgrade(stream: S, to: SocketAddr, path: &str) -> Result<Self> {
+        let mut stream = BufReader::new(stream);
         let request = Request::new("GET", to, path)
             .header("Connection", "Upgrade")
             .header("Upgrade", "websocket")
@@ -87,15 +110,21 @@ impl Client {
 
     /// Sends frames.
     pub(crate) async fn send(&mut self, frames: &[u8]) -> Result<()> {
-        Ok(self.stream.write_all(frames).await?)
+        self.stream.write_all(frames).await?;
+        Ok(self.stream.flush().await?)
     }
 
     /// The next text message.
     pub(crate) async fn next(&mut self) -> Result<String> {
+        Ok(String::from_utf8(self.next_bytes().await?)?)
+    }
+
+    /// The next text or binary message.
+    pub(crate) async fn next_bytes(&mut self) -> Result<Vec<u8>> {
         loop {
             if let Some((opcode, payload)) = self.take_frame()? {
                 match opcode {
-                    OpCode::Data(_) => return Ok(String::from_utf8(payload)?),
+                    OpCode::Data(_) => return Ok(payload),
                     OpCode::Control(Control::Close) => bail!("the server closes the socket"),
                     OpCode::Control(_) => {}
                 }
@@ -127,16 +156,5 @@ impl Client {
             self.unread = Vec::new();
         }
         Ok(Some((header.opcode, payload)))
-    }
-
-    /// The connection, to be used on another thread. Nothing may have arrived that was not taken.
-    pub(crate) fn into_std(self) -> Result<std::net::TcpStream> {
-        ensure!(self.unread.is_empty(), "a message was not taken");
-        Ok(self.stream.into_std()?)
-    }
-
-    /// The client of a connection from [`Client::into_std`].
-    pub(crate) fn from_std(stream: std::net::TcpStream) -> Result<Self> {
-        Ok(Self { stream: TcpStream::from_std(stream)?, unread: Vec::new() })
     }
 }

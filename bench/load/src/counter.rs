@@ -1,7 +1,7 @@
 //! Measures the world counter: durable increments beside Redis, the time until all subscribers know
 //! of a change, and the time until all nodes are equal.
 
-mod element;
+pub(crate) mod element;
 
 use std::net::SocketAddr;
 use std::path::Path;

@@ -14,6 +14,7 @@ mod report;
 mod rooms;
 mod server;
 mod signalling;
+mod soak;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -44,6 +45,13 @@ enum Command {
     Pages { ours: PathBuf, redis: PathBuf, nats: PathBuf },
     /// Measure the memory and the disk for many kept rooms
     Rooms { ours: PathBuf },
+    /// Repeat each kind of work, and check that memory and open files do not grow
+    Soak {
+        ours: PathBuf,
+        /// Run only the workloads whose names contain this text
+        #[arg(default_value = "")]
+        filter: String,
+    },
     /// Attack our server
     Abuse { ours: PathBuf },
     /// Check the memory of idle clients, and attack our server on a small scale
@@ -62,6 +70,7 @@ async fn main() -> ExitCode {
         }
         Command::Pages { ours, redis, nats } => pages::measure(&ours, &redis, &nats).await,
         Command::Rooms { ours } => rooms::measure(&ours).await,
+        Command::Soak { ours, filter } => soak::run(&ours, &filter).await,
         Command::Abuse { ours } => abuse::run(ours, abuse::LONG).await,
         Command::Check { ours } => match signalling::check_memory(&ours).await {
             Ok(()) => abuse::run(ours, abuse::SHORT).await,

@@ -92,7 +92,7 @@ fn piece(room: u32, number: usize) -> Piece {
 }
 
 /// A number's bytes, repeated.
-fn spread<const N: usize>(number: u32) -> [u8; N] {
+pub(crate) fn spread<const N: usize>(number: u32) -> [u8; N] {
     std::array::from_fn(|at| number.to_le_bytes()[at % 4])
 }
 

@@ -36,11 +36,24 @@ pub(crate) struct Server {
 impl Program {
     /// Starts the server on a free port of the loopback network.
     pub(crate) fn start(&self) -> Result<Server> {
+        let mut taskset = Command::new("taskset");
+        taskset.args(["-c", PROCESSOR]);
+        self.start_through(taskset)
+    }
+
+    /// Starts the server with a limit on its [data size](Server::data_size), and on two processors, so that memory
+    /// passes between threads as it does in production.
+    pub(crate) fn start_limited(&self, data_bytes: u64) -> Result<Server> {
+        let mut taskset = Command::new("taskset");
+        taskset.args(["-c", "0,1", "prlimit", &format!("--data={data_bytes}")]);
+        self.start_through(taskset)
+    }
+
+    /// Starts the server through `command`, which must replace itself with the program in its further arguments.
+    fn start_through(&self, mut command: Command) -> Result<Server> {
         let address = free_address();
         let mut backend = None;
         let port = address.port().to_string();
-        let mut command = Command::new("taskset");
-        command.args(["-c", PROCESSOR]);
         match self {
             Self::Ours { path, options } => command
                 .arg(path)
@@ -83,10 +96,24 @@ impl Server {
 
     /// The memory that the server occupies, in bytes.
     pub(crate) fn memory(&self) -> Result<u64> {
+        self.bytes_in_status("VmRSS:")
+    }
+
+    /// The writable address space of the server, used or not, in bytes. This is what `prlimit --data` limits.
+    pub(crate) fn data_size(&self) -> Result<u64> {
+        self.bytes_in_status("VmData:")
+    }
+
+    fn bytes_in_status(&self, label: &str) -> Result<u64> {
         let status = self.read("status")?;
-        let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+        let line = status.lines().find_map(|line| line.strip_prefix(label));
         let kilobytes = line.and_then(|line| line.split_whitespace().next());
-        Ok(kilobytes.context("no VmRSS")?.parse::<u64>()? * 1024)
+        Ok(kilobytes.context("the server has ended")?.parse::<u64>()? * 1024)
+    }
+
+    /// The number of open files and sockets.
+    pub(crate) fn open_files(&self) -> Result<usize> {
+        Ok(std::fs::read_dir(format!("/proc/{}/fd", self.process.id()))?.count())
     }
 
     /// The CPU time that the server has used.

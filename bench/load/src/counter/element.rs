@@ -11,7 +11,7 @@ use tokio::net::TcpStream;
 use super::{Dialogue, HTTP, ask};
 
 /// The options of a blog's server. An address may begin only so many hand-offs, so readers come through a proxy.
-pub(super) const OPTIONS: [&str; 2] = ["--public-tallies=page-*", "--proxied"];
+pub(crate) const OPTIONS: [&str; 2] = ["--public-tallies=page-*", "--proxied"];
 
 /// The counter of the page, as a URL has it.
 pub(super) const NAME: &str = "page-%2Fposts%2Ftea";
@@ -29,7 +29,7 @@ const HEADERS: &str = "Host: seesaw.example\r\nConnection: keep-alive\r\n\
 static NEXT_READER: AtomicU32 = AtomicU32::new(Ipv4Addr::new(10, 0, 0, 0).to_bits());
 
 /// Counts one visit.
-pub(super) async fn visit(stream: &mut TcpStream, response: &mut Vec<u8>) -> Result<()> {
+pub(crate) async fn visit(stream: &mut TcpStream, response: &mut Vec<u8>) -> Result<()> {
     let reader = NEXT_READER.fetch_add(1, Ordering::Relaxed);
     let head = format!(
         "?name={NAME} HTTP/1.1\r\n{HEADERS}X-Forwarded-For: {}\r\n",

@@ -27,11 +27,14 @@ enum Path {
 /// The page's role and path, and how many times slower than this one its processor is.
 type Case = (Role, Path, u8);
 
-const CASES: [Case; 6] = [
+const CASES: [Case; 9] = [
     (Host, Direct, 1),
+    (Host, Direct, 4),
     (Host, Direct, 6),
     (Host, Direct, 10),
     (Host, Relayed, 10),
+    (Guest, Direct, 4),
+    (Guest, Direct, 6),
     (Guest, Direct, 10),
     (Guest, Relayed, 10),
 ];
@@ -90,7 +93,7 @@ const COLUMNS: [&str; 8] = [
 fn main() -> Result<()> {
     let comparison = Comparison::from_arguments();
     let mut rows = Vec::new();
-    for &case in comparison.choose(&CASES[..], &[CASES[0], CASES[2]]) {
+    for &case in comparison.choose(&CASES[..], &[CASES[0], CASES[3]]) {
         for build in &comparison.builds {
             rows.push(run_scenario("phone", async |testbed| measure(testbed, build, case).await)?);
         }

@@ -1,6 +1,10 @@
 //! Measures the frames of rounds with few and with many players, on a page that presses all the time, for
 //! `cargo xtask bench frames`. The others are bots with real connections, so that the page does only what a
 //! player's page does.
+//!
+//! This file counts the frames that the browser offers. [`devices`] counts those that the game draws.
+
+mod devices;
 
 use std::iter::repeat_n;
 
@@ -37,7 +41,7 @@ const COLUMNS: [&str; 8] = [
     "screen",
     "players",
     "processor",
-    "frames a second",
+    "browser's frames a second",
     "between two frames: 95 %, in ms",
     "page's work for a frame: median, in ms",
     "95 %, in ms",
@@ -46,6 +50,8 @@ const COLUMNS: [&str; 8] = [
 
 fn main() -> Result<()> {
     let comparison = Comparison::from_arguments();
+    devices::compare(&comparison)?;
+
     let mut rows = Vec::new();
     for &(device, players, slowdown) in comparison.choose(&ROUNDS[..], &[GOAL]) {
         for build in &comparison.builds {
