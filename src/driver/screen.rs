@@ -154,16 +154,22 @@ impl Screen {
         self.canvas.draw_frame(now_ms);
     }
 
-    /// Ends a frame, and throttles drawing for a time that depends on what the frame cost. This leaves the thread free
-    /// to handle network messages.
+    /// Ends a frame, and throttles drawing if the frame has kept network messages waiting for too long.
     fn finish_frame(self: &Rc<Self>) {
         let now = clock::now();
         let delay = self.update_schedule(|schedule| schedule.finish_frame(now));
-        let end_throttle = self.weak_closure(|screen| {
-            screen.update_schedule(|schedule| schedule.end_throttle(screen.canvas.is_moving()));
-        });
+        if delay.is_zero() {
+            // Even a zero timeout could miss the next frame.
+            self.end_throttle();
+            return;
+        }
+        let delay_ms = clock::millis_until(now + delay, now);
         self.throttle_timer
-            .set(Some(Timeout::new(clock::millis_until(now + delay, now), end_throttle)));
+            .set(Some(Timeout::new(delay_ms, self.weak_closure(Self::end_throttle))));
+    }
+
+    fn end_throttle(self: &Rc<Self>) {
+        self.update_schedule(|schedule| schedule.end_throttle(self.canvas.is_moving()));
     }
 
     /// Wraps `act` in a callback that does nothing once the screen is dropped.

@@ -1,16 +1,22 @@
 //! Decides when a page is drawn, by the rule that messages come before pictures.
 //!
-//! After each frame, drawing is throttled: it stops for a multiple of what the frame cost. A change waits for the end
-//! of this delay, and one frame then shows everything that has arrived. An *urgent* change is one that the player acts
-//! on: the player's own press, or the clock with its lights. It skips the delay, and waits only if an unfinished frame
-//! has exceeded [`FRAME_BUDGET`].
+//! The next frame is requested only when the tasks that waited for the last one have run. If they ran within
+//! [`TIMELY`], that is all, and the page draws as often as its screen allows. Otherwise drawing is throttled: it stops
+//! for a multiple of the excess, and one frame then shows everything that has arrived.
+//!
+//! An *urgent* change is one that the player acts on: the player's own press, or the clock with its lights. It skips
+//! the delay, and waits only if an unfinished frame has exceeded [`FRAME_BUDGET`].
 
 use core::time::Duration;
 
 use protocol::time::Instant;
 
-/// The throttle delay after a frame, as a multiple of the frame's cost. This alone would leave two thirds of the thread
-/// to messages. They get less when frames are urgent, or so slow that [`MAX_THROTTLE_DELAY`] applies.
+/// A message that waits this long for a frame is still handled in time. This is a little more than one frame at 60 Hz.
+/// It does not depend on the screen, because a faster screen makes no message more urgent.
+const TIMELY: Duration = Duration::from_millis(20);
+
+/// The throttle delay, as a multiple of the time by which a frame has exceeded [`TIMELY`]. This leaves up to two thirds
+/// of the thread to messages.
 const THROTTLE_FACTOR: u32 = 2;
 
 /// With fewer than five pictures a second, a player could no longer follow the race.
@@ -99,7 +105,8 @@ impl FrameSchedule {
         let cost_before = core::mem::replace(&mut self.last_cost, cost);
         self.activity = Activity::Throttled;
         self.is_over_budget = cost > FRAME_BUDGET;
-        cost.min(cost_before).saturating_mul(THROTTLE_FACTOR).min(MAX_THROTTLE_DELAY)
+        let excess = cost.min(cost_before).saturating_sub(TIMELY);
+        excess.saturating_mul(THROTTLE_FACTOR).min(MAX_THROTTLE_DELAY)
     }
 
     /// The throttle delay is over. `is_moving` says whether the canvas needs another frame even without a change.
@@ -137,14 +144,54 @@ mod tests {
         })
     }
 
+    /// The frames that a moving page draws in a second, if the screen offers `hertz` of them.
+    fn frame_rate(hertz: u64, cost_ms: u64) -> u64 {
+        let mut schedule = FrameSchedule::default();
+        let mut ready_at = at(0);
+        let mut frames = 0;
+        for refresh in 0..hertz {
+            let now = Instant::from_micros(refresh * 1_000_000 / hertz);
+            if now < ready_at {
+                continue;
+            }
+            schedule.end_throttle(true);
+            assert!(schedule.wants_frame());
+            schedule.begin_frame(now);
+            frames += 1;
+            let finished_at = now + Duration::from_millis(cost_ms);
+            ready_at = finished_at + schedule.finish_frame(finished_at);
+        }
+        frames
+    }
+
+    #[test]
+    fn a_page_that_keeps_up_with_its_screen_skips_no_frame() {
+        for (hertz, cost_ms) in [(60, 6), (60, 16), (120, 8), (144, 6)] {
+            assert_eq!(frame_rate(hertz, cost_ms), hertz);
+        }
+    }
+
+    #[test]
+    fn a_page_is_not_throttled_for_being_slower_than_a_fast_screen() {
+        assert_eq!(frame_rate(120, 12), 60);
+        assert_eq!(frame_rate(144, 12), 72);
+    }
+
+    #[test]
+    fn a_page_in_trouble_leaves_half_of_its_time_to_messages_on_any_screen() {
+        for hertz in [60, 120, 144] {
+            assert!(frame_rate(hertz, 60) * 60 <= 500, "{hertz} Hz");
+        }
+    }
+
     #[test]
     fn a_slow_device_gets_fewer_frames_from_its_second_one_on_and_recovers_at_once() {
-        assert_eq!(throttle_delays_ms([30, 30, 900, 900, 2]), [0, 60, 60, 200, 4]);
+        assert_eq!(throttle_delays_ms([50, 50, 900, 900, 2]), [0, 60, 60, 200, 0]);
     }
 
     #[test]
     fn one_slow_frame_costs_a_fast_device_no_further_one() {
-        assert_eq!(throttle_delays_ms([2, 2, 80, 2]), [0, 4, 4, 4]);
+        assert_eq!(throttle_delays_ms([2, 2, 80, 2]), [0; 4]);
     }
 
     #[test]
