@@ -20,7 +20,14 @@ const BASELINE: f64 = 0.36;
 /// How far a halo reaches beyond its figure, in CSS pixels.
 const HALO_PX: f64 = 1.5;
 
-/// A context, with the colours and the paths that it has used.
+/// The direction in which a gradient fades, over one unit from the origin.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fade {
+    Leftwards,
+    Outwards,
+}
+
+/// A context, with the colours, paths and gradients that it has used.
 pub(super) struct Painter {
     context: CanvasRenderingContext2d,
     /// The part of the page that the canvas covers.
@@ -29,6 +36,8 @@ pub(super) struct Painter {
     /// The width of a halo's stroke in pixels of the screen. The figure covers the inner half.
     halo_width: f64,
     paths: BTreeMap<&'static str, Path2d>,
+    /// At most one for each player's colour, and one for the glow.
+    gradients: Vec<((Fade, Paint), CanvasGradient)>,
 }
 
 impl Painter {
@@ -44,7 +53,14 @@ impl Painter {
         context.set_line_join("round");
         let palette = Palette::new(context.clone(), style);
         let halo_width = 2.0 * HALO_PX * browser::window().device_pixel_ratio();
-        Some(Self { context, area, palette, halo_width, paths: BTreeMap::new() })
+        Some(Self {
+            context,
+            area,
+            palette,
+            halo_width,
+            paths: BTreeMap::new(),
+            gradients: Vec::new(),
+        })
     }
 
     /// Replaces the picture.
@@ -61,11 +77,8 @@ impl Painter {
         self.go_to(at)?;
         match *shape {
             Shape::Character(character) => self.character(at, character)?,
-            Shape::Disc(paint) => {
-                self.context.begin_path();
-                self.context.arc(0.0, 0.0, 1.0, 0.0, TAU)?;
-                self.fill_path(at, paint);
-            }
+            Shape::Disc(paint) => self.disc(at, paint)?,
+            Shape::Line { paint, length, thickness } => self.line(at, paint, length, thickness),
             Shape::Bar { width: 0.0, .. } => {}
             Shape::Bar { paint, width, height, radius } => {
                 let context = &self.context;
@@ -82,16 +95,18 @@ impl Painter {
                 context.close_path();
                 self.fill_path(at, paint);
             }
-            Shape::Outline { paint, path, level } => {
+            Shape::Outline { paint, path, level: None } => {
+                let path = self.path(path)?;
+                self.filling(paint).fill_with_path_2d(&path);
+            }
+            Shape::Outline { paint, path, level: Some(level) } => {
                 let path = self.path(path)?;
                 let size = self.area.width();
                 let context = self.filling(paint);
                 context.save();
-                if let Some(level) = level {
-                    context.begin_path();
-                    context.rect(-size / 2.0, level, size, size);
-                    context.clip();
-                }
+                context.begin_path();
+                context.rect(-size / 2.0, level, size, size);
+                context.clip();
                 context.fill_with_path_2d(&path);
                 context.restore();
             }
@@ -104,15 +119,42 @@ impl Painter {
                 self.filling(paint).fill_text(text, 0.0, 0.0)?;
             }
             Shape::Trail { paint, length, opacity } => {
-                let gradient = self.context.create_linear_gradient(0.0, 0.0, -1.0, 0.0);
-                self.fade(&gradient, paint, opacity, [-length, -1.0, length, 1.0])?;
+                self.fade(Fade::Leftwards, paint, opacity, [-length, -1.0, length, 1.0])?;
             }
             Shape::Glow { paint, opacity } => {
-                let gradient = self.context.create_radial_gradient(0.0, 0.0, 0.0, 0.0, 0.0, 1.0)?;
-                self.fade(&gradient, paint, opacity, [-1.0, -1.0, 2.0, 2.0])?;
+                self.fade(Fade::Outwards, paint, opacity, [-1.0, -1.0, 2.0, 2.0])?;
             }
         }
         Ok(())
+    }
+
+    /// Draws a disc. Its halo is a larger disc, because filling a circle is cheaper than stroking it.
+    fn disc(&mut self, at: Transform, paint: Paint) -> Result<(), JsValue> {
+        if let Some(halo) = self.palette.halo(paint) {
+            set_fill(&self.context, halo);
+            self.context.begin_path();
+            self.context.arc(0.0, 0.0, 1.0 + self.halo_width / at.unit() / 2.0, 0.0, TAU)?;
+            self.context.fill();
+        }
+        self.context.begin_path();
+        self.context.arc(0.0, 0.0, 1.0, 0.0, TAU)?;
+        self.filling(paint).fill();
+        Ok(())
+    }
+
+    /// Draws a line. Its halo is a thicker line.
+    fn line(&mut self, at: Transform, paint: Paint, length: f64, thickness: f64) {
+        let context = &self.context;
+        let end = (length - thickness) / 2.0;
+        context.begin_path();
+        context.move_to(-end, 0.0);
+        context.line_to(end, 0.0);
+        if let Some(halo) = self.palette.halo(paint) {
+            set_stroke(context, halo, thickness + self.halo_width / at.unit());
+            context.stroke();
+        }
+        set_stroke(context, self.palette.colour(paint), thickness);
+        context.stroke();
     }
 
     /// Fills the context's path, with a halo if the paint needs one.
@@ -141,8 +183,7 @@ impl Painter {
         if stroke.is_filled {
             self.filling(inside).fill_with_path_2d(&path);
         }
-        self.context.set_stroke_style_str(self.palette.colour(line));
-        self.context.set_line_width(stroke.width);
+        set_stroke(&self.context, self.palette.colour(line), stroke.width);
         self.context.stroke_with_path(&path);
         Ok(())
     }
@@ -150,19 +191,32 @@ impl Painter {
     /// Fills a rectangle with a gradient from a colour to nothing.
     fn fade(
         &mut self,
-        gradient: &CanvasGradient,
+        fade: Fade,
         paint: Paint,
         opacity: f64,
         [x, y, width, height]: [f64; 4],
     ) -> Result<(), JsValue> {
-        let colour = self.palette.colour(paint);
-        gradient.add_color_stop(0.0, colour)?;
-        gradient.add_color_stop(1.0, &invisible(colour))?;
-        self.context.set_fill_style_canvas_gradient(gradient);
+        let gradient = self.gradient(fade, paint)?;
+        self.context.set_fill_style_canvas_gradient(&gradient);
         self.context.set_global_alpha(opacity);
         self.context.fill_rect(x, y, width, height);
         self.context.set_global_alpha(1.0);
         Ok(())
+    }
+
+    fn gradient(&mut self, fade: Fade, paint: Paint) -> Result<CanvasGradient, JsValue> {
+        if let Some((_, gradient)) = self.gradients.iter().find(|(key, _)| *key == (fade, paint)) {
+            return Ok(gradient.clone());
+        }
+        let gradient = match fade {
+            Fade::Leftwards => self.context.create_linear_gradient(0.0, 0.0, -1.0, 0.0),
+            Fade::Outwards => self.context.create_radial_gradient(0.0, 0.0, 0.0, 0.0, 0.0, 1.0)?,
+        };
+        let colour = self.palette.colour(paint).as_string().unwrap_or_default();
+        gradient.add_color_stop(0.0, &colour)?;
+        gradient.add_color_stop(1.0, &invisible(&colour))?;
+        self.gradients.push(((fade, paint), gradient.clone()));
+        Ok(gradient)
     }
 
     fn go_to(&self, Transform([a, b, c, d, x, y]): Transform) -> Result<(), JsValue> {
@@ -171,14 +225,13 @@ impl Painter {
 
     /// The context, ready to fill with this colour.
     fn filling(&mut self, paint: Paint) -> &CanvasRenderingContext2d {
-        self.context.set_fill_style_str(self.palette.colour(paint));
+        set_fill(&self.context, self.palette.colour(paint));
         &self.context
     }
 
     /// The context, ready to stroke the halo of a figure; `None` if a figure of this paint has no halo.
     fn stroking_halo(&self, at: Transform, paint: Paint) -> Option<&CanvasRenderingContext2d> {
-        self.context.set_stroke_style_str(self.palette.halo(paint)?);
-        self.context.set_line_width(self.halo_width / at.unit());
+        set_stroke(&self.context, self.palette.halo(paint)?, self.halo_width / at.unit());
         Some(&self.context)
     }
 
@@ -188,4 +241,18 @@ impl Painter {
         }
         Ok(self.paths.entry(text).or_insert(Path2d::new_with_path_string(text)?).clone())
     }
+}
+
+#[expect(
+    deprecated,
+    reason = "the setter for `&str` would copy the colour out of the WebAssembly each time"
+)]
+fn set_fill(context: &CanvasRenderingContext2d, colour: &JsValue) {
+    context.set_fill_style(colour);
+}
+
+#[expect(deprecated, reason = "as for `set_fill`")]
+fn set_stroke(context: &CanvasRenderingContext2d, colour: &JsValue, width: f64) {
+    context.set_stroke_style(colour);
+    context.set_line_width(width);
 }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use wasm_bindgen::JsValue;
 use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration};
 
 use crate::view_model::canvas::{Paint, Rgb};
@@ -14,14 +15,15 @@ use crate::view_model::canvas::{Paint, Rgb};
 /// Chromium changes its system colour for the background of a light page, which the style sheet gives to the outline.
 pub(super) const PROBES: [&str; 2] = ["color", "outline-color"];
 
-/// The colours that have been read, each in the form in which a context returns it.
+/// The colours that have been read, each in the form in which a context returns it. They are JavaScript strings,
+/// because a frame sets over a hundred colours.
 pub(super) struct Palette {
     context: CanvasRenderingContext2d,
     style: CssStyleDeclaration,
-    colours: BTreeMap<Paint, String>,
+    colours: BTreeMap<Paint, JsValue>,
     /// The ink of a page that was recoloured.
-    foreign_ink: Option<String>,
-    halo: String,
+    foreign_ink: Option<JsValue>,
+    halo: JsValue,
 }
 
 impl Palette {
@@ -37,24 +39,24 @@ impl Palette {
             context,
             style,
             colours: BTreeMap::new(),
-            foreign_ink: (used != ink).then_some(used),
-            halo: halo.unwrap_or(paper),
+            foreign_ink: (used != ink).then(|| used.into()),
+            halo: halo.unwrap_or(paper).into(),
         }
     }
 
     /// The colour of a paint. This may change the context's stroke style.
-    pub(super) fn colour(&mut self, paint: Paint) -> &str {
+    pub(super) fn colour(&mut self, paint: Paint) -> &JsValue {
         match &self.foreign_ink {
             Some(ink) if paint.needs_paper() => ink,
             _ => self
                 .colours
                 .entry(paint)
-                .or_insert_with(|| read(&self.context, &self.style, &paint.token())),
+                .or_insert_with(|| read(&self.context, &self.style, &paint.token()).into()),
         }
     }
 
     /// The colour of the halo around a figure of this paint; `None` if the figure needs no halo.
-    pub(super) fn halo(&self, paint: Paint) -> Option<&str> {
+    pub(super) fn halo(&self, paint: Paint) -> Option<&JsValue> {
         paint.needs_paper().then_some(&self.halo)
     }
 }

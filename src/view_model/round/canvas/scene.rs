@@ -77,7 +77,7 @@ impl Scene {
         self.add(ground, Shape::Outline { paint, path: FULCRUM, level: None });
         let pivot = ground.moved(0.0, -1.81);
         let plank = pivot.turned(pose.tilt);
-        self.bar(plank, Paint::INK, 10.0, 0.42);
+        self.add(plank, Shape::Line { paint: Paint::INK, length: 10.0, thickness: 0.42 });
         for (at, x, side, token) in [(0, -3.75, "left", "--left"), (1, 3.75, "right", "--right")] {
             let weight = plank.moved(x, -1.31);
             if balance.press == Some(side) {

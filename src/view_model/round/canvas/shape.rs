@@ -20,6 +20,9 @@ pub(crate) enum Shape {
     Disc(Paint),
     /// A rectangle with round corners.
     Bar { paint: Paint, width: f64, height: f64, radius: f64 },
+    /// A horizontal line with round ends, which its `length` includes. It looks like a `Bar`, and is cheaper to draw
+    /// with a halo. Its paint must be opaque.
+    Line { paint: Paint, length: f64, thickness: f64 },
     /// An SVG path. If there is a `level`, it is filled only below that.
     Outline { paint: Paint, path: &'static str, level: Option<f64> },
     /// One line with a font size of 1.

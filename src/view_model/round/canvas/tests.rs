@@ -183,6 +183,7 @@ fn the_style_sheet_has_every_colour_of_a_scene() {
         Shape::Character(_) => Paint::FACE,
         Shape::Disc(paint)
         | Shape::Bar { paint, .. }
+        | Shape::Line { paint, .. }
         | Shape::Outline { paint, .. }
         | Shape::Text { paint, .. }
         | Shape::Trail { paint, .. }
