@@ -34,6 +34,10 @@ const LAST_WAIT: Duration = Duration::from_millis(50);
 /// With many more, a thread's own queue would overflow into the global queue, whose tasks then overtake the older ones.
 const READY_SOCKETS: usize = 16;
 
+/// The most threads for blocking work, such as reading the files of `--dist`. Each has a stack of 2 MiB, so tokio's
+/// default of 512 would let a burst of downloads exceed a small machine's limit on data.
+const BLOCKING_THREADS: usize = 16;
+
 fn main() -> ExitCode {
     #[cfg(target_env = "musl")]
     allocator::configure();
@@ -81,6 +85,7 @@ fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
 /// its memory would have left the CPU cache. So this runtime polls the global queue first.
 fn runtime() -> io::Result<Runtime> {
     let mut builder = Builder::new_multi_thread();
+    builder.max_blocking_threads(BLOCKING_THREADS);
     builder.enable_all().global_queue_interval(1).max_io_events_per_tick(READY_SOCKETS).build()
 }
 
