@@ -90,7 +90,7 @@ enum Measurement {
     Rooms,
     /// The signalling server under attack, and the delays of well-behaved clients (2 minutes)
     Abuse,
-    /// Whether the server leaks memory or open files when it repeats its daily work (4 minutes)
+    /// Whether the server leaks memory or open files when it repeats its daily work (8 minutes)
     Soak,
 }
 

@@ -35,11 +35,11 @@ const MORE_WORK: u32 = 10;
 /// How much resident memory may grow without a leak. The allocator keeps some freed memory for reuse.
 const MEMORY_TOLERANCE: u64 = 8 * MIB;
 
-/// How much the data size may grow without a leak: one of the allocator's reservations, and the stacks of a few threads.
-const DATA_TOLERANCE: u64 = 40 * MIB;
+/// How much the data size may grow without a leak: as much, and the stacks of the server's `BLOCKING_THREADS`.
+const DATA_TOLERANCE: u64 = MEMORY_TOLERANCE + 32 * MIB;
 
-/// The time limit of a workload. Each needs less than a minute.
-const WORKLOAD_TIMEOUT: Duration = Duration::from_mins(5);
+/// The time limit of a workload. The longest needs a few minutes.
+const WORKLOAD_TIMEOUT: Duration = Duration::from_mins(15);
 
 /// How long the server may take to close the connections of clients that have left.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(30);

@@ -41,13 +41,12 @@ const PRESSES_A_SECOND: u32 = 7;
 /// How much of the round is measured.
 const SECONDS: u32 = 10;
 
-/// Counts how often the canvas is drawn with each player on it. Every frame shows the same players.
-const COUNT_FRAMES: &str = "window.drawn = {};
+/// Counts the frames that show the player whose name is the argument.
+const COUNT_FRAMES: &str = "window.drawn = 0;
     window.drawnSince = performance.now();
-    window.seesawDrawn = name => { drawn[name] = (drawn[name] ?? 0) + 1; }";
+    window.seesawDrawn = name => { drawn += name === arguments[0]; }";
 
-const FRAME_RATE: &str =
-    "return 1000 * Math.max(0, ...Object.values(drawn)) / (performance.now() - drawnSince)";
+const FRAME_RATE: &str = "return 1000 * drawn / (performance.now() - drawnSince)";
 
 /// Measures each screen with each build, and prints the table.
 pub(crate) fn compare(comparison: &Comparison) -> Result<()> {
@@ -83,7 +82,9 @@ async fn measure(testbed: &Testbed, build: &Build, name: &str, screen: Screen) -
     // Firefox does not report the time of its thread.
     let before = if screen == Screen::Firefox { None } else { Some(ana.work().await?) };
     let began = Instant::now();
-    browser.script::<()>(COUNT_FRAMES, vec![]).await?;
+    // A phone shows only some of the bots, and a TV has no player of its own.
+    let always_shown = if screen == Screen::Television { "Bot 2" } else { "Ana" };
+    browser.script::<()>(COUNT_FRAMES, vec![always_shown.into()]).await?;
     play(&ana, screen).await?;
     let frame_rate: f64 = browser.script(FRAME_RATE, vec![]).await?;
     let busy = match before {
