@@ -10,6 +10,7 @@ use core::fmt::{self, Write as _};
 use core::time::Duration;
 
 use log::Level;
+use protocol::join_code;
 use protocol::name::Name;
 use protocol::time::Instant;
 
@@ -80,13 +81,13 @@ pub fn player_name(name: Option<&Name>) -> impl fmt::Display {
 }
 
 /// Formats a server's error message in quotes. Only ordinary words are kept, because a server may repeat the client's
-/// id, token or IP address in its message.
+/// id, token, join code or IP address in its message.
 #[must_use]
 pub fn server_text(text: &str) -> impl fmt::Display {
     /// More than any message of our server or of `PeerServer` has.
     const MAX_WORDS: usize = 20;
     /// Fewer letters than an id or a token has.
-    const MAX_LETTERS: usize = 12;
+    const MAX_LETTERS: usize = 11;
 
     fmt::from_fn(move |f| {
         f.write_char('"')?;
@@ -96,11 +97,17 @@ pub fn server_text(text: &str) -> impl fmt::Display {
             }
             let letters = word.strip_suffix([',', '.', ':', ';']).unwrap_or(word);
             let is_ordinary = letters.len() <= MAX_LETTERS
-                && letters.bytes().all(|byte| byte.is_ascii_alphabetic());
+                && letters.bytes().all(|byte| byte.is_ascii_alphabetic())
+                && !could_be_join_code(letters);
             f.write_str(if is_ordinary { word } else { "…" })?;
         }
         f.write_char('"')
     })
+}
+
+fn could_be_join_code(word: &str) -> bool {
+    let is_symbol = |byte: u8| join_code::ALPHABET.as_bytes().contains(&byte.to_ascii_uppercase());
+    word.len() == join_code::LENGTH && word.bytes().all(is_symbol)
 }
 
 /// Formats a link as `link 3 to "Ben"`, or as `link 3` if the name of its peer is not known.

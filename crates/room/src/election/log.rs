@@ -1,10 +1,12 @@
 //! The election's log lines. The rule numbers in them refer to `docs/ELECTION.md`.
 
+use log::Level;
 use protocol::id::PlayerId;
 use protocol::peer::Refusal;
 use protocol::stage::Term;
 
 use super::context::Context;
+use super::discovery::Searcher;
 use crate::input::LinkId;
 use crate::logging::{Log, seconds};
 
@@ -42,8 +44,14 @@ impl ElectionLog {
     }
 
     pub(super) fn found_nobody(&mut self, context: &Context) {
-        self.decisions
-            .info(context.now, format_args!("no host of this room answers at the server"));
+        // Anybody but a newcomer hosts the room itself now.
+        let is_stuck = matches!(context.searcher(), Searcher::Newcomer);
+        let level = if is_stuck { Level::Warn } else { Level::Info };
+        self.decisions.write(
+            context.now,
+            level,
+            format_args!("no host of this room answers at the server"),
+        );
     }
 
     pub(super) fn stepped_down(&mut self, winner: Term, context: &Context) {

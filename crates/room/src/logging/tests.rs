@@ -10,7 +10,7 @@ use super::*;
 
 std::thread_local! {
     /// Each test has a thread of its own.
-    static LINES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+    static LINES: RefCell<Vec<(Level, String)>> = const { RefCell::new(Vec::new()) };
 }
 
 struct TestLogger;
@@ -21,7 +21,7 @@ impl log::Log for TestLogger {
     }
 
     fn log(&self, record: &log::Record<'_>) {
-        LINES.with_borrow_mut(|lines| lines.push(record.args().to_string()));
+        LINES.with_borrow_mut(|lines| lines.push((record.level(), record.args().to_string())));
     }
 
     fn flush(&self) {}
@@ -29,12 +29,22 @@ impl log::Log for TestLogger {
 
 /// The lines that `act` logs, without those at the debug level.
 pub(crate) fn logged(act: impl FnOnce()) -> Vec<String> {
+    logged_up_to(Level::Info, act)
+}
+
+/// The warnings that `act` logs.
+pub(crate) fn warned(act: impl FnOnce()) -> Vec<String> {
+    logged_up_to(Level::Warn, act)
+}
+
+fn logged_up_to(max_level: Level, act: impl FnOnce()) -> Vec<String> {
     // Another test may have installed the logger already.
     let _ = log::set_logger(&TestLogger);
     log::set_max_level(log::LevelFilter::Info);
     LINES.take();
     act();
-    LINES.take()
+    let lines = LINES.take().into_iter().filter(|&(level, _)| level <= max_level);
+    lines.map(|(_, line)| line).collect()
 }
 
 #[test]
@@ -80,4 +90,14 @@ fn a_servers_message_keeps_its_words_and_loses_ids_and_addresses() {
     assert_eq!(shown(ordinary), alloc::format!("\"{ordinary}\""));
     assert_eq!(shown("ID seesaw-code-RACHET\nfrom 192.0.2.7 or fe::ab"), r#""ID … from … or …""#);
     assert!(shown(&"long ".repeat(10_000)).len() < 200);
+}
+
+#[test]
+fn a_join_code_or_an_id_without_digits_does_not_pass_as_a_word() {
+    for secret in ["CFHJKL", "cfhjkl", "CFH234", "CFHJKL.", "jawvdwtekmrn"] {
+        assert_eq!(server_text(secret).to_string(), r#""…""#, "{secret}");
+    }
+    for word in ["server", "try", "connections"] {
+        assert_eq!(server_text(word).to_string(), alloc::format!("\"{word}\""));
+    }
 }

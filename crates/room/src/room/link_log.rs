@@ -73,3 +73,33 @@ impl LinkLog {
             .warn(now, format_args!("{}: ignored a message ({reason})", link_label(link, peer)));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::logging::tests::logged;
+
+    const NOW: Instant = Instant::from_micros(0);
+
+    #[test]
+    fn a_link_that_opens_names_its_path() {
+        let opened =
+            |is_relayed| logged(|| LinkLog::new().opened(NOW, LinkId(1), None, is_relayed));
+
+        assert_eq!(opened(true), ["link 1 opened through the server's relay"]);
+        assert_eq!(opened(false), ["link 1 opened over WebRTC"]);
+    }
+
+    #[test]
+    fn only_the_refusals_of_a_closed_link_are_forgotten() {
+        let name = Name::clean("Ben").unwrap();
+        let mut log = LinkLog::new();
+        for link in [LinkId(1), LinkId(2)] {
+            log.refused(NOW, link, Some(&name), RefusalReason::ClosedRound);
+        }
+
+        log.closed(NOW, LinkId(1), Some(&name), CloseCause::Goodbye);
+
+        assert_eq!(log.logged_refusals, [(LinkId(2), RefusalReason::ClosedRound)]);
+    }
+}

@@ -2,13 +2,13 @@
 
 use protocol::handshake::Side;
 use protocol::id::RoomId;
-use protocol::peer::{Hello, Message};
+use protocol::peer::{Hello, Message, Refusal};
 use protocol::signalling::{Envelope, Kind, Payload};
 
 use super::Script;
-use crate::logging::tests::logged;
-use crate::testing::{SECOND, hello};
-use crate::{Input, RefusalReason, SocketId};
+use crate::logging::tests::{logged, warned};
+use crate::testing::{SECOND, claim, config, hello, player, term};
+use crate::{Input, Opening, RefusalReason, SocketId, election};
 
 #[test]
 fn a_quiet_room_logs_nothing() {
@@ -99,4 +99,74 @@ fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
         lines[61],
         r#"link 1 to "Ana" closed: the player left, or closed or reloaded the page"#
     );
+}
+
+#[test]
+fn a_goodbye_is_no_warning_but_a_lost_link_is() {
+    let mut script = Script::host(3);
+
+    let warnings = warned(|| {
+        script.receive(script.link(1), Message::Bye);
+        script.lose(2);
+    });
+
+    assert_eq!(warnings, [r#"link 2 to "Ana" closed: its connection has ended"#]);
+}
+
+#[test]
+fn a_newcomer_warns_once_that_no_host_answers() {
+    let warnings = warned(|| Script::new(config(1, Opening::Join), true).pass(60 * SECOND));
+
+    let about_host =
+        warnings.iter().filter(|line| line.starts_with("no host of this room answers"));
+    assert_eq!(about_host.count(), 1, "{warnings:?}");
+}
+
+#[test]
+fn a_hand_over_is_logged_step_by_step() {
+    let mut script = Script::incumbent(3);
+
+    let lines = logged(|| {
+        script.elect(election::Input::HandOver(player(1)));
+        script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    });
+
+    assert_eq!(
+        lines,
+        [
+            r#"asking "Ana" to host: the user chose so (rule 6)"#,
+            r#"this page no longer hosts: "Ana" has claimed term 2"#,
+            r#"following the host "Ana" on link 1: it takes over from this page (rule 5 or 6)"#,
+        ]
+    );
+}
+
+#[test]
+fn an_incumbent_logs_whom_it_outbids() {
+    let mut script = Script::incumbent(3);
+
+    let lines = logged(|| script.outbid(script.link(1), claim(term(2, 1))));
+
+    assert_eq!(lines, [r#"this page stays the host, and outbids term 2 of "Ana" (rule 5)"#]);
+}
+
+#[test]
+fn a_guest_logs_why_it_looks_for_a_host() {
+    let mut script = Script::guest(2, 3);
+
+    let lines = logged(|| script.lose(0));
+
+    assert_eq!(
+        lines[1],
+        "looking for the host: this page lost its host, and another is next in line (rule 4)"
+    );
+}
+
+#[test]
+fn a_guest_that_is_turned_away_says_by_whom() {
+    let mut script = Script::guest(1, 2);
+
+    let warnings = warned(|| script.receive(script.link(0), Message::Refused(Refusal::Removed)));
+
+    assert_eq!(warnings[0], alloc::format!(r#""Ana" refused this page ({})"#, Refusal::Removed));
 }

@@ -14,11 +14,22 @@ pub(super) struct Candidates {
     pub(super) peer: Kinds,
 }
 
+impl Candidates {
+    /// Whether each end has a candidate. A page has none if the site or its invitation forbids direct paths.
+    pub(super) fn are_on_both_ends(self) -> bool {
+        !self.own.is_empty() && !self.peer.is_empty()
+    }
+}
+
 /// For each of the [`KINDS`], whether one end has such a candidate.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Kinds([bool; KINDS.len()]);
 
 impl Kinds {
+    fn is_empty(self) -> bool {
+        !self.0.contains(&true)
+    }
+
     /// Records the kind of a candidate, or of all candidates in a session description.
     pub(super) fn record(&mut self, sdp: &str) {
         for (is_present, (marker, _)) in self.0.iter_mut().zip(KINDS) {
@@ -35,7 +46,7 @@ impl fmt::Display for Candidates {
 
 impl fmt::Display for Kinds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if !self.0.contains(&true) {
+        if self.is_empty() {
             return f.write_str("none");
         }
         let mut separator = "";

@@ -11,6 +11,7 @@ use crate::input::{Input, LinkId};
 use crate::limits::CANDIDATES;
 use crate::logging::seconds;
 use crate::output::Command;
+use log::Level;
 use protocol::handshake::Side;
 use protocol::signalling::{Candidate, Description};
 use protocol::time::Instant;
@@ -221,8 +222,11 @@ impl Direct {
         } else {
             let span = seconds(now.saturating_since(self.attempt_began_at));
             let candidates = self.candidates;
-            outbox.path_log.warn(
+            // The link works. A retry that fails again is no news, and neither is a direct path that is forbidden.
+            let is_unexpected = self.consecutive_failures == 0 && candidates.are_on_both_ends();
+            outbox.path_log.write(
                 now,
+                if is_unexpected { Level::Warn } else { Level::Info },
                 format_args!("link {link} stays on the relay: {cause} after {span}. {candidates}"),
             );
         }

@@ -354,7 +354,11 @@ async fn a_client_can_not_forge_a_line_of_the_log() {
     }
     bob.send(r#"{"type":"ANSWER","dst":"bob"}"#).await;
     bob.text().await;
-    for line in log(child).await.split(['\n', '\r', '\u{85}']) {
+
+    let log = log(child).await;
+    assert!(log.contains("id=bob"), "the log shows what clients have chosen: {log}");
+    assert!(log.contains("refused a client"), "the forged id has caused a line: {log}");
+    for line in log.split(['\n', '\r', '\u{85}']) {
         assert!(!line.starts_with("FORGED"), "{line}");
     }
 }

@@ -3,7 +3,7 @@
 use protocol::signalling::{Candidate, Envelope, Kind};
 
 use super::*;
-use crate::logging::tests::logged;
+use crate::logging::tests::{logged, warned};
 
 /// The peer's answer, with its candidates.
 const ANSWER: &str = "a=candidate:1 1 udp 1 10.0.0.2 9 typ host\r\n\
@@ -25,7 +25,7 @@ fn a_failed_attempt_names_the_kinds_of_candidate_and_no_address() {
     gather_local_candidate(&mut page);
     peer.note(&mut page, &Note::Description { attempt: 1, sdp: ANSWER.into() });
     assert_eq!(
-        logged(|| page.pass(limits::ATTEMPT_TIMEOUT)),
+        warned(|| page.pass(limits::ATTEMPT_TIMEOUT)),
         ["link 1 stays on the relay: the attempt timed out after 10.0 s. \
          ICE candidates of this page: local; of the other page: local, STUN"]
     );
@@ -86,5 +86,20 @@ fn only_a_socket_that_drops_binary_messages_is_reported() {
             }
         });
         assert_eq!(lines.len(), usize::from(!carries_binary), "{lines:?}");
+    }
+}
+
+#[test]
+fn a_link_that_either_end_restricts_to_the_relay_never_warns() {
+    for (has_own_candidate, answer) in [(false, "v=0"), (false, ANSWER), (true, "v=0")] {
+        let (mut page, mut peer) = Page::linked();
+        if has_own_candidate {
+            gather_local_candidate(&mut page);
+        }
+        peer.note(&mut page, &Note::Description { attempt: 1, sdp: answer.into() });
+
+        let warnings = warned(|| page.pass(limits::ATTEMPT_TIMEOUT));
+
+        assert_eq!(warnings, [""; 0]);
     }
 }

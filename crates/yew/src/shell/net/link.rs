@@ -176,7 +176,9 @@ impl Link {
 
 impl Drop for Link {
     fn drop(&mut self) {
-        if !self.inner.has_reported_up.get() {
+        // If nobody has answered, no ICE server is to blame.
+        let has_peer = property(&self.inner.connection, "remoteDescription").is_object();
+        if has_peer && !self.inner.has_reported_up.get() {
             self.inner.ice_log.log_server_problems();
         }
 
