@@ -22,6 +22,7 @@ mod tests;
 
 use protocol::application::ApplicationId;
 use protocol::id::Replica;
+use protocol::name::Name;
 use protocol::stage::RoundId;
 use protocol::time::{GameTime, Instant};
 use room::engine::{Driven, Task};
@@ -182,6 +183,16 @@ impl Session {
     #[must_use]
     pub fn leadership(&self) -> Leadership<'_> {
         self.room.leadership()
+    }
+
+    /// Whether a player of this name has told this page that they are leaving, and has not come back.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_said_goodbye(&self, name: &Name) -> bool {
+        let state = self.state();
+        let presence = self.room.view().membership.presence();
+        let has_name = |player| state.profile(player).is_some_and(|profile| profile.name == *name);
+        state.members().into_iter().any(|player| presence.has_left(player) && has_name(player))
     }
 
     /// Whether there is an established link with a replica.

@@ -16,6 +16,7 @@ mod context;
 mod discovery;
 mod hand_back;
 mod io;
+mod lobby;
 mod log;
 mod refusals;
 mod standby;
@@ -29,7 +30,7 @@ use core::time::Duration;
 
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{DecodeError, Refusal};
-use protocol::stage::{Claim, Term};
+use protocol::stage::{Claim, RoundId, Term};
 use protocol::time::Instant;
 
 use self::log::ElectionLog;
@@ -48,6 +49,7 @@ pub(crate) use discovery::Discovery;
 use discovery::{Conclusion, DialEnd, DiscoveryStep};
 use hand_back::{FormerHost, Hosting};
 pub(crate) use io::{Event, Input, Lost};
+use lobby::Lobby;
 use standby::Standby;
 use suspicion::{Finding, Suspicion};
 
@@ -151,6 +153,7 @@ pub(crate) struct Election {
     state: State,
     /// The host to which this player last lost the role of host, and when.
     replaced_by: Option<(Replica, Instant)>,
+    lobby: Lobby,
     /// The rate limit on raising this player's own term to outbid rivals.
     outbid_limit: TokenBucket,
     /// The events of the present step.
@@ -163,6 +166,7 @@ impl Election {
         Self {
             state: State::Searching(Discovery::new(now)),
             replaced_by: None,
+            lobby: Lobby::default(),
             outbid_limit: TokenBucket::new(term_rate, now),
             events: Vec::new(),
             log: ElectionLog::new(),
@@ -241,6 +245,19 @@ impl Election {
             ) => {}
         }
         core::mem::take(&mut self.events)
+    }
+
+    /// Records which lobby the application is in. A host that was lost in a lobby gets nothing back after its end.
+    pub(crate) fn set_lobby(&mut self, id: Option<RoundId>) {
+        if id == self.lobby.id() {
+            return;
+        }
+        if self.lobby.id().is_some()
+            && let State::Host(hosting) = &mut self.state
+        {
+            hosting.cancel_hand_back();
+        }
+        self.lobby = Lobby::new(id);
     }
 
     /// Stops the election: for good if there is an `ending`, and otherwise while the page is hidden.
@@ -328,6 +345,9 @@ impl Election {
     fn become_guest(&mut self, link: LinkId, cause: &str, context: &Context) {
         if self.role() != Role::Guest(link) {
             self.enter(State::Guest(link, Suspicion::default(), Standby::default()), context);
+            if let Some(host) = context.peers.get(link) {
+                self.lobby.record_host(host.player());
+            }
             self.log.became_guest(link, cause, context);
             self.events.push(Event::BecameGuest(link));
         }
@@ -386,6 +406,12 @@ impl Election {
                     && host_link != link
                 {
                     self.events.push(Event::SendClaim(host_link));
+                    // The successor has noticed the loss of the host before this guest did.
+                    if let Some(host) = context.peers.get(host_link)
+                        && host.follows(host.replica())
+                    {
+                        self.lobby.record_loss(host.player(), context);
+                    }
                 }
                 self.follow(claim.term, known_term, context);
             }
@@ -508,6 +534,14 @@ impl Election {
         }
 
         let said_goodbye = peer.is_some_and(|peer| peer.said_goodbye);
+        if let Some(host) = host {
+            // A host that leaves on purpose hands over before its goodbye. Only the successor knows whether it did.
+            let is_successor = context.presence().successor(host.player) == Some(context.me.player);
+            if !said_goodbye || is_successor {
+                self.lobby.record_loss(host.player, context);
+            }
+        }
+
         let is_left_alone = said_goodbye && !context.has_several_guests();
         // A page that has just woken up may have lost the link only because it slept, while the other guests still have
         // their host. So it looks for that host first, unless the host said goodbye and had no other guest.
@@ -578,6 +612,7 @@ impl Election {
     /// Rule 6: becomes the host, unless this player has only just connected and its clock is not synchronised yet.
     fn take_over(&mut self, context: &Context) {
         if context.is_clock_synchronised() {
+            self.lobby.record_hand_over(context);
             self.become_host(Cause::Asked, context.state.host_term(), context);
         }
     }
@@ -619,7 +654,7 @@ impl Election {
                 }
             }
             State::Host(hosting) => {
-                hosting.advance(context, out, &mut self.log);
+                hosting.advance(&self.lobby, context, out, &mut self.log);
                 if let Some(successor) = hosting.poll_beacon(context, out) {
                     self.events.push(Event::Beacon(successor));
                 }

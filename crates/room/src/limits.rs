@@ -236,6 +236,10 @@ pub const HAND_BACK_TIME: Duration = Duration::from_secs(30);
 /// moment. After more time it may have come back through another network, in which not everybody can reach it.
 pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 
+/// A host that was lost in a lobby gets its place back if it returns to that lobby within this time, and everybody can
+/// use the relay. That is long enough to send the invitation from a phone, and to read the first replies.
+pub(crate) const LOBBY_ABSENCE: Duration = Duration::from_mins(5);
+
 /// A host that is lost again so soon after it got its place back does not get it once more, unless its page
 /// is loaded again. Otherwise a bad network would change the host again and again.
 pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);

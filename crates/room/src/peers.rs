@@ -115,6 +115,11 @@ impl Peers {
         self.get(id).is_some_and(|peer| peer.liveness.is_relayed())
     }
 
+    /// Whether every established link has carried a message through the server's relay.
+    pub(crate) fn have_all_used_relay(&self) -> bool {
+        self.contacts.values().all(|contact| contact.has_used_relay || contact.peer().is_none())
+    }
+
     /// The link at this index, for loops that must not allocate. Such a loop must not add or remove links.
     pub(crate) fn id_at(&self, position: usize) -> Option<LinkId> {
         self.contacts.get_indexed(position).map(|(&id, _)| id)

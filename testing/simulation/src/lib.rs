@@ -42,6 +42,8 @@ mod faults;
 mod host_losses;
 mod ids;
 mod ledger;
+#[cfg(test)]
+mod lobby_tests;
 mod network;
 mod observation;
 mod paths;

@@ -25,6 +25,8 @@ pub(crate) struct Plan {
     pub(crate) has_relay: bool,
     /// Whether no host ends the match early.
     pub(crate) is_played_out: bool,
+    /// Until then, the users wait in the lobby for a friend, and use no control.
+    pub(crate) waits_until: Moment,
     pub(crate) faults: Vec<Fault>,
 }
 
@@ -62,6 +64,7 @@ impl Plan {
             broker,
             has_relay: false,
             is_played_out: false,
+            waits_until: Moment::default(),
             faults,
         }
     }
@@ -69,7 +72,7 @@ impl Plan {
     /// The plan of a seed with every kind of path and fault.
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
         let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
-        plan.with_late_outages(seed).with_stalled_pages(seed)
+        plan.with_late_outages(seed).with_stalled_pages(seed).with_sharing_host(seed)
     }
 
     /// One round in which everybody presses twelve times a second, and one page is stalled for up to 8 s. Nothing else
@@ -148,6 +151,7 @@ impl Plan {
             broker: broker(rng),
             has_relay: true,
             is_played_out: true,
+            waits_until: Moment::default(),
             faults: vec![Fault { when, victim: Victim::Host, kind }],
         }
     }
@@ -216,6 +220,25 @@ impl Plan {
             let index = rng.index(self.players.len());
             self.players[index].pace = rng.millis(4, 18);
         }
+        self
+    }
+
+    /// The same plan. In a tenth of the runs the host also leaves the lobby for a chat, and its phone suspends or
+    /// discards the page. The others may start before it is back. These draws have a stream of their own too.
+    pub(crate) fn with_sharing_host(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(24) ^ 1 << 60);
+        if !rng.percent(10) {
+            return self;
+        }
+        let leaves_at = Moment::default() + rng.millis(2_000, 6_000);
+        let span = rng.millis(12_000, 45_000);
+        let kind = rng.pick(&[
+            FaultKind::Freeze { span },
+            FaultKind::Sleep { span, stands_still: true },
+            FaultKind::Crash { power: false, back_after: Some(span) },
+        ]);
+        self.faults.push(Fault { when: When::At(leaves_at), victim: Victim::Host, kind });
+        self.waits_until = leaves_at + (span + rng.millis(0, 12_000) - Duration::from_secs(6));
         self
     }
 

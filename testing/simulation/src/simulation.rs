@@ -88,7 +88,9 @@ impl<'o> Simulation<'o> {
         if now.as_micros().is_multiple_of(1_000_000) {
             self.world.check_forgeries();
         }
-        let healed_at = self.faults.healed_at(now);
+        // The time for the match does not run while the users choose to wait.
+        let waited_until = self.world.scene().plan.waits_until.min(now);
+        let healed_at = self.faults.healed_at(now).max(waited_until);
         self.is_over = self.world.check_agreement(healed_at);
         self.world.scene_mut().env.queue.after(CHECK_INTERVAL, Event::Check);
     }

@@ -214,6 +214,9 @@ impl Users {
         snapshot: &Snapshot,
     ) -> Option<Control> {
         let now = scene.env.now();
+        if now < scene.plan.waits_until {
+            return None;
+        }
         let is_host = session.is_host() && !scene.tabs[tab].is_byzantine();
         if is_host && snapshot.door_closed && self.rng.percent(40) {
             return Some(Control::CloseDoor(false));

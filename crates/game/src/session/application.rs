@@ -38,6 +38,11 @@ impl Application for Game {
         }
     }
 
+    fn lobby(&self) -> Option<RoundId> {
+        let record = self.replication.state().stage()?;
+        matches!(record.stage, Stage::Lobby).then_some(record.round)
+    }
+
     fn merge(
         &mut self,
         room: &mut Room,

@@ -4,6 +4,7 @@
 
 mod features;
 mod hosts;
+mod lobby;
 mod meetings;
 mod next_result;
 mod next_round;

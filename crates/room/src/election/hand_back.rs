@@ -8,6 +8,7 @@ use protocol::time::Instant;
 
 use super::contest::Contests;
 use super::context::Context;
+use super::lobby::Lobby;
 use super::log::ElectionLog;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -41,6 +42,14 @@ impl Hosting {
     pub(super) fn yields_to(&self, player: PlayerId) -> bool {
         self.asked_to_host == Some(player)
             || self.former.is_some_and(|former| former.replica.player == player)
+    }
+
+    /// Rule 6: the former host gets its place back no longer, however soon it returns.
+    pub(super) fn cancel_hand_back(&mut self) {
+        if let Some(former) = &mut self.former {
+            former.deadline_after_reload = Instant::default();
+            former.deadline_without_reload = Instant::default();
+        }
     }
 
     /// Rule 6: asks a player to host. Does nothing if the player is not connected, or is a display.
@@ -85,7 +94,13 @@ impl Hosting {
     }
 
     /// Rule 6: asks a [better host](better_host) to take over, unless the application is urgent.
-    pub(super) fn advance(&mut self, context: &Context, out: &mut Outbox, log: &mut ElectionLog) {
+    pub(super) fn advance(
+        &mut self,
+        lobby: &Lobby,
+        context: &Context,
+        out: &mut Outbox,
+        log: &mut ElectionLog,
+    ) {
         let now = context.now;
         let is_back_in_time = |former: &FormerHost| {
             context.peers.iter().any(|(_, peer)| former.is_back_in_time(peer.replica(), now))
@@ -105,6 +120,8 @@ impl Hosting {
             return;
         }
 
+        let returned =
+            lobby.returned_host(context).or(returned.map(|former| former.replica.player));
         let Some(next_host) = better_host(returned, context) else { return };
         if let Some(at) = self.next_request_at
             && at > now
@@ -117,7 +134,7 @@ impl Hosting {
         let next_request = now + limits::HAND_BACK_INTERVAL;
         self.next_request_at = Some(next_request);
         out.wake_at(next_request);
-        let is_former_host = returned.is_some_and(|former| former.replica.player == next_host);
+        let is_former_host = returned == Some(next_host);
         let cause =
             if is_former_host { "the former host is back" } else { "this page is a display" };
         self.ask_to_host(next_host, cause, context, out, log);
@@ -126,12 +143,12 @@ impl Hosting {
 
 /// The player that should host instead of this one: the former host if it has `returned` in time, or the first in the
 /// line of succession if this host is a display. A display has no buttons, so it is never the better host.
-fn better_host(returned: Option<FormerHost>, context: &Context) -> Option<PlayerId> {
+fn better_host(returned: Option<PlayerId>, context: &Context) -> Option<PlayerId> {
     let is_display = |player| context.state.is_display(player);
     if let Some(former) = returned
-        && !is_display(former.replica.player)
+        && !is_display(former)
     {
-        Some(former.replica.player)
+        Some(former)
     } else if is_display(context.me.player) {
         context.presence().players().iter().copied().find(|&player| !is_display(player))
     } else {

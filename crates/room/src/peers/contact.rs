@@ -23,6 +23,8 @@ pub(super) struct Contact {
     pub(super) rate_limits: RateLimits,
     /// Whether it is heard through the server's relay.
     is_relayed: bool,
+    /// Whether it was ever heard through the relay, which shows that both ends can use the relay.
+    pub(super) has_used_relay: bool,
 }
 
 /// The progress of a link towards being established.
@@ -55,12 +57,14 @@ impl Contact {
             refusals: 0,
             rate_limits: RateLimits::new(now),
             is_relayed: false,
+            has_used_relay: false,
         }
     }
 
     /// Records whether the other end is heard through the relay or directly.
     pub(super) fn set_relayed(&mut self, is_relayed: bool) {
         self.is_relayed = is_relayed;
+        self.has_used_relay |= is_relayed;
         if let Some(peer) = self.peer_mut() {
             peer.liveness.set_relayed(is_relayed);
         }

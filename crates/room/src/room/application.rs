@@ -8,7 +8,7 @@ use protocol::delta::Delta;
 use protocol::extension::Notice;
 use protocol::id::PlayerId;
 use protocol::peer::{Channel, Message, Present};
-use protocol::stage::Term;
+use protocol::stage::{RoundId, Term};
 use protocol::time::{Instant, RoomTime};
 
 use super::Room;
@@ -73,6 +73,13 @@ pub trait Application {
     #[doc(hidden)]
     fn latest_time(&self, _now: Instant) -> RoomTime {
         RoomTime::default()
+    }
+
+    /// The id of the lobby in which the players are gathering, if they are. A host that is lost there has longer to
+    /// return.
+    #[doc(hidden)]
+    fn lobby(&self) -> Option<RoundId> {
+        None
     }
 
     /// Adds the signatures of the application's own entries in a peer's delta.

@@ -118,9 +118,17 @@ impl Room {
             Some(ending) => log::warn!("session ended: {ending}"),
         }
         app.handle_change(self, Change::Stopping);
+        // A goodbye alone could be that of a reload, after which the successor would hand a lobby back.
+        let gives_up_lobby =
+            ending == Some(Ending::Left) && self.role().is_host() && app.lobby().is_some();
+        let successor = self.membership.presence().successor(self.identity.me.player);
+        let successor_link = successor.and_then(|player| self.peers.with_player(player));
         for link in self.peers.links() {
             app.handle_change(self, Change::Leaving(link));
             app.handle_change(self, Change::Unlinked(link));
+            if gives_up_lobby && Some(link) == successor_link {
+                self.outbox.send(link, Message::HandOver);
+            }
             self.outbox.send(link, Message::Bye);
         }
         self.peers.remove_all();
@@ -135,6 +143,7 @@ impl Room {
 impl Room {
     /// Gives the election an input, and carries out the events that it returns.
     pub(crate) fn elect(&mut self, app: &mut dyn Application, input: election::Input) {
+        self.election.set_lobby(app.lobby());
         let conditions = app.conditions();
         let events = self.with_election(app.state(), &conditions, |election, context, out| {
             election.step(input, context, out)

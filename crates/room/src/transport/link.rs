@@ -51,6 +51,8 @@ pub(super) struct Link {
     is_relaying: bool,
     /// Whether the session was last told that the peer is heard through the relay.
     is_reported_as_relayed: bool,
+    /// Whether a packet has arrived through the relay.
+    has_used_relay: bool,
     /// Whether a direct path has opened, and nothing has arrived on it yet.
     is_direct_path_new: bool,
     resends: Resends,
@@ -96,6 +98,7 @@ impl Link {
             duplicates: Duplicates::default(),
             is_relaying: true,
             is_reported_as_relayed: false,
+            has_used_relay: false,
             is_direct_path_new: false,
             resends: Resends::default(),
             congestion: Congestion::default(),
@@ -192,7 +195,12 @@ impl Link {
         // While the direct path works, a relayed packet does not count as a change of path.
         if !self.direct.is_open() || self.health.is_direct_unresponsive() {
             self.report_path(true, cx.outbox);
+        } else if !self.has_used_relay {
+            // The direct path has overtaken the first packet. The session must still learn that the relay works.
+            self.report_path(true, cx.outbox);
+            self.report_path(false, cx.outbox);
         }
+        self.has_used_relay = true;
 
         if header.wants_resend {
             self.resends.is_pending = true;

@@ -1,0 +1,73 @@
+//! When a lobby is not handed back. The simulation's `lobby_tests` have the cases in which it is.
+
+use protocol::handshake::Side;
+use protocol::peer::Message;
+use protocol::stage::{RoundId, Stage};
+use room::count;
+
+use super::{Play, ROUND, SECOND, Script, claim, hello, term};
+use crate::{Control, Input};
+
+/// Player 0 returns through the relay. Returns whether the scripted session, player 1, asks it to host.
+fn hands_back(script: &mut Script) -> bool {
+    let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
+    script.input(Input::path_changed(link, true));
+    script.receive(link, Message::Claim(claim(term(2, 1))));
+    script.pass(SECOND);
+    script.sent(link).contains(&Message::HandOver)
+}
+
+#[test]
+fn a_host_that_leaves_hands_over_and_one_that_reloads_does_not() {
+    for (input, hand_overs) in [(Input::Control(Control::Leave), 1), (Input::Unloading, 0)] {
+        let mut script = Script::host(3);
+        let successor = script.link(1);
+        let other = script.link(2);
+
+        script.input(input);
+
+        assert_eq!(count!(script.sent(successor), Message::HandOver), hand_overs);
+        assert_eq!(count!(script.sent(other), Message::HandOver), 0);
+    }
+}
+
+#[test]
+fn a_host_that_has_handed_over_gets_nothing_back() {
+    for has_handed_over in [false, true] {
+        let mut script = Script::guest(1, 2);
+        if has_handed_over {
+            script.receive(script.link(0), Message::HandOver);
+        }
+
+        script.receive(script.link(0), Message::Bye);
+        script.pass(40 * SECOND);
+
+        assert_eq!(hands_back(&mut script), !has_handed_over);
+    }
+}
+
+#[test]
+fn nothing_changes_hands_after_the_others_have_started() {
+    let next_lobby = RoundId { match_no: 2, round_no: 0 };
+    for (round, stage) in [(ROUND, Stage::Result), (next_lobby, Stage::Lobby)] {
+        let mut script = Script::guest(1, 2);
+        script.lose(0);
+
+        script.skip_to(round, stage);
+
+        assert!(!hands_back(&mut script), "{round:?}");
+    }
+}
+
+#[test]
+fn only_a_goodbye_shows_that_a_player_has_left() {
+    let name = hello(0, None).profile.profile.name;
+    let mut cut_off = Script::guest(1, 2);
+    let mut told = Script::guest(1, 2);
+
+    cut_off.lose(0);
+    told.receive(told.link(0), Message::Bye);
+
+    assert!(!cut_off.session.has_said_goodbye(&name));
+    assert!(told.session.has_said_goodbye(&name));
+}
