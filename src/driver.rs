@@ -8,6 +8,7 @@
 mod backend;
 mod reception;
 mod screen;
+mod slow_connections;
 mod view;
 
 use core::cell::{Cell, RefCell};
@@ -15,6 +16,7 @@ use std::rc::{Rc, Weak};
 
 use game::{Action, Config, Connection, Control, GameEvent, Session};
 use gloo::events::EventListener;
+use protocol::name::Name;
 use room::Input;
 use room::engine::{Engine, Queued, Transfer};
 use room::transport::Incoming;
@@ -24,6 +26,7 @@ use yew::Callback;
 
 use self::backend::Backend;
 use self::screen::Screen;
+use self::slow_connections::SlowConnections;
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
 use crate::browser::wake_lock::WakeLock;
@@ -54,6 +57,7 @@ pub(crate) struct Driver {
     /// Whether [`Self::process_queue`] is running. Inputs that arrive meanwhile wait in the queue.
     is_processing: Cell<bool>,
     traffic: RefCell<Traffic>,
+    slow_connections: RefCell<SlowConnections>,
     is_duel: bool,
     press_listeners: PressListeners,
     screen: Rc<Screen>,
@@ -84,6 +88,7 @@ impl Driver {
                 queue: RefCell::default(),
                 is_processing: Cell::new(false),
                 traffic: RefCell::default(),
+                slow_connections: RefCell::default(),
                 is_duel,
                 press_listeners: PressListeners::new(
                     is_duel,
@@ -129,6 +134,11 @@ impl Driver {
     pub(crate) fn statistics_reader(self: &Rc<Self>) -> Callback<(), Option<Statistics>> {
         let driver = Rc::downgrade(self);
         Callback::from(move |()| Some(driver.upgrade()?.statistics()))
+    }
+
+    /// Whether a player of this name has told this page that they are leaving.
+    pub(crate) fn has_said_goodbye(&self, name: &Name) -> bool {
+        self.engine.borrow().session().has_said_goodbye(name)
     }
 
     /// The canvas, which gets each snapshot before the page does.
@@ -286,6 +296,10 @@ impl Driver {
         let snapshot = Rc::make_mut(&mut view.snapshot);
         if self.is_duel {
             view_model::adapt_for_shared_screen(snapshot);
+        }
+
+        if self.engine.borrow().transport().is_some() {
+            self.slow_connections.borrow_mut().log_changes(snapshot, now);
         }
 
         // The listeners, the wake lock and the timer follow every snapshot, even one that is not published.

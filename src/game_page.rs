@@ -376,6 +376,11 @@ impl GamePage {
                 self.notices.toast(words.connected_again().into());
                 return true;
             }
+            Effect::ToastDeparture(name) => {
+                let text = text::departure(words, name, playing.driver().has_said_goodbye(name));
+                self.notices.toast(text.into());
+                return true;
+            }
             Effect::ToastEvent(event) => {
                 let Some(snapshot) = playing.shown().snapshot() else { return false };
                 let Some(text) = text::event(words, event, snapshot) else { return false };

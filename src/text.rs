@@ -160,10 +160,17 @@ pub(crate) fn event(words: &Words, event: &GameEvent, snapshot: &Snapshot) -> Op
     }
 }
 
+/// The toast about a player who is gone. Without a goodbye, it may be this page that has lost its network.
+#[must_use]
+pub(crate) fn departure(words: &Words, name: &Name, has_said_goodbye: bool) -> String {
+    let template =
+        if has_said_goodbye { words.left_the_game() } else { words.no_longer_connected() };
+    fill(template, &[&isolated(name)])
+}
+
 fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<String> {
     let (template, name) = match event {
         Event::Joined { name } => (words.joined(), name),
-        Event::Left { name } => (words.left_the_game(), name),
         Event::Removed { name, by: None } => (words.removed(), name),
         Event::Removed { name, by: Some(by) } => {
             return Some(fill(words.removed_by(), &[&isolated(name), &isolated(by)]));
@@ -177,6 +184,8 @@ fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<Strin
         Event::Refused { reason: RefusalReason::Outdated, .. } => {
             return Some(words.outdated().into());
         }
+        // See `departure`.
+        Event::Left { .. } => return None,
         Event::Refused { .. } => return None,
     };
     Some(fill(template, &[&isolated(name)]))

@@ -36,7 +36,9 @@ pub(crate) use results::facts::{
 pub(crate) use results::finished_round::FinishedRound;
 pub(crate) use results::goal::{Goal, goal};
 pub(crate) use results::progress::{Achievement, Progress, heavier_side, paces, recent_after};
-pub(crate) use results::ranking::{Feat, Row, better_first, feat, ranking, standing};
+pub(crate) use results::ranking::{
+    Feat, Row, better_first, feat, omitted_on_display, ranking, standing,
+};
 pub(crate) use results::scorecard::{Entry, Scorecard};
 pub(crate) use round::canvas;
 pub(crate) use round::duel::{Duellist, Seat, Seating, adapt_for_shared_screen};

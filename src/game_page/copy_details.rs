@@ -1,8 +1,9 @@
-//! The button "Copy details", which copies the [report] on a page that fails to connect.
+//! The button "Copy details", which copies the [report] in a game's menu and on a page that fails to connect.
 
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
+use super::notices::TOAST_DURATION_MS;
 use crate::browser::clipboard::{self, Copied};
 use crate::browser::{self, game_server};
 use crate::components::use_words;
@@ -16,14 +17,19 @@ const FIELD_ID: &str = "details";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct CopyDetailsProps {
-    /// What the page says, for the report's first line.
-    pub(super) status: &'static str,
+    /// Returns the report's first lines, which describe the present state.
+    pub(super) summary: Callback<(), String>,
+}
+
+/// The summary of a page that shows nothing but this status.
+pub(super) fn page_says(status: &'static str) -> Callback<(), String> {
+    Callback::from(move |()| format!("The page says: {status}"))
 }
 
 /// The button. It also shows the report: copying over plain HTTP needs a selected field, and the player can
 /// see what is being shared.
 #[component]
-pub(super) fn CopyDetails(&CopyDetailsProps { status }: &CopyDetailsProps) -> Html {
+pub(super) fn CopyDetails(CopyDetailsProps { summary }: &CopyDetailsProps) -> Html {
     let words = use_words();
     let shown_report = use_state(|| None::<AttrValue>);
     let outcome = use_state(|| None);
@@ -36,9 +42,18 @@ pub(super) fn CopyDetails(&CopyDetailsProps { status }: &CopyDetailsProps) -> Ht
         }
     });
 
+    // The confirmation goes away, so that the next click can be seen to work.
+    let set_outcome = outcome.setter();
+    use_effect_with(*outcome == Some(Copied::Yes), move |&is_copied| {
+        let expiry =
+            is_copied.then(|| Timeout::new(TOAST_DURATION_MS, move || set_outcome.set(None)));
+        || drop(expiry)
+    });
+
     let set_report = shown_report.setter();
+    let summary = summary.clone();
     let onclick = move |_| {
-        let text = report::text(&format!("The page says: {status}"));
+        let text = report::text(&summary.emit(()));
         set_report.set(Some(text.into()));
     };
     let notice = outcome.map(|copied| match copied {
@@ -81,5 +96,5 @@ pub(super) fn CopyDetailsAfterWait(
         }
     });
     // With the key, a new status discards the shown report, which describes the previous status.
-    html! { if *has_waited { <CopyDetails key={status} {status} /> } }
+    html! { if *has_waited { <CopyDetails key={status} summary={page_says(status)} /> } }
 }

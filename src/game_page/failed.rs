@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::copy_details::CopyDetails;
+use super::copy_details::{CopyDetails, page_says};
 use crate::browser::{self, game_server};
 use crate::components::use_words;
 use crate::pages::FailurePage;
@@ -36,7 +36,7 @@ pub(super) fn Failed(FailedProps { failure, is_display, on_remedy }: &FailedProp
     }
     html! {
         <FailurePage {failure} {on_remedy}>
-            <CopyDetails status={failure.problem.heading} />
+            <CopyDetails summary={page_says(failure.problem.heading)} />
         </FailurePage>
     }
 }

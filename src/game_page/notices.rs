@@ -8,7 +8,7 @@ use crate::text;
 use crate::view_model::News;
 
 /// How long a toast is shown: time to look up and read a few words.
-const TOAST_DURATION_MS: u32 = 4_000;
+pub(super) const TOAST_DURATION_MS: u32 = 4_000;
 
 /// The maximum number of toasts; a new toast then replaces the oldest. Only the newest is visible, but a screen reader
 /// reads all.
@@ -16,7 +16,6 @@ const MAX_TOASTS: usize = 4;
 
 #[derive(Clone, Copy)]
 pub(crate) enum Msg {
-    Toast(&'static str),
     /// The time of the toast with this id is over.
     Expired(u32),
 }
@@ -43,7 +42,6 @@ impl Notices {
 
     pub(super) fn update(&mut self, msg: Msg) {
         match msg {
-            Msg::Toast(text) => self.toast(text.into()),
             Msg::Expired(id) => self.toasts.retain(|toast| toast.id != id),
         }
     }

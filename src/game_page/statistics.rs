@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use game::Snapshot;
-use gloo::timers::callback::Interval;
+use gloo::timers::callback::{Interval, Timeout};
 use yew::prelude::*;
 
+use super::notices::TOAST_DURATION_MS;
 use crate::browser::clipboard::{self, Copied};
 use crate::report;
 use crate::text;
@@ -23,40 +24,57 @@ pub(super) struct StatisticsProps {
     pub(super) snapshot: Option<Rc<Snapshot>>,
     /// Measures the running session.
     pub(super) statistics_reader: Option<Callback<(), Option<Statistics>>>,
-    /// Receives the message about the outcome of a copy.
-    pub(super) on_notice: Callback<&'static str>,
     pub(super) on_close: Callback<MouseEvent>,
+}
+
+pub(super) enum Msg {
+    MeasurementDue,
+    Copied(Copied),
+    NoticeExpired,
 }
 
 /// The panel measures once a second. Nothing is measured while it is closed.
 pub(super) struct StatisticsPanel {
     last_measurement: Option<Statistics>,
     text: AttrValue,
+    /// The outcome of the last copy, and the timer that removes it. It is shown in the panel, which would cover a toast.
+    copied: Option<(Copied, Timeout)>,
     _interval: Interval,
 }
 
 impl Component for StatisticsPanel {
-    /// A measurement is due.
-    type Message = ();
+    type Message = Msg;
     type Properties = StatisticsProps;
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link().clone();
         // Take the first measurement at once.
-        link.send_message(());
-        let _interval = Interval::new(INTERVAL_MS, move || link.send_message(()));
-        Self { last_measurement: None, text: AttrValue::default(), _interval }
+        link.send_message(Msg::MeasurementDue);
+        let _interval = Interval::new(INTERVAL_MS, move || link.send_message(Msg::MeasurementDue));
+        Self { last_measurement: None, text: AttrValue::default(), copied: None, _interval }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
-        let statistics = self.measure(ctx).unwrap_or_default();
-        self.text = report::text(&statistics).into();
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        match msg {
+            Msg::MeasurementDue => {
+                let statistics = self.measure(ctx).unwrap_or_default();
+                self.text = report::text(&statistics).into();
+            }
+            Msg::Copied(copied) => {
+                let link = ctx.link().clone();
+                let expiry =
+                    Timeout::new(TOAST_DURATION_MS, move || link.send_message(Msg::NoticeExpired));
+                self.copied = Some((copied, expiry));
+            }
+            Msg::NoticeExpired => self.copied = None,
+        }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        let on_copied = ctx.props().on_notice.reform(|copied| match copied {
+        let on_copied = ctx.link().callback(Msg::Copied);
+        let notice = self.copied.as_ref().map(|(copied, _)| match copied {
             Copied::Yes => words.copied(),
             Copied::OnlySelected => words.selected(),
         });
@@ -73,6 +91,7 @@ impl Component for StatisticsPanel {
                     <button onclick={copy}>{ words.copy() }</button>
                     <button onclick={&ctx.props().on_close}>{ words.close() }</button>
                 </div>
+                <p class="hint" role="status">{ notice }</p>
             </aside>
         }
     }
@@ -85,8 +104,7 @@ impl StatisticsPanel {
         let snapshot = snapshot.as_ref()?;
         let current = statistics_reader.as_ref()?.emit(())?;
 
-        // Rates come from the difference of two measurements. The first one is compared with itself.
-        let previous = self.last_measurement.as_ref().unwrap_or(&current);
+        let previous = self.last_measurement.as_ref();
         let text = text::statistics(language.words(), previous, &current, snapshot);
         self.last_measurement = Some(current);
         Some(text)

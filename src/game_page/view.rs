@@ -6,7 +6,7 @@ use game::{Connection, Control, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
 use super::controls::{friends_label, reactions, sound_offer};
-use super::copy_details::CopyDetailsAfterWait;
+use super::copy_details::{CopyDetails, CopyDetailsAfterWait};
 use super::display::Unattended;
 use super::entry::{self, State};
 use super::failed::Failed;
@@ -14,7 +14,7 @@ use super::playing::Playing;
 use super::reception;
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
-use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
+use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, question};
 use crate::browser::{self, address};
 use crate::components::{
     DelayedWarning, NameForm, Preference, Preferences, ReactionPictures, Room, menu, sound_switch,
@@ -57,7 +57,6 @@ impl GamePage {
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
                             statistics_reader={self.join_flow.playing().map(|playing| playing.driver().statistics_reader())}
-                            on_notice={ctx.link().callback(|text| Msg::Notices(notices::Msg::Toast(text)))}
                             on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
                     }
                     { self.notices.view_toasts() }
@@ -154,7 +153,10 @@ impl GamePage {
                 html! {
                     <>
                         { sound_switch(words, wants_sounds, &props.on_preference) }
-                        <GameMenu {snapshot} {invitation} {reaction_switch} {on_control}>{ preferences(None) }</GameMenu>
+                        <GameMenu {snapshot} {invitation} {reaction_switch} {on_control}>
+                            { preferences(None) }
+                            <CopyDetails summary={self.summary_for_report(words, snapshot)} />
+                        </GameMenu>
                     </>
                 }
             }
@@ -163,6 +165,20 @@ impl GamePage {
             }
         };
         menu(words, page.name(), entries)
+    }
+
+    /// A function that describes the running session, as the statistics do.
+    fn summary_for_report(
+        &self,
+        words: &'static Words,
+        snapshot: &Rc<Snapshot>,
+    ) -> Callback<(), String> {
+        let reader = self.join_flow.playing().map(|playing| playing.driver().statistics_reader());
+        let snapshot = Rc::clone(snapshot);
+        Callback::from(move |()| match reader.as_ref().and_then(|reader| reader.emit(())) {
+            Some(now) => text::statistics(words, None, &now, &snapshot),
+            None => String::new(),
+        })
     }
 
     /// The menu's buttons that end a practice or a duel: "play with friends" and "leave". During a duel's match only

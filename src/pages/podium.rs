@@ -69,7 +69,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 </div>
             </div>
             <div class="honours">
-                { awards(words, snapshot, AWARDS) }
+                { awards(words, snapshot, card, AWARDS) }
                 <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 if is_online {
                     { count_for_world(snapshot) }
@@ -98,7 +98,7 @@ fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
             if snapshot.late > 0 {
                 <p class="why">{ text::fill_in(words.late(), &[], &[snapshot.late]) }</p>
             }
-            { awards(words, snapshot, usize::MAX) }
+            { awards(words, snapshot, card, usize::MAX) }
             { match_chart(words, snapshot) }
         </Sheet>
     }

@@ -9,8 +9,7 @@ use yew::prelude::*;
 use super::round::round_on_tv;
 use crate::components::{
     Canvas, Caveats, Crowd, DelayedWarning, EarlyEnd, GameCode, QrCode, SharedLink, Verdict,
-    awards, confetti, dots, keycaps, line_up, match_standing, standing, steps, use_canvas,
-    use_room, use_words,
+    awards, confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
 use crate::view_model::{self, Page, Scorecard};
@@ -19,6 +18,7 @@ use crate::view_model::{self, Page, Scorecard};
 const AWARDS: usize = 3;
 
 /// The space beside the podium, in rows of the list of players. An award takes two, and the players come first.
+/// More players than fit get lower rows, so that one award always has its place.
 const LIST_ROWS: usize = 10;
 
 /// From this number of players on, the invitation in the lobby is smaller, which leaves space for more rows of players.
@@ -123,21 +123,16 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
     }
 }
 
-/// The winner of the round, the points and the standings. The players' own screens have the other numbers.
+/// The winner of the round, and the standings. After the last round it lists that round's scores instead, because the
+/// standings would give away the podium.
 fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     let is_party = snapshot.settings.party();
-    // After a single classic round only the winner has points, so the scores tell more.
-    let list = if snapshot.settings.rounds() == 1 && !is_party {
-        standing(words, snapshot, &Scorecard::default())
-    } else {
-        match_standing(words, snapshot)
-    };
     html! {
         <>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
             <Verdict {snapshot} omits_pot={is_party} />
-            { list }
+            <div class="list">{ standing(words, snapshot, &Scorecard::default()) }{ omitted(words, snapshot) }</div>
             { confetti(snapshot) }
         </>
     }
@@ -147,9 +142,10 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
     let rows = snapshot.teams.map_or_else(|| view_model::ranking(snapshot).len(), |it| it.len());
     // A single round has no scorecard. Its ranking lists the players who may have no step.
     let has_list = !card.is_empty() || rows > 3;
-    let room = if has_list { (LIST_ROWS.saturating_sub(rows) / 2).min(AWARDS) } else { AWARDS };
+    let room =
+        if has_list { (LIST_ROWS.saturating_sub(rows) / 2).clamp(1, AWARDS) } else { AWARDS };
     let layout =
-        (view_model::awards(snapshot).is_empty() && !has_list).then_some("without-honours");
+        (view_model::awards(snapshot, card).is_empty() && !has_list).then_some("without-honours");
     html! {
         <>
             <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
@@ -157,9 +153,20 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
             <div class="verdict"><EarlyEnd /><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
             <div class="honours">
                 { has_list.then(|| standing(words, snapshot, card)) }
-                { awards(words, snapshot, room) }
+                { omitted(words, snapshot) }
+                { awards(words, snapshot, card, room) }
             </div>
             { confetti(snapshot) }
         </>
+    }
+}
+
+/// Says how many players the list leaves out, if any.
+fn omitted(words: &Words, snapshot: &Snapshot) -> Html {
+    let count = view_model::omitted_on_display(snapshot) as u64;
+    html! {
+        if count > 0 {
+            <p class="omitted">{ text::fill_in(words.more_players(), &[], &[count]) }</p>
+        }
     }
 }

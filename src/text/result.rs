@@ -115,6 +115,9 @@ pub(crate) fn award(words: &Words, award: Award, name: &str) -> String {
     let template = match award.deed {
         Deed::PhotoFinish => words.award_photo_finish(),
         Deed::Comeback => words.award_comeback(),
+        Deed::WonRound => words.award_won_round(),
+        Deed::Improved => words.award_improved(),
+        Deed::CameClose => words.award_came_close(),
         Deed::SteadiestHand => words.award_steadiest_hand(),
     };
     fill_in(template, &[name], &[award.number])

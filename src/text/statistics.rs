@@ -11,15 +11,15 @@ use super::{Words, failure, fill};
 use crate::view_model::{Flow, Statistics, is_blind};
 
 /// The round's counter, and one line each for the connection, the host, the clock, the frames, the channels
-/// and the links. Rates are averages over the time between `before` and `now`.
+/// and the links. Rates are averages over the time between `before` and `now`, and are left out without `before`.
 #[must_use]
 pub(crate) fn statistics(
     words: &Words,
-    before: &Statistics,
+    before: Option<&Statistics>,
     now: &Statistics,
     snapshot: &Snapshot,
 ) -> String {
-    let SessionStatistics { me, term, offset, clock_samples, links } = &now.session;
+    let SessionStatistics { me, term, clock_samples, links, .. } = &now.session;
     let mut lines = counter(words, snapshot);
     lines.extend([
         connection(words, snapshot.connection).into(),
@@ -31,13 +31,15 @@ pub(crate) fn statistics(
             &[&name(words, snapshot, term.host.player), &term.number],
         ));
     }
-    // The first host's clock is the game's own.
+    // The first host's clock is the game's own. The offset is left out, because each page's timer starts elsewhere.
     if *clock_samples > 0 {
-        lines.push(line(words.clock_line(), &[&(offset.as_micros() / 1_000), clock_samples]));
+        lines.push(line(words.clock_line(), &[clock_samples]));
     }
-    let frames = now.per_second(before, |statistics| statistics.frames);
-    lines.push(line(words.frames_line(), &[&frames]));
-    lines.extend(Channel::ALL.map(|channel| flows(words, before, now, channel)));
+    if let Some(before) = before {
+        let frames = now.per_second(before, |statistics| statistics.frames);
+        lines.push(line(words.frames_line(), &[&frames]));
+        lines.extend(Channel::ALL.map(|channel| flows(words, before, now, channel)));
+    }
     for link in links {
         let peer = link.peer.map_or_else(|| "?".into(), |peer| name(words, snapshot, peer.player));
         let millis = link.round_trip.map_or_else(|| "?".into(), tenths);
@@ -129,14 +131,14 @@ mod tests {
             "Connected",
             "You: Ben, incarnation 0",
             "Host: Ana, term 2",
-            "Clock: 0 ms behind the game’s, 8 samples",
+            "Clock: synchronised, 8 samples",
             "Frames drawn: 60/s",
             "control: 0/s, 0 B/s out; 0/s, 0 B/s in",
             "live: 1/s, 20 B/s out; 0/s, 0 B/s in",
             "Ana: 12.3 ms",
             "?: ? ms, relayed",
         ];
-        assert_eq!(statistics(words, &before, &now, &snapshot), lines.join("\n"));
+        assert_eq!(statistics(words, Some(&before), &now, &snapshot), lines.join("\n"));
     }
 
     #[test]
@@ -146,8 +148,7 @@ mod tests {
         snapshot.players[0].positive = 2;
         snapshot.players[1].positive = 5;
         snapshot.players[2].plays = false;
-        let text =
-            |snapshot: &Snapshot| statistics(words, &statistics_at(0), &statistics_at(1), snapshot);
+        let text = |snapshot: &Snapshot| statistics(words, None, &statistics_at(1), snapshot);
         let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nConnected";
         assert!(text(&snapshot).starts_with(counter), "{}", text(&snapshot));
 

@@ -497,6 +497,7 @@ catalogue_with_groups! {
         joined: "{0} joined",
         /// 0 is a name.
         left_the_game: "{0} left",
+        no_longer_connected: "No longer connected to {0}",
         /// 0 is a name.
         removed: "{0} was removed",
         removed_by: "{1} removed {0}",
@@ -530,7 +531,7 @@ catalogue_with_groups! {
         /// 0 is a name, 1 a number.
         host_line: "Host: {0}, term {1}",
         /// 0 is a time in milliseconds, 1 a number of measurements.
-        clock_line: "Clock: {0} ms behind the game’s, {1} samples",
+        clock_line: "Clock: synchronised, {0} samples",
         /// 0 is a number.
         frames_line: "Frames drawn: {0}/s",
         /// 0 is the channel; 1 and 2 are messages and bytes sent a second, 3 and 4 those received.
@@ -794,6 +795,9 @@ catalogue_with_groups! {
         award_sentences {
             award_photo_finish: "{0} won a photo finish by {1}.",
             award_comeback: "{0} came back from {1} behind.",
+            award_won_round: "{0} won round {1}.",
+            award_improved: "{0} improved by {1} during the match.",
+            award_came_close: "{0} almost won round {1}.",
             award_steadiest_hand: "{0} was the steadiest: {1}\u{202f}% in balance.",
         },
         /// Shown in place of the scores in a blind finish.

@@ -41,6 +41,8 @@ pub(crate) enum Effect<'event> {
     React(PlayerId, Reaction),
     /// Show a toast that an interrupted connection is restored.
     ToastReconnected,
+    /// Show a toast that the player with this name is gone.
+    ToastDeparture(&'event Name),
     /// Show a toast that describes the event.
     ToastEvent(&'event GameEvent),
     /// The game has a new invitation: put it into the page's address, and show a toast.
@@ -232,6 +234,7 @@ impl Shown {
             // Before the first snapshot the page shows none of the players.
             _ if self.view.is_none() => None,
             GameEvent::Reacted { player, reaction } => Some(Effect::React(*player, *reaction)),
+            GameEvent::Room(Event::Left { name }) => Some(Effect::ToastDeparture(name)),
             event => Some(Effect::ToastEvent(event)),
         }
     }

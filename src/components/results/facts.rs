@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::components::shared::mark::character;
 use crate::text::{self, Words};
-use crate::view_model::{self, Award, Mood};
+use crate::view_model::{self, Award, Mood, Scorecard};
 
 /// The fastest player, then any players whose presses look automated, then the most even player.
 pub(crate) fn facts(words: &Words, snapshot: &Snapshot) -> Html {
@@ -26,9 +26,15 @@ pub(crate) fn facts(words: &Words, snapshot: &Snapshot) -> Html {
 }
 
 /// The first awards of a match, this player's own before all others.
-pub(crate) fn awards(words: &Words, snapshot: &Snapshot, max_awards: usize) -> Html {
-    let (own, others): (Vec<_>, Vec<_>) =
-        view_model::awards(snapshot).into_iter().partition(|award| award.player == snapshot.me);
+pub(crate) fn awards(
+    words: &Words,
+    snapshot: &Snapshot,
+    card: &Scorecard,
+    max_awards: usize,
+) -> Html {
+    let (own, others): (Vec<_>, Vec<_>) = view_model::awards(snapshot, card)
+        .into_iter()
+        .partition(|award| award.player == snapshot.me);
     let item = |award: Award| {
         let player = snapshot.player(award.player)?;
         let sentence = text::award(words, award, &text::name(words, snapshot, player));

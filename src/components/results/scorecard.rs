@@ -16,7 +16,7 @@ pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) ->
         return Html::default();
     }
     let table = ScorecardText { words, snapshot, card };
-    let rows: Html = match snapshot.teams {
+    let rows: Vec<Html> = match snapshot.teams {
         Some(both) => {
             let order = view_model::better_first(both.map(|it| it.per_head));
             order.into_iter().map(|it| team(table, it)).collect()
@@ -24,7 +24,7 @@ pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) ->
         None => view_model::ranking(snapshot).iter().map(|it| player(table, it)).collect(),
     };
     let headings = table.headings();
-    let style = format!("--columns: {}", headings.len());
+    let style = format!("--columns: {}; --rows: {}", headings.len(), rows.len());
     html! {
         // If many rounds don't fit even in small type, the table scrolls sideways.
         <section class="scorecard" aria-label={table.title()} tabindex="0" {style}
@@ -36,7 +36,7 @@ pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) ->
                         { for headings.into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }
                     </tr>
                 </thead>
-                <tbody>{ rows }</tbody>
+                <tbody>{ for rows }</tbody>
                 if let Some(pots) = table.pots() {
                     <tfoot>
                         <tr>

@@ -68,8 +68,8 @@ pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> 
     ranking(words, snapshot, words.score(), rows)
 }
 
-/// The players or teams in the match so far, also after its last round.
-pub(crate) fn match_standing(words: &Words, snapshot: &Snapshot) -> Html {
+/// The players or teams in the match so far.
+fn match_standing(words: &Words, snapshot: &Snapshot) -> Html {
     let (title, rows) = match snapshot.teams {
         Some(both) => {
             (words.match_after(), teams(words, snapshot, both.map(|it| it.match_per_head)))
@@ -82,16 +82,16 @@ pub(crate) fn match_standing(words: &Words, snapshot: &Snapshot) -> Html {
     ranking(words, snapshot, &text::fill_in(title, &[], &[snapshot.round.into()]), rows)
 }
 
-fn ranking(words: &Words, snapshot: &Snapshot, title: &str, rows: Html) -> Html {
+fn ranking(words: &Words, snapshot: &Snapshot, title: &str, rows: Vec<Html>) -> Html {
     html! {
-        <section class="ranking">
+        <section class="ranking" style={format!("--rows: {}", rows.len())}>
             <div class="heading"><h2>{ title }</h2><p>{ text::coming_up(words, snapshot) }</p></div>
-            <ol role="list">{ rows }</ol>
+            <ol role="list">{ for rows }</ol>
         </section>
     }
 }
 
-fn players(words: &Words, snapshot: &Snapshot, rows: &[Row<'_>]) -> Html {
+fn players(words: &Words, snapshot: &Snapshot, rows: &[Row<'_>]) -> Vec<Html> {
     rows.iter().map(|row| player(words, snapshot, row)).collect()
 }
 
@@ -114,7 +114,7 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
 }
 
 /// The rows of both teams, the better one first.
-fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
+fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Vec<Html> {
     let numbers = text::team_numbers(words, per_head);
     let own = snapshot.player(snapshot.me).and_then(|me| me.team);
     let row = |team: Team| {

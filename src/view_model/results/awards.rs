@@ -4,6 +4,7 @@
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
+use super::scorecard::{Entry, Scorecard};
 use crate::view_model::shared::place::match_score;
 
 /// The greatest lead, in the numbers on the podium, that is a photo finish.
@@ -21,11 +22,20 @@ pub(crate) enum Deed {
     Comeback,
     /// The counted presses that had a counterpart, in percent. Only a player's own page knows of presses on red.
     SteadiestHand,
+    /// The number of the last round that the player won.
+    WonRound,
+    /// How much higher the score of the player's last round is than that of the first.
+    Improved,
+    /// The number of the last round that the player lost narrowly.
+    CameClose,
 }
 
 impl Deed {
-    /// The rarest first.
-    const ALL: [Self; 3] = [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand];
+    /// The deeds in which a player has to be the single best, the rarest first.
+    const CONTESTS: [Self; 3] = [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand];
+
+    /// The deeds for those who did not win the match. Their sentences don't claim that nobody did better.
+    const CONSOLATIONS: [Self; 3] = [Self::Improved, Self::WonRound, Self::CameClose];
 }
 
 /// An award for the player with the best number for a deed.
@@ -36,26 +46,55 @@ pub(crate) struct Award {
     pub(crate) number: u64,
 }
 
-/// The awards of a finished match. Each goes to the single best player, and is not given on a tie.
+/// The awards of a finished match. Those of the winner come last, because the winner has the podium already.
 #[must_use]
-pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
+pub(crate) fn awards(snapshot: &Snapshot, card: &Scorecard) -> Vec<Award> {
+    let has_won = |id| snapshot.player(id).is_some_and(|player| player.rank == 1);
+    let (of_winners, mut awards): (Vec<_>, Vec<_>) =
+        contests(snapshot, card).into_iter().partition(|award| has_won(award.player));
+
+    for deed in Deed::CONSOLATIONS {
+        let has_award = |id| awards.iter().any(|award| award.player == id);
+        let players = snapshot.players.iter().filter(|it| it.rank > 1 && !has_award(it.id));
+        // The id breaks a tie, so that all pages agree.
+        let best = players.filter_map(|it| Some((measure(deed, it, snapshot, card)?, it.id))).max();
+        if let Some((number @ 1.., player)) = best {
+            awards.push(Award { player, deed, number });
+        }
+    }
+    awards.extend(of_winners);
+    awards
+}
+
+/// The awards that go to the single best player, and are not given on a tie.
+fn contests(snapshot: &Snapshot, card: &Scorecard) -> Vec<Award> {
     let players = || snapshot.players.iter().filter(|player| player.total_presses > 0);
     let award = |deed| {
-        let number = |player| measure(deed, player, snapshot);
+        let number = |player| measure(deed, player, snapshot, card);
         let best = players().filter_map(number).max().filter(|&best| best > 0)?;
         let holders: Vec<_> = players().filter(|&player| number(player) == Some(best)).collect();
         let &[holder] = holders.as_slice() else { return None };
         deserves(deed, holder, snapshot).then_some(Award { player: holder.id, deed, number: best })
     };
-    Deed::ALL.into_iter().filter_map(award).collect()
+    Deed::CONTESTS.into_iter().filter_map(award).collect()
 }
 
 /// A player's number for a deed; `None` if the player does not qualify.
-fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u64> {
+fn measure(
+    deed: Deed,
+    player: &PlayerSnapshot,
+    snapshot: &Snapshot,
+    card: &Scorecard,
+) -> Option<u64> {
     let &PlayerSnapshot { id, total_balanced: balanced, total_presses: presses, rank, .. } = player;
     let others = snapshot.players.iter().filter(|other| other.id != id && other.rank > 0);
     // Only by the classic rules, and without teams, does the winner of a round take its pot.
     let takes_pots = snapshot.teams.is_none() && !snapshot.settings.party();
+    let last_round_that = |qualifies: fn(Entry) -> bool| {
+        let rounds = card.rounds().zip(card.of_player(id));
+        let (round, _) = rounds.filter(|(_, entry)| entry.is_some_and(qualifies)).last()?;
+        Some(round.into())
+    };
     match deed {
         Deed::PhotoFinish => {
             let second = others.map(|other| match_score(snapshot, other)).max()?;
@@ -64,6 +103,17 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
         }
         Deed::Comeback => (takes_pots && rank == 1).then(|| max_deficit(id, snapshot)),
         Deed::SteadiestHand => Some(200 * balanced / presses.max(1)).filter(|&it| it >= STEADY),
+        // Between teams, no single player wins a round.
+        Deed::WonRound | Deed::CameClose if snapshot.teams.is_some() => None,
+        Deed::WonRound => last_round_that(|entry| entry.has_won),
+        Deed::CameClose => last_round_that(Entry::came_close),
+        Deed::Improved => {
+            // Missing the start of the match is nothing to improve on.
+            let scores = card.of_player(id).into_iter().flatten().map(|entry| entry.score);
+            let mut scores = scores.skip_while(|&score| score == 0);
+            let first = scores.next()?;
+            scores.last()?.checked_sub(first)
+        }
     }
 }
 
@@ -94,7 +144,13 @@ mod tests {
     use game::rules::Outcome;
     use protocol::stage::RoundId;
 
+    use crate::view_model::results::scorecard::tests::scorecard;
     use crate::view_model::shared::player::tests::snapshot;
+
+    /// The awards that need no scorecard.
+    fn awards(snapshot: &Snapshot) -> Vec<Award> {
+        super::awards(snapshot, &Scorecard::default())
+    }
 
     fn id(player: u64) -> PlayerId {
         PlayerId::from_random(player)
@@ -136,9 +192,9 @@ mod tests {
     fn each_award_goes_to_the_best() {
         let snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 17), (0, 16)]);
         let expected = [
+            award(1, Deed::SteadiestHand, 100),
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
-            award(1, Deed::SteadiestHand, 100),
         ];
         assert_eq!(awards(&snapshot), expected);
     }
@@ -184,5 +240,36 @@ mod tests {
     fn nobody_gets_an_award_for_leaning_to_one_side() {
         let snapshot = podium([(20, 60), (15, 70), (2, 90)], [(0, 31), (0, 40), (0, 36)]);
         assert_eq!(awards(&snapshot), []);
+    }
+
+    #[test]
+    fn those_who_lost_every_round_get_what_is_true_of_them_before_the_winners_award() {
+        let snapshot = podium([(150, 0), (128, 9), (75, 9)], [(0, 31), (0, 40), (0, 36)]);
+        let card = scorecard(&[&[40, 38, 20], &[50, 48, 25], &[60, 42, 30]]);
+
+        let expected = [
+            award(2, Deed::Improved, 10),
+            award(1, Deed::CameClose, 2),
+            award(0, Deed::SteadiestHand, 100),
+        ];
+        assert_eq!(super::awards(&snapshot, &card), expected);
+    }
+
+    #[test]
+    fn a_won_round_is_a_compliment_except_between_teams() {
+        let mut snapshot = podium([(120, 0), (100, 0), (30, 0)], [(0, 31), (1, 20), (0, 36)]);
+        let card = scorecard(&[&[40, 30, 10], &[40, 45, 10], &[40, 25, 10]]);
+        assert_eq!(super::awards(&snapshot, &card), [award(1, Deed::WonRound, 2)]);
+
+        snapshot.teams = Some(Default::default());
+        assert_eq!(super::awards(&snapshot, &card), []);
+    }
+
+    #[test]
+    fn no_compliment_is_invented_for_getting_worse_or_for_sleeping_through_a_round() {
+        let snapshot = podium([(150, 0), (75, 0), (40, 0)], [(0, 31), (0, 40), (0, 36)]);
+        let card = scorecard(&[&[50, 30, 0], &[50, 25, 20], &[50, 20, 20]]);
+
+        assert_eq!(super::awards(&snapshot, &card), []);
     }
 }

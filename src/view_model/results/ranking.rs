@@ -11,6 +11,9 @@ use crate::view_model::shared::place;
 /// The maximum number of rows of the list.
 const ROWS: usize = 8;
 
+/// The same on a display, where nobody can open the table of all scores.
+const ROWS_ON_DISPLAY: usize = 12;
+
 /// The minimum number of unmatched presses that a player is told about.
 const WASTED: u64 = 5;
 
@@ -49,7 +52,7 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
     }
     let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
     let mut players: Vec<_> = snapshot.players.iter().zip(snapshot.shares()).collect();
-    players.retain(|(player, _)| player.rank > 0 || player.points > 0);
+    players.retain(|(player, _)| is_in_standing(player));
     players.sort_by_key(|(player, _)| key(player));
     let rows = players.iter().map(|&(player, gain)| Row {
         player,
@@ -61,18 +64,36 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
     Some(shortened(rows.collect(), snapshot))
 }
 
+const fn is_in_standing(player: &PlayerSnapshot) -> bool {
+    player.rank > 0 || player.points > 0
+}
+
+/// How many players are missing from the list that a display shows on a result or beside the podium.
+pub(crate) fn omitted_on_display(snapshot: &Snapshot) -> usize {
+    if snapshot.teams.is_some() {
+        return 0;
+    }
+    let shows_standing = snapshot.next_round_kind().is_some();
+    let is_listed = |player: &&PlayerSnapshot| {
+        if shows_standing { is_in_standing(player) } else { player.rank > 0 }
+    };
+    snapshot.players.iter().filter(is_listed).count().saturating_sub(ROWS_ON_DISPLAY)
+}
+
 /// The two teams in the order of their scores.
 pub(crate) const fn better_first([left, right]: [u64; 2]) -> [Team; 2] {
     if right > left { [Team::Right, Team::Left] } else { Team::ALL }
 }
 
-/// At most [`ROWS`] rows, among them this player's and the one above it.
+/// At most [`ROWS`] or [`ROWS_ON_DISPLAY`] rows, among them this player's and the one above it.
 fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
     let mine = rows.iter().position(|row| row.player.id == snapshot.me).unwrap_or(0).max(2);
     for (at, row) in rows.iter_mut().enumerate() {
         row.is_near = at == 0 || at + 1 == mine || at == mine;
     }
-    let others = if mine < ROWS { ROWS } else { ROWS - 2 };
+    let is_display = snapshot.player(snapshot.me).is_none();
+    let limit = if is_display { ROWS_ON_DISPLAY } else { ROWS };
+    let others = if mine < limit { limit } else { limit - 2 };
     let shown = (0..).zip(rows).filter(|(at, row)| *at < others || row.is_near);
     shown.map(|(_, row)| row).collect()
 }
@@ -171,5 +192,21 @@ mod tests {
         snapshot.players[1].negative = 0;
         snapshot.players[1].positive = 0;
         assert_eq!(bens(&snapshot), None);
+    }
+
+    #[test]
+    fn a_display_lists_twelve_players_and_counts_the_rest() {
+        for (players, listed, omitted) in [(10, 10, 0), (12, 12, 0), (15, 12, 3)] {
+            let mut snapshot = snapshot(&vec![("Ana", 5); players]);
+            snapshot.me = PlayerId::from_random(99);
+            snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
+            for player in &mut snapshot.players {
+                player.rank = 1;
+            }
+
+            assert_eq!(ranking(&snapshot).len(), listed);
+            assert_eq!(standing(&snapshot).unwrap().len(), listed);
+            assert_eq!(omitted_on_display(&snapshot), omitted);
+        }
     }
 }

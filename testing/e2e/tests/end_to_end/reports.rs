@@ -140,6 +140,42 @@ fn a_long_wait_is_reported_with_the_previous_game_and_without_a_practice() -> Re
 }
 
 #[test]
+fn an_absent_host_is_the_warning_even_if_the_stun_server_is_silent() -> Result<()> {
+    run_test(async |testbed| {
+        let silent = std::net::UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
+        testbed.start_server(&[format!("--stun=stun:{}", silent.local_addr()?)]).await?;
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        let link = ana.start_game().await?;
+        ana.lobby().await?.leave().await?;
+
+        ben.request_to_join(&link).await?;
+        ben.wait_for_text("Waiting for the host. You join").await?;
+
+        let report = copy_details(ben).await?;
+        check("no-host-no-stun", &report, &["WARN no host of this room answers"])?;
+        ensure!(!report.contains("ICE server"), "an ICE server is blamed:\n{report}");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_phone_copies_the_report_from_the_menu_of_a_game() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        ben.join_game(&ana.start_game().await?).await?;
+        ben.browser().allow_copying().await?;
+
+        ben.browser().click(Role::Button, "Menu").await?;
+        let report = copy_details(&ben).await?;
+
+        ben.inspect("7-menu-details").await?;
+        ensure!(ben.browser().clipboard().await? == report, "the clipboard has another text");
+        check("menu", &report, &["Host: Ana", "following the host \"Ana\""])
+    })
+}
+
+#[test]
 fn the_guests_report_a_killed_host() -> Result<()> {
     run_test_alone(async |testbed| {
         let players @ [ana, ben, cat] = &testbed.game(["Ana", "Ben", "Cat"]).await?;
@@ -210,8 +246,9 @@ fn the_report_of_an_undisturbed_match_of_four_fits_on_two_screens() -> Result<()
                 &["Browser:", "called round 1", "the result of round 3 is final"],
             )?;
             // A busy machine is a disturbance.
-            let is_about_load =
-                |line: &str| line.contains("stalled") || line.contains("suspecting");
+            let is_about_load = |line: &str| {
+                line.contains("stalled") || line.contains("suspecting") || line.contains(" slow: ")
+            };
             let lines = report.lines().filter(|line| !is_about_load(line)).count();
             ensure!(lines <= MAX_LINES, "{lines} lines:\n{report}");
         }
