@@ -19,9 +19,9 @@ body:
     attributes:
       label: Report
       description: >-
-        On a page that fails to connect, tap "Copy details". In a game, press F2 or choose
-        "Statistics" in the menu, and then "Copy". The report lists the page's last events, and the
-        first WARN line often names the cause; "Read a report" in docs/OPERATING.md explains the
+        Tap "Copy details", which is on a page that fails to connect, and in the menu of
+        a game. The report lists the page's last events, and the
+        first WARN line often names the cause; "Read a report" in docs/TROUBLESHOOTING.md explains the
         lines. It has the names and ids of the players, which you may replace, but no invitation
         and no player's IP address.
       render: text
