@@ -56,11 +56,7 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ensure!(rows.iter().all(|row| row.left == 0), "the press on red has counted: {rows:?}");
 
         // The totals would give away the podium.
-        e2e::wait::until_page(
-            &tv,
-            "document.querySelector('.ranking h2')?.textContent === 'Score'",
-        )
-        .await?;
+        until_page(&tv, "document.querySelector('.ranking h2')?.textContent === 'Score'").await?;
         let numbers: String = tv.browser().script(NUMBERS, vec![]).await?;
         ensure!(numbers == "2 0 0 0 0", "besides the round and its scores: {numbers}");
         Ok(())
