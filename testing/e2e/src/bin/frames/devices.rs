@@ -44,9 +44,9 @@ const SECONDS: u32 = 10;
 /// Counts the frames that show the player whose name is the argument.
 const COUNT_FRAMES: &str = "window.drawn = 0;
     window.drawnSince = performance.now();
-    window.seesawDrawn = name => { drawn += name === arguments[0]; }";
+    window.seesawDrawn = name => { window.drawn += name === arguments[0]; }";
 
-const FRAME_RATE: &str = "return 1000 * drawn / (performance.now() - drawnSince)";
+const FRAME_RATE: &str = "return 1000 * window.drawn / (performance.now() - drawnSince)";
 
 /// Measures each screen with each build, and prints the table.
 pub(crate) fn compare(comparison: &Comparison) -> Result<()> {
