@@ -16,10 +16,10 @@ mod view;
 use game::Opening;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use protocol::delta::Profile;
-use protocol::id::GameId;
-use protocol::invitation::Invitation;
-use protocol::join_code;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code;
 use yew::prelude::*;
 
 use self::content::Content;

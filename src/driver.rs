@@ -16,10 +16,10 @@ use std::rc::{Rc, Weak};
 
 use game::{Action, Config, Connection, Control, GameEvent, Session};
 use gloo::events::EventListener;
-use protocol::name::Name;
-use room::Input;
-use room::engine::{Engine, Queued, Transfer};
-use room::transport::Incoming;
+use seesaw_protocol::name::Name;
+use seesaw_room::Input;
+use seesaw_room::engine::{Engine, Queued, Transfer};
+use seesaw_room::transport::Incoming;
 use seesaw_yew::shell::platform::{self, Platform};
 use seesaw_yew::shell::queue::InputQueue;
 use yew::Callback;

@@ -33,8 +33,8 @@ use std::rc::Rc;
 
 use game::{Action, Connection, Control, Ending, GameEvent};
 use gloo::timers::callback::Timeout;
-use protocol::delta::Profile;
-use protocol::id::GameId;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::id::GameId;
 use yew::prelude::*;
 
 use self::confirmation::Confirmation;

@@ -9,7 +9,7 @@ use core::cell::{OnceCell, RefCell};
 
 use gloo::events::EventListener;
 use log::{Level, LevelFilter, Metadata, Record};
-use protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::limits::PROTOCOL_VERSION;
 
 use self::events::Events;
 use crate::browser::storage::Memory;

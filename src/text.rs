@@ -1,7 +1,7 @@
 //! Every string that a player reads, except those that `index.html` shows before the app is loaded.
 //!
-//! `words` declares the English strings with the crate [`catalogue`], and each other language is a file in `static/`.
-//! The functions here choose the string for a situation and fill values into it, as in "Ana wins round 2".
+//! `words` declares the English strings with the crate [`seesaw_catalogue`], and each other language is a file in
+//! `static/`. The functions here choose the string for a situation and fill values into it, as in "Ana wins round 2".
 
 // To add a string:
 //
@@ -38,12 +38,11 @@ mod words;
 
 use game::party::Light;
 use game::{Connection, Direction, GameEvent, Phase, PlayerSnapshot, RefusalReason, Snapshot};
-use protocol::name::Name;
-use room::Event;
+use seesaw_protocol::name::Name;
+use seesaw_room::Event;
 
 use crate::view_model::{self, News};
 
-pub(crate) use catalogue::{fill, fill_in};
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
     unreadable_challenge, wrong_link,
@@ -63,6 +62,7 @@ pub(crate) use result::{
     new_best, pot_from_sums, why, won_alone,
 };
 pub(crate) use scorecard::{Cell, ScorecardText};
+pub(crate) use seesaw_catalogue::{fill, fill_in};
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;

@@ -1,8 +1,8 @@
 //! Chooses what the window shows, from the page's address and the tab's storage.
 
-use protocol::id::GameId;
-use protocol::invitation::Invitation;
-use protocol::join_code::JoinCode;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::JoinCode;
 
 use crate::browser::{self, address};
 use crate::storage::identity::Identity;

@@ -3,9 +3,9 @@
 
 use game::Opening;
 use gloo::events::EventListener;
-use protocol::delta::{Colour, Profile};
-use protocol::id::GameId;
-use protocol::name::Name;
+use seesaw_protocol::delta::{Colour, Profile};
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::name::Name;
 use yew::Callback;
 
 use super::own_players::{OwnPlayers, Tab};

@@ -7,7 +7,7 @@
 #[cfg(not(feature = "split"))]
 use core::convert::Infallible as LoadError;
 
-use protocol::id::GameId;
+use seesaw_protocol::id::GameId;
 #[cfg(feature = "split")]
 use wasm_split_helpers::SplitLoaderError as LoadError;
 use yew::prelude::*;

@@ -1,8 +1,8 @@
 //! Chooses the page for the content at the present address.
 
-use protocol::delta::{Participation, Profile};
-use protocol::name::Name;
-use protocol::settings::Settings;
+use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::settings::Settings;
 use yew::prelude::*;
 
 use super::content::Content;

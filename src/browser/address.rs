@@ -1,7 +1,7 @@
 //! The page's address: reads it, changes it, and makes the links to games.
 
 use gloo::events::EventListener;
-use protocol::invitation::Invitation;
+use seesaw_protocol::invitation::Invitation;
 pub(crate) use seesaw_yew::shell::web::wants_relay;
 use wasm_bindgen::JsValue;
 

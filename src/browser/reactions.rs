@@ -2,8 +2,8 @@
 //! empty element in its sender's row, and removed when it has faded.
 
 use gloo::timers::callback::Timeout;
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
 use web_sys::Element;
 
 use crate::browser;

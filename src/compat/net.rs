@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
-use protocol::peer::Channel;
+use seesaw_protocol::peer::Channel;
 pub use seesaw_yew::shell::net::FrameSink;
 
 /// The function that takes each [`Input`] of the network, as it happens.

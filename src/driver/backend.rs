@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use game::{Config, Direction, GameEvent, Opening};
 use practice::Practice;
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::time::Instant;
-use room::Input;
-use room::engine::Task;
-use room::transport::Incoming;
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::Task;
+use seesaw_room::transport::Incoming;
 use seesaw_yew::shell::net;
 use seesaw_yew::shell::platform::Platform;
 

@@ -6,7 +6,7 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
-use room::{Input, SocketId};
+use seesaw_room::{Input, SocketId};
 use seesaw_yew::shell::net::Socket;
 use transport::reception::{Action, Heard, Side};
 use yew::Callback;

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;

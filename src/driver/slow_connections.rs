@@ -4,9 +4,9 @@ use core::time::Duration;
 
 use game::{PlayerSnapshot, Snapshot};
 use log::Level;
-use protocol::id::PlayerId;
-use protocol::time::Instant;
-use room::logging::player_name;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::time::Instant;
+use seesaw_room::logging::player_name;
 
 use crate::view_model::ConnectionQuality;
 

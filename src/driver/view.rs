@@ -1,10 +1,10 @@
 //! Reads a [`GameView`] from a session and its transport.
 
 use game::{Caveats, Connection, Session};
-use protocol::delta::Profile;
-use protocol::time::Instant;
-use room::engine::Engine;
-use room::transport::{Transport, WebRtc};
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Engine;
+use seesaw_room::transport::{Transport, WebRtc};
 
 use crate::browser::address;
 use crate::view_model::{GameView, Obstacle, Penalty, Scorecard};

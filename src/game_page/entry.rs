@@ -5,10 +5,10 @@ use std::rc::Rc;
 use game::{Connection, Control, Ending, Opening, Snapshot};
 use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
-use proof::ideal;
-use protocol::delta::{Colour, Participation, Profile};
-use protocol::id::GameId;
-use protocol::name::Name;
+use seesaw_proof::ideal;
+use seesaw_protocol::delta::{Colour, Participation, Profile};
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::name::Name;
 use yew::Callback;
 
 use super::challenge::{self, Opposition};

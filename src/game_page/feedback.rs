@@ -3,8 +3,8 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
 
 use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
 use crate::driver::Callbacks;

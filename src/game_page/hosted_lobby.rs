@@ -2,8 +2,8 @@
 //! join as a second player.
 
 use gloo::events::EventListener;
-use protocol::id::GameId;
-use protocol::name::Name;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::name::Name;
 
 use crate::browser::page_lifecycle;
 use crate::storage::shared_notes::HOSTED_LOBBIES;

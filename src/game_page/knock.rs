@@ -1,9 +1,9 @@
 //! The page of a person who has a game's join code, and *knocks*: asks the host for the invitation.
 
 use log::Level;
-use protocol::delta::Profile;
-use protocol::invitation::Invitation;
-use protocol::join_code::JoinCode;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::JoinCode;
 use transport::reception::{Answer, Knocker};
 use yew::prelude::*;
 

@@ -2,7 +2,7 @@
 //! is in the game, and can continue as the player when this tab is gone.
 
 use gloo::events::EventListener;
-use protocol::id::GameId;
+use seesaw_protocol::id::GameId;
 
 use crate::browser::{self, address, page_lifecycle};
 use crate::storage::{identity, last_game};

@@ -3,10 +3,10 @@
 use std::rc::Rc;
 
 use game::{Connection, Control, Ending, Snapshot};
-use proof::key::PublicKey;
-use protocol::delta::{Colour, Profile};
-use protocol::id::GameId;
-use protocol::invitation::Invitation;
+use seesaw_proof::key::PublicKey;
+use seesaw_protocol::delta::{Colour, Profile};
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::Invitation;
 use yew::Callback;
 
 use super::feedback;

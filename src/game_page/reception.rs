@@ -1,7 +1,7 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
 use game::Connection;
-use protocol::join_code::JoinCode;
+use seesaw_protocol::join_code::JoinCode;
 use transport::reception::{Keeper, Member, Policy, Situation};
 use yew::Callback;
 

@@ -3,7 +3,7 @@
 
 use game::Snapshot;
 use practice::Ghost;
-use protocol::delta::Profile;
+use seesaw_protocol::delta::Profile;
 
 use super::challenge;
 use crate::storage::scores::Scores;

@@ -1,6 +1,6 @@
 //! Components that show, copy and share the URL of an invitation or a challenge.
 
-use protocol::invitation;
+use seesaw_protocol::invitation;
 use yew::prelude::*;
 
 use crate::browser::clipboard::{self, Copied};

@@ -1,6 +1,6 @@
 //! The landing page's way back into a game whose tab was closed.
 
-use protocol::invitation::Invitation;
+use seesaw_protocol::invitation::Invitation;
 use transport::reception::Finder;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The landing page, whose seesaw can be played at once.
 
-use protocol::delta::Colour;
+use seesaw_protocol::delta::Colour;
 use yew::prelude::*;
 
 use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_keys, use_words};

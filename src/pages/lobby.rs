@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use game::{Control, Snapshot, StartGate};
-use protocol::delta::{Profile, Team};
+use seesaw_protocol::delta::{Profile, Team};
 use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, profile, rest, trouble};

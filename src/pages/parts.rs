@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use game::{Control, Phase, Snapshot};
-use protocol::delta::{Participation, Profile};
+use seesaw_protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{

@@ -1,7 +1,7 @@
 //! The [identity of this tab](seesaw_yew::shell::identity) in a game, and the join code that the tab shows.
 
-use protocol::id::GameId;
-use protocol::join_code::JoinCode;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::join_code::JoinCode;
 pub(crate) use seesaw_yew::shell::identity::*;
 
 use crate::browser::storage::Memory;

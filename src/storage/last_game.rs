@@ -1,7 +1,7 @@
 //! The game in which this browser has played last, so that the landing page can lead back into it.
 
-use protocol::id::GameId;
-use protocol::invitation::Invitation;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::Invitation;
 
 use super::identity;
 use crate::browser::clock;

@@ -1,6 +1,6 @@
 //! The name that the app has made up for the visitors of this device who type none.
 
-use protocol::name::Name;
+use seesaw_protocol::name::Name;
 
 use crate::browser::random;
 use crate::browser::storage::Memory;

@@ -41,14 +41,14 @@ impl Remedy {
 /// A failure: its description, and the remedies, the best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
-    pub(crate) problem: catalogue::Passage,
+    pub(crate) problem: seesaw_catalogue::Passage,
     pub(crate) remedies: &'static [Remedy],
     /// Whether the device is online but can't reach the server. The site may then have no server at all.
     pub(crate) is_server_unreachable: bool,
 }
 
 impl Failure {
-    const fn new(problem: catalogue::Passage, remedies: &'static [Remedy]) -> Self {
+    const fn new(problem: seesaw_catalogue::Passage, remedies: &'static [Remedy]) -> Self {
         Self { problem, remedies, is_server_unreachable: false }
     }
 }

@@ -1,7 +1,7 @@
 //! The names of teams, twists and symbols.
 
-use protocol::delta::{Colour, Team};
-use protocol::settings::Twist;
+use seesaw_protocol::delta::{Colour, Team};
+use seesaw_protocol::settings::Twist;
 
 use super::Words;
 
@@ -31,7 +31,7 @@ impl Words {
 
 #[cfg(test)]
 mod tests {
-    use protocol::delta::COLOURS;
+    use seesaw_protocol::delta::COLOURS;
 
     use super::*;
 

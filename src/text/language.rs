@@ -171,7 +171,7 @@ pub(crate) mod tests {
     #[test]
     fn every_catalogue_has_the_names_and_placeholders_of_the_english_strings() {
         for Translation { name, catalogue: file, .. } in translations() {
-            assert_eq!(catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{name}");
+            assert_eq!(seesaw_catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{name}");
         }
     }
 

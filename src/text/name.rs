@@ -1,7 +1,7 @@
 //! Players' names as they are shown: told apart, and kept in their place in a sentence.
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::name::Name;
+use seesaw_protocol::name::Name;
 
 use super::{Words, fill, fill_in};
 
@@ -63,7 +63,7 @@ fn look(name: &Name) -> impl Iterator<Item = char> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::delta::Colour;
+    use seesaw_protocol::delta::Colour;
 
     use super::*;
     use crate::view_model::tests::snapshot;

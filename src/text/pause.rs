@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::{Phase, Snapshot, StartGate};
-use protocol::settings::{Settings, Twist};
+use seesaw_protocol::settings::{Settings, Twist};
 
 use super::{Words, fill, fill_in, listing};
 use crate::view_model::{self, Lack};
@@ -103,7 +103,7 @@ pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static s
 
 #[cfg(test)]
 mod tests {
-    use protocol::id::PlayerId;
+    use seesaw_protocol::id::PlayerId;
 
     use super::*;
     use crate::view_model::tests::snapshot;

@@ -1,8 +1,8 @@
 //! Strings about places: those of players and teams, the winners, and the steps of the podium.
 
 use game::{Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::{Colour, Team};
-use protocol::id::PlayerId;
+use seesaw_protocol::delta::{Colour, Team};
+use seesaw_protocol::id::PlayerId;
 
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, joined, listing, name};

@@ -1,8 +1,8 @@
 //! Strings about the end of a round and of a match.
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::id::PlayerId;
-use protocol::name::Name;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::name::Name;
 
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, listing, name, round_won};

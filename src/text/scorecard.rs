@@ -2,7 +2,7 @@
 
 use game::party::RoundKind;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 
 use super::Words;
 use super::number::{is_rounded, team_numbers};

@@ -80,7 +80,7 @@ mod tests {
     use core::time::Duration;
 
     use game::Direction;
-    use protocol::settings::Twist;
+    use seesaw_protocol::settings::Twist;
 
     use super::super::language::tests::words_of;
     use super::*;

@@ -3,7 +3,7 @@
 
 use game::party::RoundKind;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 
 use super::number::{points, team_numbers};
 use super::show::final_rule;
@@ -116,7 +116,7 @@ fn reader(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
 #[cfg(test)]
 mod tests {
     use game::Phase;
-    use protocol::id::PlayerId;
+    use seesaw_protocol::id::PlayerId;
 
     use super::*;
     use crate::text::language::tests::words_of;

@@ -4,8 +4,8 @@ use core::fmt::Display;
 use core::time::Duration;
 
 use game::{Connection, SessionStatistics, Snapshot};
-use protocol::id::PlayerId;
-use protocol::peer::Channel;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Channel;
 
 use super::{Words, failure, fill};
 use crate::view_model::{Flow, Statistics, is_blind};
@@ -113,7 +113,7 @@ fn tenths(time: Duration) -> String {
 #[cfg(test)]
 mod tests {
     use game::Phase;
-    use protocol::settings::Twist;
+    use seesaw_protocol::settings::Twist;
 
     use super::*;
     use crate::view_model::tests::{snapshot, statistics_at};

@@ -3,14 +3,15 @@
 //! | form | meaning |
 //! | --- | --- |
 //! | `key: "…"` | one string |
-//! | `key: {"…", "…"}` | a heading and a sentence, as a [`catalogue::Passage`] |
+//! | `key: {"…", "…"}` | a heading and a sentence, as a [`seesaw_catalogue::Passage`] |
 //! | `key: ["…", "…"]` | a list |
 //! | `key { one: "…", other: "…", }` | a group: a list whose strings are read as `words.one()` and `words.other()` |
 //!
 //! Each other language is a file with the same keys in the same order, such as `static/es.txt`. There, each string of a
 //! passage, a list or a group has a line of its own that repeats the key.
 
-/// Extends [`catalogue::catalogue!`] with groups. A group is declared as a list, and each of its strings gets a method.
+/// Extends [`seesaw_catalogue::catalogue!`] with groups. A group is declared as a list, and each of its strings gets a
+/// method.
 macro_rules! catalogue_with_groups {
     (
         $(#[$about:meta])* $Words:ident
@@ -18,7 +19,7 @@ macro_rules! catalogue_with_groups {
             $($(#[$doc:meta])* $key:ident $(: $text:tt)? $({ $($name:ident: $string:literal,)+ })?,)*
         })+
     ) => {
-        catalogue::catalogue! {
+        seesaw_catalogue::catalogue! {
             $(#[$about])* $Words
             $($part { $($(#[$doc])* $key: $($text)? $([$($string),+])?,)* })+
         }

@@ -32,7 +32,7 @@ mod tests {
     use std::rc::Rc;
 
     use game::{Phase, Snapshot};
-    use protocol::id::PlayerId;
+    use seesaw_protocol::id::PlayerId;
 
     use super::*;
     use crate::view_model::shared::player::tests::snapshot;

@@ -4,14 +4,14 @@
 use std::rc::Rc;
 
 use game::{Connection, Ending, GameEvent, RefusalReason, Snapshot, StartGate};
-use protocol::delta::Colour;
-use protocol::gesture::Reaction;
-use protocol::id::{GameId, PlayerId};
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
-use room::Event;
+use seesaw_protocol::delta::Colour;
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
+use seesaw_room::Event;
 
 use super::game_view::GameView;
 use super::results::early_end::was_ended_early;
@@ -268,7 +268,7 @@ mod tests {
     use super::*;
     use crate::view_model::shared::player::tests::snapshot;
     use game::Phase;
-    use protocol::name::Name;
+    use seesaw_protocol::name::Name;
 
     /// A guest's snapshot of a game of two.
     fn guest(phase: Phase) -> Snapshot {

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use game::rules::Outcome;
 use game::{Connection, Phase, Snapshot};
-use protocol::id::PlayerId;
-use protocol::name::Name;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::stage::RoundId;
 
 use super::results::scorecard::Scorecard;
 use super::shared::page::Page;

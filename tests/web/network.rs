@@ -7,9 +7,9 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId};
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description};
 use seesaw::net::Network;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 /// An end of the link.

@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use cpu_time::ThreadTime;
-use crdt::{ConcurrentCounter, ConcurrentWriter};
 use criterion::{Criterion, criterion_group, criterion_main};
+use delta_crdt::{ConcurrentCounter, ConcurrentWriter};
 
 /// The increments of one iteration: so many that starting the threads takes no part of it.
 const INCREMENTS: u32 = 100_000;

@@ -3,8 +3,8 @@
 
 use std::collections::HashMap;
 
-use crdt::{Lattice, PnCounter};
 use crdts::{CmRDT, CvRDT, PNCounter};
+use delta_crdt::{Lattice, PnCounter};
 
 /// The increments and the decrements of one replica.
 pub type Entry = (u64, u64, u64);

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 use harness::http;
-use protocol::kept::{Piece, ROUTE, Request, Response};
+use seesaw_protocol::kept::{Piece, ROUTE, Request, Response};
 use serde_json::json;
 use tokio::io::BufReader;
 use tokio::net::TcpStream;

@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use game::{Action, Command, Control, Direction, Session};
 use practice::Clients;
-use protocol::peer::{Bytes, Channel, Message, decode};
-use protocol::time::Instant;
-use room::Input;
-use room::engine::{Driven, Task};
+use seesaw_protocol::peer::{Bytes, Channel, Message, decode};
+use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::{Driven, Task};
 
 const GUEST: &str = "20 presses of a guest, from the key to the bytes";
 const HOST: &str = "20 presses of a guest, relayed by a host of 8";

@@ -7,8 +7,8 @@ use ed25519_dalek::{Signer, SigningKey, Verifier};
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::entries::bytes_without_proofs;
-use proof::chain::{Chain, ChainId, Proof};
-use protocol::peer::encode;
+use seesaw_proof::chain::{Chain, ChainId, Proof};
+use seesaw_protocol::peer::encode;
 use serde_json::{Value, json};
 
 /// The time between two presses of a player: ten a second.

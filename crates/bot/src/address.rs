@@ -1,11 +1,11 @@
 //! The address of a game: the link that players share, and the signalling server behind it.
 
-use protocol::id::Address;
-use protocol::invitation::Invitation;
-use protocol::limits::SIGNAL_LEASE;
-use protocol::relay;
-use protocol::signalling::KEY;
-use room::transport::WebRtc;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::limits::SIGNAL_LEASE;
+use seesaw_protocol::relay;
+use seesaw_protocol::signalling::KEY;
+use seesaw_room::transport::WebRtc;
 use url::Url;
 
 /// The path of the signalling WebSocket, relative to the page that our own server serves.
@@ -115,7 +115,7 @@ fn page(text: &str) -> Result<Url, AddressError> {
 
 #[cfg(test)]
 mod tests {
-    use protocol::id::GameId;
+    use seesaw_protocol::id::GameId;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! The clock of all players of a process, so that their times can be compared.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use tokio::time;
 
 /// A monotonic clock that began at zero.

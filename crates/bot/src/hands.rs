@@ -7,8 +7,8 @@ use core::time::Duration;
 use game::{Direction, Session};
 use practice::Attention;
 use practice::random::Rng;
-use protocol::stage::{RoundId, StageRecord};
-use protocol::time::Instant;
+use seesaw_protocol::stage::{RoundId, StageRecord};
+use seesaw_protocol::time::Instant;
 
 /// How far a pause between two presses differs from the mean at most, in percent.
 const UNEVENNESS: u64 = 25;
@@ -97,7 +97,7 @@ mod tests {
     use game::{Control, Input, limits};
     use practice::Clients;
     use practice::clients::player;
-    use protocol::settings::Settings;
+    use seesaw_protocol::settings::Settings;
 
     use super::*;
 

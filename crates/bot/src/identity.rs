@@ -3,10 +3,10 @@
 use core::time::Duration;
 
 use game::{Config, Opening};
-use proof::key::Secret;
-use protocol::delta::Profile;
-use protocol::id::{GameId, PlayerId};
-use protocol::invitation::Invitation;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::invitation::Invitation;
 
 use crate::keys::KeyPair;
 

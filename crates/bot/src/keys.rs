@@ -2,8 +2,8 @@
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
 use game::Command;
-use proof::key::{self, Check, PublicKey};
-use room::Input;
+use seesaw_proof::key::{self, Check, PublicKey};
+use seesaw_room::Input;
 
 /// A key pair.
 pub(crate) struct KeyPair(SigningKey);
@@ -47,8 +47,8 @@ fn is_valid(check: &Check) -> bool {
 mod tests {
     use super::*;
     use game::LinkId;
-    use proof::hash::Purpose;
-    use proof::key::Statement;
+    use seesaw_proof::hash::Purpose;
+    use seesaw_proof::key::Statement;
 
     #[test]
     fn a_signature_is_valid_for_its_own_statement_and_key_only() {

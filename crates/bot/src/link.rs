@@ -4,11 +4,11 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use game::{Action, LinkId};
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description};
-use room::Input;
-use room::engine::Queued;
-use room::transport::Incoming;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_room::Input;
+use seesaw_room::engine::Queued;
+use seesaw_room::transport::Incoming;
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::time::{Instant, sleep_until, timeout};

@@ -6,9 +6,9 @@ use std::net::IpAddr;
 use std::rc::Rc;
 
 use game::{Command, LinkId, SocketId};
-use protocol::peer::Channel;
-use room::Input;
-use room::transport::Incoming;
+use seesaw_protocol::peer::Channel;
+use seesaw_room::Input;
+use seesaw_room::transport::Incoming;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
 use tracing::Instrument as _;

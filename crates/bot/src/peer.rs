@@ -7,10 +7,10 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use game::LinkId;
-use protocol::peer::Channel;
-use protocol::signalling;
-use protocol::transport::PACKET_BYTES;
-use room::Input;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling;
+use seesaw_protocol::transport::PACKET_BYTES;
+use seesaw_room::Input;
 use str0m::change::{SdpAnswer, SdpOffer, SdpPendingOffer};
 use str0m::channel::{ChannelConfig, ChannelId, Reliability};
 use str0m::net::{Protocol, Receive, Transmit};

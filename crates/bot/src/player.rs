@@ -5,10 +5,10 @@ use std::mem::replace;
 use std::rc::Rc;
 
 use game::{Action, Connection, Control, Ending, Phase, Session, Snapshot, StartGate, Writer};
-use protocol::delta::{COLOURS, Colour, Profile};
-use protocol::time::Instant;
-use room::Input;
-use room::engine::{Engine, Queued, Task};
+use seesaw_protocol::delta::{COLOURS, Colour, Profile};
+use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::{Engine, Queued, Task};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
 
@@ -230,7 +230,7 @@ mod tests {
     use std::time::Duration;
 
     use practice::Clients;
-    use protocol::name::Name;
+    use seesaw_protocol::name::Name;
 
     use super::*;
 

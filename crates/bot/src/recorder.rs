@@ -7,9 +7,9 @@ use std::time::Duration;
 use game::limits::HIDDEN_FINISH;
 use game::rules::Tally;
 use game::{Phase, PlayerSnapshot, Session, Snapshot};
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::Instant;
 
 use crate::report::{Delays, PlayerReport, Rate, RoundReport};
 use crate::traffic::{HostTraffic, Traffic};

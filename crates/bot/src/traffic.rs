@@ -3,9 +3,9 @@
 use std::ops::{AddAssign, Sub};
 
 use game::{Command, GameEvent, LeadershipRole, LinkId, Session};
-use protocol::time::Instant;
-use room::Input;
-use room::engine::Transfer;
+use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::Transfer;
 
 /// Messages, and the bytes in them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -18,8 +18,8 @@ use broker::{
     Broker, Command, Config, ConnectParams, DeliveryFailure, Input, Output, SocketId, Source,
 };
 use futures_util::{SinkExt, StreamExt};
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;

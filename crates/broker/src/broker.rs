@@ -6,8 +6,8 @@ mod nodes;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 
 use self::codes::is_code;
 use crate::accounts::Accounts;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::limits;
 use crate::rate_limiter::{Rate, RateLimiter};

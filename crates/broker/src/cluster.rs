@@ -31,8 +31,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use core::time::Duration;
 
-use protocol::signalling::Envelope;
-use protocol::time::Instant;
+use seesaw_protocol::signalling::Envelope;
+use seesaw_protocol::time::Instant;
 
 use self::claims::{Claim, Claims};
 use self::directory::{Change, Directory};

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use protocol::limits::QUEUED_SIGNALS;
-use protocol::signalling;
+use seesaw_protocol::limits::QUEUED_SIGNALS;
+use seesaw_protocol::signalling;
 
 use crate::limits;
 use crate::rate_limiter::Rate;

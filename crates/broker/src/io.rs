@@ -5,8 +5,8 @@
 use core::fmt;
 use core::time::Duration;
 
-use protocol::signalling::{Envelope, KEY, Kind, TOO_MANY_CODES};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, KEY, Kind, TOO_MANY_CODES};
+use seesaw_protocol::time::Instant;
 
 use crate::guesses::Guess;
 use crate::ids::{PeerId, SocketId, Source};

@@ -10,8 +10,8 @@
 //! use std::net::{IpAddr, Ipv4Addr};
 //!
 //! use broker::{Broker, Command, Config, ConnectParams, Input, Output, SocketId, Source};
-//! use protocol::signalling::{Envelope, Kind};
-//! use protocol::time::Instant;
+//! use seesaw_protocol::signalling::{Envelope, Kind};
+//! use seesaw_protocol::time::Instant;
 //!
 //! let mut broker: Broker<&str> = Broker::new(Config::default());
 //! let now = Instant::from_micros(0);

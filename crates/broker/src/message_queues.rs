@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::signalling::Envelope;
-use protocol::time::Instant;
+use seesaw_protocol::signalling::Envelope;
+use seesaw_protocol::time::Instant;
 
 use crate::config::{Config, charged_bytes};
 use crate::ids::{PeerId, Source};

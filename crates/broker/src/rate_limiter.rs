@@ -7,7 +7,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// The capacity and the refill rate of a token bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

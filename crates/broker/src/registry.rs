@@ -4,7 +4,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::ids::{PeerId, SocketId, Source, Token};
 use crate::rate_limiter::RateLimiter;

@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 
 use core::time::Duration;
 
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::peer::Channel;
-use protocol::relay::Frame;
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::Frame;
+use seesaw_protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::budgets::Budgets;
@@ -66,7 +66,7 @@ impl Parcel {
     /// The bytes that travel between nodes, in postcard's wire format.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        protocol::peer::plain_bytes(self)
+        seesaw_protocol::peer::plain_bytes(self)
     }
 
     /// Decodes a parcel from another node. Returns `None` if it is malformed or does not contain a player's frame.
@@ -148,7 +148,7 @@ impl Relay {
     }
 
     /// Whether a socket has asked for the relay. If so, the shell must send the
-    /// [announcement](protocol::relay::announcement) as its `OPEN`.
+    /// [announcement](seesaw_protocol::relay::announcement) as its `OPEN`.
     #[must_use]
     pub fn serves(&self, socket: SocketId) -> bool {
         self.clients.contains_key(&socket)

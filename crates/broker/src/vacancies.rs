@@ -4,7 +4,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::ids::PeerId;
 use crate::limits::{CODE_MEMORY, VACANT_CODES};

@@ -5,7 +5,8 @@
 //! [`mistakes`]; a program finds a string by its line number, so that no names are downloaded with it.
 //!
 //! ```
-//! catalogue::catalogue! {
+//! # use catalogue as seesaw_catalogue;
+//! seesaw_catalogue::catalogue! {
 //!     Words
 //!     lobby {
 //!         greeting: "Hello, {0}!",
@@ -15,7 +16,7 @@
 //!
 //! # fn main() {
 //! let spanish = Words::translated("greeting=¡Hola, {0}!\nsides=Izquierda\nsides=Derecha").unwrap();
-//! assert_eq!(catalogue::fill(spanish.greeting(), &["Ana"]), "¡Hola, Ana!");
+//! assert_eq!(seesaw_catalogue::fill(spanish.greeting(), &["Ana"]), "¡Hola, Ana!");
 //! assert_eq!(Words::english().sides()[1], "Right");
 //! # }
 //! ```

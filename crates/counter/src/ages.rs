@@ -3,7 +3,7 @@
 use core::time::Duration;
 use std::collections::VecDeque;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// Records the next sequence number at intervals, instead of a time stamp for each item.
 ///

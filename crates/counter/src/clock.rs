@@ -1,6 +1,6 @@
 //! The node's monotonic clock.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// Follows the shell's clock, but never runs backwards. If the shell's clock is set back, this clock ignores the jump
 /// and continues from where it was.

@@ -5,7 +5,7 @@ use core::mem;
 use core::ops::Bound;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::corrections::{Correction, is_retired};
 use crate::counter::{Counter, News};

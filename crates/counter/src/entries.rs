@@ -3,7 +3,7 @@
 use core::{hash::Hasher, mem};
 use std::collections::BTreeSet;
 
-use crdt::PnCounter;
+use delta_crdt::PnCounter;
 
 use crate::ids::Incarnation;
 use crate::limits::INCARNATIONS;

@@ -42,7 +42,7 @@
 //   client sends the token to another node, that node forwards it, but the token can be lost on the way. After a month
 //   the client may drop an unconfirmed token, since the token's node may be gone for good.
 
-use crdt::{HandoffClocks, HandoffCounter, HandoffParts, HandoffView};
+use delta_crdt::{HandoffClocks, HandoffCounter, HandoffParts, HandoffView};
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{ClientId, Incarnation};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::bulk::{self, Bulk};
 use crate::counter::Counter;

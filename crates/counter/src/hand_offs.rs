@@ -4,7 +4,7 @@
 use core::convert::Infallible;
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::ages::Ages;
 use crate::error::Refusal;
@@ -95,7 +95,7 @@ impl HandOffs {
         let theirs = view.for_node(Incarnation(*self.end.working().id()));
         let merged = self.end.change(|end| end.merge(&theirs));
         merged.map_err(|error| match error {
-            crdt::Error::SameId => Refusal::InvalidClient,
+            delta_crdt::Error::SameId => Refusal::InvalidClient,
             _ => Refusal::Overflow,
         })
     }

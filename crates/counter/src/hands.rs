@@ -3,8 +3,8 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::limits::PRESSES_PER_SECOND;
-use protocol::time::Instant;
+use seesaw_protocol::limits::PRESSES_PER_SECOND;
+use seesaw_protocol::time::Instant;
 
 use crate::error::Refusal;
 use crate::ids::ClientId;

@@ -3,7 +3,7 @@
 use core::mem;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::ages::Ages;

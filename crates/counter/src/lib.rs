@@ -7,7 +7,7 @@
 //!
 //! ```
 //! use counter::{Answer, Config, Direction, Incarnation, Input, Node, Output, RequestId, Value};
-//! use protocol::time::Instant;
+//! use seesaw_protocol::time::Instant;
 //!
 //! let now = Instant::from_micros(0);
 //! let world = "world".parse()?;

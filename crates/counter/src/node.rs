@@ -3,7 +3,7 @@
 use core::ops::Bound;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::bulk::{self, Bulk, Range};
 use crate::clock::Clock;

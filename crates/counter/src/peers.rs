@@ -3,7 +3,7 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::ids::Incarnation;
 use crate::limits::{NODE_AGE, NODES};

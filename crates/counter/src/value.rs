@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use crdt::Monoid as _;
+use delta_crdt::Monoid as _;
 use serde::{Deserialize, Serialize};
 
 /// Increments and decrements, as absolute counts.

@@ -4,7 +4,7 @@
 
 use std::collections::VecDeque;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::bulk::{self, Bulk};
 use crate::counters::Counters;

@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use game::{Action, Connection, Control, Direction, Phase, Session, Snapshot};
-use proof::hash::{Purpose, hash};
-use proof::key::{PublicKey, Secret};
-use protocol::id::{Address, GameId};
-use protocol::invitation::Invitation;
-use protocol::signalling::{Description, Envelope, Kind};
-use protocol::time::Instant;
-use room::engine::{Engine, Task};
-use room::{Command, Config, Input, LinkId, Opening, SocketId};
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::signalling::{Description, Envelope, Kind};
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::{Engine, Task};
+use seesaw_room::{Command, Config, Input, LinkId, Opening, SocketId};
 
 const ADA: usize = 0;
 const BEN: usize = 1;
@@ -85,7 +85,7 @@ impl Relay {
         let index = self.engines.len();
         let config = Config {
             invitation: Invitation::public(GameId::from_random(1)),
-            key: proof::ideal::key(index as u64),
+            key: seesaw_proof::ideal::key(index as u64),
             incarnation: 0,
             token: format!("{name}'s secret"),
             profile: game::profile(name, 0).expect("the name is visible"),
@@ -188,11 +188,11 @@ impl Relay {
             }
             // A browser signs and verifies with Ed25519.
             Command::Sign { statement } => {
-                let signature = proof::ideal::sign(self.keys[index], statement);
+                let signature = seesaw_proof::ideal::sign(self.keys[index], statement);
                 self.inputs.push_back((index, Input::Signed { statement, signature }));
             }
             Command::Verify { link, checks } => {
-                let are_valid = checks.iter().all(proof::ideal::verify);
+                let are_valid = checks.iter().all(seesaw_proof::ideal::verify);
                 self.inputs.push_back((index, Input::Verified { link, are_valid }));
             }
             // There are no candidates in memory, and nobody reloads.

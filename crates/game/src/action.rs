@@ -1,10 +1,10 @@
-//! What a player can do. Everything else that happens to a session is an [input of the room](room::Input).
+//! What a player can do. Everything else that happens to a session is an [input of the room](seesaw_room::Input).
 
-use protocol::delta::Profile;
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
-use protocol::settings::Settings;
-use protocol::time::Instant;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::time::Instant;
 
 /// Something that the player does, for [`Session::act`](crate::Session::act).
 #[derive(Clone, Debug, PartialEq, Eq)]

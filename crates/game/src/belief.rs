@@ -17,10 +17,10 @@
 //   Ana, and after `OWN_ENTRIES` the original round again. Ana's page then starts a second count, which contradicts her
 //   first.
 
-use protocol::delta::{Delta, RoundDelta};
-use protocol::id::PlayerId;
-use protocol::stage::{StageRecord, Term};
-use protocol::time::{GameTime, Instant};
+use seesaw_protocol::delta::{Delta, RoundDelta};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{StageRecord, Term};
+use seesaw_protocol::time::{GameTime, Instant};
 
 use crate::match_numbers::MatchRateLimit;
 use crate::state::GameState;
@@ -38,8 +38,8 @@ pub(crate) struct HostDeltaFilter<'a> {
 
 impl HostDeltaFilter<'_> {
     /// Removes the game's entries that can't be true from a delta that the room has
-    /// [screened](room::Room::screen_from_host). Returns whether the host is to blame; entries that merely arrived too
-    /// early are removed without blame.
+    /// [screened](seesaw_room::Room::screen_from_host). Returns whether the host is to blame; entries that merely
+    /// arrived too early are removed without blame.
     pub(crate) fn screen(&self, delta: &mut Delta, match_rate_limit: &mut MatchRateLimit) -> bool {
         let mut has_lied = false;
         let Delta { claim, stage, members, rounds, .. } = delta;
@@ -125,13 +125,13 @@ impl HostDeltaFilter<'_> {
 mod tests {
     use alloc::vec;
 
-    use proof::chain::Element;
-    use protocol::commitment::Commitment;
-    use protocol::delta::Seal;
-    use protocol::id::Replica;
-    use protocol::membership::Member;
-    use protocol::settings::Settings;
-    use protocol::stage::{Claim, RoundId, Stage};
+    use seesaw_proof::chain::Element;
+    use seesaw_protocol::commitment::Commitment;
+    use seesaw_protocol::delta::Seal;
+    use seesaw_protocol::id::Replica;
+    use seesaw_protocol::membership::Member;
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::{Claim, RoundId, Stage};
 
     use super::*;
 

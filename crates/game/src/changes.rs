@@ -1,10 +1,10 @@
 //! [`Changes`] names the entries of the replicated state that have changed. It holds their keys and not their values,
 //! so an entry that changes ten times before it is sent is sent once, with its latest value.
 
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::RoundId;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::RoundId;
 
-use room::Keys;
+use seesaw_room::Keys;
 
 /// The key of a commitment, a count or a seal.
 pub(crate) type EntryKey = (RoundId, Replica);

@@ -6,8 +6,8 @@ mod output;
 
 use core::time::Duration;
 
-use protocol::time::Instant;
-use room::engine::{Driven, Task};
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::{Driven, Task};
 
 pub use self::input::Input;
 pub use self::output::{Event, Output};
@@ -17,19 +17,19 @@ use crate::session::Session;
 
 /// The former name of [`max_presses`](crate::max_presses).
 pub use crate::pace::max_presses as most_presses;
-pub use room::Deafness;
+pub use seesaw_room::Deafness;
 
 impl Fouls {
     /// The former name of [`Fouls::MAX_COST`].
     pub const MOST: Duration = Self::MAX_COST;
 }
 
-/// The interface with one type for all inputs. A new shell uses an [`Engine`](room::engine::Engine) instead.
+/// The interface with one type for all inputs. A new shell uses an [`Engine`](seesaw_room::engine::Engine) instead.
 impl Session {
     /// Handles an input that happened at `now`. `now` must not decrease from one call to the next.
     pub fn handle_input(&mut self, now: Instant, input: Input) {
         // The conversion hands the input back as its error if it is a player's action.
-        match room::Input::try_from(input) {
+        match seesaw_room::Input::try_from(input) {
             Ok(input) => Driven::handle_input(self, now, input),
             Err(Input::Press { direction, at }) => self.act(now, Action::Press { direction, at }),
             Err(Input::Control(control)) => self.act(now, Action::Control(control)),
@@ -59,9 +59,9 @@ impl Session {
 mod tests {
     use alloc::format;
 
-    use protocol::gesture::Reaction;
-    use room::LinkId;
-    use room::testing::{SECOND, Script};
+    use seesaw_protocol::gesture::Reaction;
+    use seesaw_room::LinkId;
+    use seesaw_room::testing::{SECOND, Script};
 
     use super::*;
     use crate::action::{Control, Direction};
@@ -103,7 +103,7 @@ mod tests {
             Session::handle_path_change,
             |it, now, link, is_relayed| it.handle_input(now, Input::path_changed(link, is_relayed)),
             |it, now, link, is_relayed| {
-                Driven::handle_input(it, now, room::Input::path_changed(link, is_relayed));
+                Driven::handle_input(it, now, seesaw_room::Input::path_changed(link, is_relayed));
             },
         ];
         for (way, report) in reports.into_iter().enumerate() {

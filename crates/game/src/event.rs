@@ -1,14 +1,14 @@
 //! What a shell may show once, as it happens. State that lasts is in the [`Snapshot`](crate::Snapshot).
 
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
 
 /// Something that has happened in a game.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum GameEvent {
     /// Something has happened in the game's room, such as a player's arrival.
-    Room(room::Event),
+    Room(seesaw_room::Event),
     /// This player hosts, and lets nobody new in from now on, because very many players have joined
     /// ([`limits::CROWDED`](crate::limits::CROWDED)).
     Crowded,

@@ -47,15 +47,15 @@
 
 use core::time::Duration;
 
-use protocol::delta::{Count, Delta, RoundDelta};
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::{RoundId, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Count, Delta, RoundDelta};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::{RoundId, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 use crate::limits;
 use crate::state::GameState;
 use crate::{pace, plausible};
-use room::RefusalReason;
+use seesaw_room::RefusalReason;
 
 /// How a guest's delta reached the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

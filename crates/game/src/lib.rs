@@ -1,23 +1,24 @@
 //! The rules of the game, its replicated state, and the session that keeps the players' copies of that state equal.
 //!
-//! The game runs in a [`room`], which connects the players and chooses their host.
+//! The game runs in a [`seesaw_room`], which connects the players and chooses their host.
 //!
 //! The crate is sans-IO: it has no clock, randomness, socket or thread. The program around it is called its *shell*;
 //! the browser app, the bots and the simulation are shells. A shell runs a [`Session`] in the room's engine. It hands in
-//! each [`room::Input`] and each [`Action`] with its time, and then carries out the engine's tasks until there are none:
+//! each [`seesaw_room::Input`] and each [`Action`] with its time, and then carries out the engine's tasks until there
+//! are none:
 //!
 //! ```
 //! use game::{Action, Config, Control, Opening, Session};
-//! use proof::key::Secret;
-//! use protocol::id::GameId;
-//! use protocol::invitation::Invitation;
-//! use protocol::time::Instant;
-//! use room::engine::{Engine, Task};
-//! use room::transport::{Transport, WebRtc};
+//! use seesaw_proof::key::Secret;
+//! use seesaw_protocol::id::GameId;
+//! use seesaw_protocol::invitation::Invitation;
+//! use seesaw_protocol::time::Instant;
+//! use seesaw_room::engine::{Engine, Task};
+//! use seesaw_room::transport::{Transport, WebRtc};
 //!
 //! let config = Config {
 //!     invitation: Invitation::public(GameId::from_random(1)),
-//!     key: proof::ideal::key(2),
+//!     key: seesaw_proof::ideal::key(2),
 //!     incarnation: 0,
 //!     token: "a secret of this tab".into(),
 //!     profile: game::profile("Ada", 0).expect("the name is visible"),
@@ -83,8 +84,8 @@ pub use compat::{Deafness, Event, Input, Output, most_presses};
 pub use event::GameEvent;
 pub use pace::max_presses;
 #[doc(hidden)]
-pub use room::claims;
-pub use room::{
+pub use seesaw_room::claims;
+pub use seesaw_room::{
     Clock, ClockJump, Command, Config, Keys, Leadership, LeadershipRole, LinkId, LinkStatistics,
     Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };

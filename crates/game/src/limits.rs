@@ -1,11 +1,11 @@
 //! The bounds and the intervals of the game: the reason for each number, and what happens at the bound. The limits of
-//! the room beneath the game are re-exported from [`room::limits`]. Bounds that both ends of a wire must agree on are
-//! in [`protocol::limits`].
+//! the room beneath the game are re-exported from [`seesaw_room::limits`]. Bounds that both ends of a wire must agree
+//! on are in [`seesaw_protocol::limits`].
 
 use core::time::Duration;
 
-use protocol::limits::{PLAYERS, ROUNDS};
-pub use room::limits::{
+use seesaw_protocol::limits::{PLAYERS, ROUNDS};
+pub use seesaw_room::limits::{
     ABSENT_RETRY, ANSWER_BYTES, BACKLOG, BACKOFF, BEACON_INTERVAL, BEACON_SOCKETS, BEACON_TIMEOUT,
     BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_PATIENCE, CLAIMS, CLOCK_BURST,
     CLOCK_BURST_INTERVAL, CLOCK_INTERVAL, CLOCK_RETRY, CLOCK_STEP, CONFIRMING_INTERVAL,
@@ -45,7 +45,7 @@ pub(crate) const MEETING_DURATION: Duration = Duration::from_secs(10);
 
 /// A page counts only as many presses as its host would have accepted this long ago, because the page's clock may be
 /// ahead of the host's. The margin also leaves at least one press unused, which a seal needs. It takes up half of
-/// [`PRESS_BURST`](protocol::limits::PRESS_BURST), and the other half allows for an uneven pace.
+/// [`PRESS_BURST`](seesaw_protocol::limits::PRESS_BURST), and the other half allows for an uneven pace.
 pub(crate) const PACE_MARGIN: Duration = Duration::from_millis(500);
 
 /// A player closes its count this long after the round's end. A key event with a time stamp before

@@ -1,8 +1,8 @@
 //! Limits how fast match numbers may rise. They never fall, so a peer that could raise them at will could reach the
 //! largest value, and then nobody could start a match any more.
 
-use protocol::time::Instant;
-use room::TokenBucket;
+use seesaw_protocol::time::Instant;
+use seesaw_room::TokenBucket;
 
 use crate::limits;
 

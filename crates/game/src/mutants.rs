@@ -28,10 +28,10 @@ mod chosen {
     /// Breaks a rule from now on, in every session of an edited copy.
     pub fn choose(mutant: Mutant) {
         CHOSEN.store(mutant as u8, Ordering::Relaxed);
-        room::mutants::choose(match mutant {
+        seesaw_room::mutants::choose(match mutant {
             Mutant::Merge | Mutant::Seal => None,
-            Mutant::Successor => Some(room::mutants::Mutant::Successor),
-            Mutant::Clock => Some(room::mutants::Mutant::Clock),
+            Mutant::Successor => Some(seesaw_room::mutants::Mutant::Successor),
+            Mutant::Clock => Some(seesaw_room::mutants::Mutant::Clock),
         });
     }
 
@@ -44,4 +44,4 @@ mod chosen {
 #[cfg(feature = "mutants")]
 pub use chosen::{choose, is};
 #[cfg(feature = "mutants")]
-pub use room::mutants::{set_suspicion_ms, suspicion};
+pub use seesaw_room::mutants::{set_suspicion_ms, suspicion};

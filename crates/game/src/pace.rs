@@ -3,10 +3,10 @@
 
 use core::time::Duration;
 
-use protocol::delta::{Count, RoundDelta};
-use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Count, RoundDelta};
+use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
 
 use crate::state::GameState;
 
@@ -94,9 +94,9 @@ pub(crate) fn retain_counts(
 mod tests {
     use alloc::vec;
 
-    use protocol::id::{PlayerId, Replica};
-    use protocol::settings::Settings;
-    use protocol::stage::Term;
+    use seesaw_protocol::id::{PlayerId, Replica};
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::Term;
 
     use super::*;
 

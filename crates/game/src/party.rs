@@ -12,7 +12,7 @@
 //! ```
 //! use game::party::{self, RoundKind};
 //! use game::rules::Tally;
-//! use protocol::settings::Settings;
+//! use seesaw_protocol::settings::Settings;
 //!
 //! let settings = Settings::default().with_party(true);
 //! let kinds = [1, 2, 3].map(|round| RoundKind::of(settings, round));
@@ -29,8 +29,8 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::id::PlayerId;
-use protocol::settings::{Settings, Twist};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::rules::{self, Outcome, Standing, Tally};
 pub use fouls::Fouls;

@@ -1,8 +1,8 @@
 //! Plausibility checks. They reject stages with values that no honest player would write.
 
-use protocol::limits::PLAYERS;
-use protocol::stage::{Stage, StageRecord};
-use protocol::time::GameTime;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
 
 use crate::limits;
 
@@ -44,10 +44,10 @@ mod tests {
     use alloc::vec::Vec;
     use core::time::Duration;
 
-    use protocol::delta::Team;
-    use protocol::id::{PlayerId, Replica};
-    use protocol::settings::Settings;
-    use protocol::stage::{RoundId, Term};
+    use seesaw_protocol::delta::Team;
+    use seesaw_protocol::id::{PlayerId, Replica};
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::{RoundId, Term};
 
     use super::*;
 

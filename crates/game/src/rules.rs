@@ -3,7 +3,7 @@
 //!
 //! ```
 //! use game::rules::{self, Tally};
-//! use protocol::id::PlayerId;
+//! use seesaw_protocol::id::PlayerId;
 //!
 //! let a = PlayerId::from_random(1);
 //! let b = PlayerId::from_random(2);
@@ -17,9 +17,9 @@ use core::cmp::Reverse;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::delta::Team;
-use protocol::id::PlayerId;
-use protocol::settings::{Settings, Twist};
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::action::Direction;
 

@@ -20,13 +20,13 @@ mod snapshot;
 #[cfg(test)]
 mod tests;
 
-use protocol::application::ApplicationId;
-use protocol::id::Replica;
-use protocol::name::Name;
-use protocol::stage::RoundId;
-use protocol::time::{GameTime, Instant};
-use room::engine::{Driven, Task};
-use room::{Config, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_room::engine::{Driven, Task};
+use seesaw_room::{Config, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
 
 use self::game::Game;
 use crate::action::Action;
@@ -97,7 +97,7 @@ impl Session {
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
         let Game { replication, rounds, .. } = &self.game;
-        let room = room::View { now, ..self.room.view() };
+        let room = seesaw_room::View { now, ..self.room.view() };
         let connection = self.room.connection(&self.game).into();
         snapshot::View { room, connection, replication, rounds }.snapshot()
     }
@@ -144,7 +144,7 @@ impl Session {
     /// shows [`Ending::Refused`](crate::Ending::Refused).
     #[must_use]
     pub fn met_other_application(&self) -> bool {
-        self.room.ending() == Some(room::Ending::OtherApplication)
+        self.room.ending() == Some(seesaw_room::Ending::OtherApplication)
     }
 
     /// Whether the result or the podium of the [snapshot](Self::snapshot) may differ from what other pages show,

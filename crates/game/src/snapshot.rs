@@ -4,12 +4,12 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::{Colour, Participation, Team};
-use protocol::id::PlayerId;
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::{Colour, Participation, Team};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
 
 use crate::rules::{Outcome, Tally};
 

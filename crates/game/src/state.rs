@@ -11,15 +11,15 @@
 
 use alloc::vec::Vec;
 
-use crdt::Max;
+use delta_crdt::Max;
 use litemap::LiteMap;
-use protocol::commitment::{Commitment, SealHash};
-use protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::ROUNDS;
-use protocol::membership::{Member, Removal};
-use protocol::stage::{Claim, RoundId, StageRecord, Term};
-use room::RoomState;
+use seesaw_protocol::commitment::{Commitment, SealHash};
+use seesaw_protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::ROUNDS;
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::stage::{Claim, RoundId, StageRecord, Term};
+use seesaw_room::RoomState;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
@@ -37,9 +37,9 @@ pub(crate) use span::{Span, following_round};
 /// ```
 /// use core::time::Duration;
 /// use game::{Direction, GameState, Writer};
-/// use proof::key::{Secret, Signature, SignedBy};
-/// use protocol::id::{PlayerId, Replica};
-/// use protocol::stage::RoundId;
+/// use seesaw_proof::key::{Secret, Signature, SignedBy};
+/// use seesaw_protocol::id::{PlayerId, Replica};
+/// use seesaw_protocol::stage::RoundId;
 ///
 /// let round = RoundId { match_no: 1, round_no: 1 };
 /// let me = Replica { player: PlayerId::from_random(1), incarnation: 0 };
@@ -49,7 +49,7 @@ pub(crate) use span::{Span, following_round};
 ///
 /// // Others accept a count only after its player has signed the commitment. A session asks its shell to sign.
 /// let signature = Signature::from([0; 64]);
-/// writer.sign(SignedBy { key: proof::ideal::key(1), signature });
+/// writer.sign(SignedBy { key: seesaw_proof::ideal::key(1), signature });
 ///
 /// writer.press(Direction::Right);
 /// let changes = here.merge(&writer.entries()).changes;

@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::chain::Chain;
-use proof::key::{Secret, SignedBy, Statement};
-use protocol::commitment::{ChainKind, Commitment, SealHash};
-use protocol::delta::{Count, Delta, RoundDelta, Seal};
-use protocol::id::Replica;
-use protocol::stage::RoundId;
+use seesaw_proof::chain::Chain;
+use seesaw_proof::key::{Secret, SignedBy, Statement};
+use seesaw_protocol::commitment::{ChainKind, Commitment, SealHash};
+use seesaw_protocol::delta::{Count, Delta, RoundDelta, Seal};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::stage::RoundId;
 
 use crate::action::Direction;
 use crate::limits::PACE_MARGIN;

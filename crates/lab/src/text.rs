@@ -1,11 +1,11 @@
 //! Every string of the lab, and the sentences that are made from them.
 //!
-//! The lab uses the same translation system as the app, the crate [`catalogue`]. Its translations are compiled into its
-//! own WebAssembly module, so they are downloaded and cached with the lab.
+//! The lab uses the same translation system as the app, the crate [`seesaw_catalogue`]. Its translations are compiled
+//! into its own WebAssembly module, so they are downloaded and cached with the lab.
 
 mod words;
 
-pub(crate) use catalogue::fill;
+pub(crate) use seesaw_catalogue::fill;
 pub(crate) use words::Words;
 
 use crate::model::{Id, Payload, Place, Rule, SCENES, Side, Verdict, World};
@@ -26,7 +26,7 @@ impl Words {
 
     /// The sentence of a step, with the numbers of the world that the step has led to.
     pub(crate) fn sentence(&self, place: Place, world: &World) -> String {
-        catalogue::fill_with(self.steps(place.scene)[place.step], &mut |name, filled| {
+        seesaw_catalogue::fill_with(self.steps(place.scene)[place.step], &mut |name, filled| {
             filled.extend(number(name, world).map(signed));
         })
     }
@@ -122,7 +122,7 @@ mod tests {
                 let sentences = words.steps(place.scene);
                 let world = place.history().replay();
                 assert_eq!(sentences.len(), SCENES[place.scene].steps.len());
-                let bare = catalogue::fill_with(sentences[place.step], &mut |name, _| {
+                let bare = seesaw_catalogue::fill_with(sentences[place.step], &mut |name, _| {
                     assert!(number(name, &world).is_some(), "{name}");
                 });
                 assert!(!bare.contains(|letter: char| letter.is_ascii_digit()), "{bare}");
@@ -191,7 +191,7 @@ mod tests {
     #[test]
     fn every_translation_has_the_names_and_placeholders_of_the_english_strings() {
         for (tag, file) in TRANSLATIONS {
-            assert_eq!(catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{tag}");
+            assert_eq!(seesaw_catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{tag}");
         }
     }
 }

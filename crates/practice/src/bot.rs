@@ -3,14 +3,14 @@
 use core::time::Duration;
 
 use game::{Config, Input, Opening, Output, Session};
-use proof::hash::{Purpose, hash};
-use proof::ideal;
-use proof::key::{PublicKey, Secret};
-use protocol::delta::Profile;
-use protocol::id::GameId;
-use protocol::invitation::Invitation;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Instant;
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::ideal;
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::Instant;
 
 use crate::attention::Attention;
 use crate::opponent::{Hands, Opponent};
@@ -82,7 +82,7 @@ impl Bot {
         }
     }
 
-    /// The public key of the bot, one of [`proof::ideal`].
+    /// The public key of the bot, one of [`seesaw_proof::ideal`].
     pub(crate) fn key(&self) -> PublicKey {
         self.key
     }

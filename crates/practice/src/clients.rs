@@ -24,13 +24,13 @@ use core::time::Duration;
 use std::collections::BTreeSet;
 
 use game::{Config, Control, Direction, Event, Input, LinkId, Opening, Session, Snapshot};
-use proof::hash::{Purpose, hash};
-use proof::ideal;
-use proof::key::{PublicKey, Secret};
-use protocol::id::{GameId, PlayerId};
-use protocol::invitation::Invitation;
-use protocol::peer::{Channel, Message};
-use protocol::time::Instant;
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::ideal;
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::time::Instant;
 
 use crate::loopback::Loopback;
 use crate::signatures::{IDEAL, Signatures};

@@ -4,17 +4,17 @@
 use core::time::Duration;
 
 use game::{GameState, Opening, Writer};
-use proof::chain::ELEMENT_BYTES;
-use proof::ideal;
-use proof::key::{SignedBy, Statement};
-use protocol::commitment::Commitment;
-use protocol::delta::{
+use seesaw_proof::chain::ELEMENT_BYTES;
+use seesaw_proof::ideal;
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{
     Count, Delta, LiveCount, PlacedReplica, Profile, RoundDelta, StampedProfile,
 };
-use protocol::id::{PlayerId, Replica};
-use protocol::membership::{Member, Removal};
-use protocol::peer::{self, Message};
-use protocol::stage::{Claim, RoundId, StageRecord, Term};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{self, Message};
+use seesaw_protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::clients::{config, key, player};
 

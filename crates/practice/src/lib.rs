@@ -9,10 +9,10 @@
 //! use core::time::Duration;
 //! use game::{Config, Control, Input, Opening, Output, Phase, Session};
 //! use practice::{Opponent, Practice};
-//! use proof::key::Secret;
-//! use protocol::id::GameId;
-//! use protocol::invitation::Invitation;
-//! use protocol::time::Instant;
+//! use seesaw_proof::key::Secret;
+//! use seesaw_protocol::id::GameId;
+//! use seesaw_protocol::invitation::Invitation;
+//! use seesaw_protocol::time::Instant;
 //!
 //! /// Carries out what the session asks for, and delivers what that brings about, as the app's
 //! /// driver does.
@@ -33,7 +33,7 @@
 //! let bots = ["Ben", "Cleo", "Dan"].into_iter().zip(1..);
 //! let profiles = bots.map(|(name, colour)| game::profile(name, colour).expect("a fine name"));
 //! let opponents = profiles.map(Opponent::Simulated);
-//! let key = proof::ideal::key(2);
+//! let key = seesaw_proof::ideal::key(2);
 //! let mut practice = Practice::new(game, key, opponents, 42, now);
 //! let config = Config {
 //!     invitation: Invitation::public(game),

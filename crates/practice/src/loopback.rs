@@ -8,8 +8,8 @@
 use std::collections::VecDeque;
 
 use game::{Command, Input, LinkId, SocketId};
-use protocol::id::Address;
-use protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::id::Address;
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 
 /// One client's end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -219,8 +219,8 @@ impl End {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::id::{GameId, PlayerId};
-    use protocol::peer::Channel;
+    use seesaw_protocol::id::{GameId, PlayerId};
+    use seesaw_protocol::peer::Channel;
 
     const GAME: GameId = GameId::from_random(77);
 

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::Direction;
-use protocol::delta::Profile;
+use seesaw_protocol::delta::Profile;
 
 use crate::ghost::Ghost;
 use crate::user::User;

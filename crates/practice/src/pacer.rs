@@ -6,7 +6,7 @@
 
 use core::time::Duration;
 
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use crate::random::Rng;
 

@@ -1,10 +1,10 @@
 //! A practice game: the bots around a player's session, and the network that connects them.
 
 use game::{Command, Direction, Input, Output};
-use proof::key::PublicKey;
-use protocol::delta::Profile;
-use protocol::id::{GameId, PlayerId};
-use protocol::time::Instant;
+use seesaw_proof::key::PublicKey;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::time::Instant;
 
 use crate::bot::Bot;
 use crate::loopback::Loopback;
@@ -29,7 +29,7 @@ pub struct Practice {
 
 impl Practice {
     /// Creates a bot for each opponent, and lets the bots start to join. The player's session must host the game and
-    /// use `key`, a key of [`proof::ideal`]: sessions in one tab need no protection from each other.
+    /// use `key`, a key of [`seesaw_proof::ideal`]: sessions in one tab need no protection from each other.
     #[must_use]
     pub fn new(
         game: GameId,

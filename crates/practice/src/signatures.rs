@@ -1,8 +1,8 @@
 //! Answers a session's commands to sign and to verify, for sessions that run in one process.
 
 use game::{Command, Input};
-use proof::ideal;
-use proof::key::{Check, PublicKey, Signature, Statement};
+use seesaw_proof::ideal;
+use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
 
 /// How the sessions of one process sign and verify.
 #[derive(Clone, Copy, Debug)]
@@ -13,7 +13,7 @@ pub struct Signatures {
     pub verify: fn(&Check) -> bool,
 }
 
-/// The model of signatures in [`proof::ideal`], for keys that it has made.
+/// The model of signatures in [`seesaw_proof::ideal`], for keys that it has made.
 pub const IDEAL: Signatures = Signatures { sign: ideal::sign, verify: ideal::verify };
 
 impl Signatures {

@@ -5,8 +5,8 @@ use std::time::Duration;
 use game::{Control, Direction, Input, Opening, Output, Phase, Session, Snapshot, StartGate};
 use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
-use protocol::settings::Settings;
-use protocol::time::Instant;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::time::Instant;
 
 /// A player's tab: a session in a practice, driven as the app's driver does it.
 struct Tab {

@@ -9,7 +9,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::time::{Instant, Offset, RoomTime};
+use seesaw_protocol::time::{Instant, Offset, RoomTime};
 
 use crate::limits;
 

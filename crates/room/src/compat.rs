@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use protocol::peer::Channel;
+use seesaw_protocol::peer::Channel;
 
 use crate::input::{Input, LinkId};
 use crate::transport::{Output, Report, Transport};

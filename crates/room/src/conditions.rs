@@ -1,7 +1,7 @@
 //! The few facts about an application that the room's decisions depend on.
 
-use protocol::extension::Feature;
-use protocol::invitation::InviteCodes;
+use seesaw_protocol::extension::Feature;
+use seesaw_protocol::invitation::InviteCodes;
 
 /// What an application needs of its room at one instant. The default needs nothing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

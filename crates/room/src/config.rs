@@ -4,11 +4,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::{PublicKey, Secret};
-use protocol::delta::{Colour, Profile};
-use protocol::id::PlayerId;
-use protocol::invitation::Invitation;
-use protocol::name::{Name, NameError};
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::delta::{Colour, Profile};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::{Name, NameError};
 
 /// The configuration of a session.
 #[derive(Clone, Debug)]

@@ -18,10 +18,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use proof::key::Statement;
-use protocol::handshake::Side;
-use protocol::id::{Address, PlayerId, Replica, RoomId};
-use protocol::time::Instant;
+use seesaw_proof::key::Statement;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::{Address, PlayerId, Replica, RoomId};
+use seesaw_protocol::time::Instant;
 
 use crate::input::{LinkId, SocketId};
 use crate::limits;

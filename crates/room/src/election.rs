@@ -28,10 +28,10 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 use core::time::Duration;
 
-use protocol::id::{PlayerId, Replica};
-use protocol::peer::{DecodeError, Refusal};
-use protocol::stage::{Claim, RoundId, Term};
-use protocol::time::Instant;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::{DecodeError, Refusal};
+use seesaw_protocol::stage::{Claim, RoundId, Term};
+use seesaw_protocol::time::Instant;
 
 use self::log::ElectionLog;
 use crate::connections::{CloseCause, Link};

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use protocol::peer::Channel;
-use protocol::time::Instant;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
 
 use crate::input::{Input, LinkId, SocketId};
 use crate::output::{Command, Event, Output};
@@ -244,7 +244,7 @@ impl<A: Application> Driven for Session<A> {
 
 #[cfg(test)]
 mod tests {
-    use crdt::Max;
+    use delta_crdt::Max;
 
     use super::*;
     use crate::shared::Shared;

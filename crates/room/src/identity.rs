@@ -1,8 +1,8 @@
 //! The room, the replica and the keys of a session, none of which ever change.
 
-use proof::key::{PublicKey, Secret};
-use protocol::application::ApplicationId;
-use protocol::id::{Replica, RoomId};
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::id::{Replica, RoomId};
 
 /// The room, and this page's player in it.
 #[derive(Clone, Debug)]

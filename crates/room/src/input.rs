@@ -3,9 +3,9 @@
 
 use alloc::vec::Vec;
 
-use proof::key::{Signature, Statement};
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description, Envelope, Payload};
+use seesaw_proof::key::{Signature, Statement};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Payload};
 
 /// A socket to the signalling server. An id is never used again, so a late callback of an old socket
 /// cannot be mistaken for one of its successor.

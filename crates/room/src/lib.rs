@@ -112,7 +112,7 @@ mod token_bucket;
 #[doc(hidden)]
 pub mod transport;
 
-pub use {crdt, proof, protocol};
+pub use {delta_crdt as crdt, seesaw_proof as proof, seesaw_protocol as protocol};
 
 pub use config::{Config, Opening, profile};
 pub use input::{Input, LinkId, SocketId};

@@ -1,10 +1,10 @@
 //! The bounds and the intervals of a room: the reason for each number, and what happens at the
-//! bound. Bounds that both ends of a wire must agree on are in [`protocol::limits`].
+//! bound. Bounds that both ends of a wire must agree on are in [`seesaw_protocol::limits`].
 
 use core::time::Duration;
 
-use protocol::limits::PLAYERS;
-use protocol::time::RoomTime;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::time::RoomTime;
 
 /// A bound on a number of events or bytes.
 #[derive(Clone, Copy, Debug)]
@@ -175,7 +175,7 @@ pub const CLOCK_BURST: usize = 8;
 pub const CLOCK_STEP: Duration = Duration::from_millis(3_400);
 
 /// A new host resets the room's time if it is later than this. A dishonest host can report any time, and near the end
-/// of the range of [`Offset`](protocol::time::Offset) the clocks would never agree again.
+/// of the range of [`Offset`](seesaw_protocol::time::Offset) the clocks would never agree again.
 pub const LATEST_TIME: RoomTime = RoomTime::from_micros(1 << 62);
 
 // The search for the host.
@@ -342,11 +342,11 @@ pub const CLAIMS: Rate = Rate { burst: 32, per_second: 2 };
 /// each [`WATCH_RETRY`] while its host is silent, and the others answer each of them.
 pub const SUSPICIONS: Rate = Rate { burst: 80, per_second: 20 };
 
-/// The rate limit on a peer's [`Vote`](protocol::peer::Message::Vote) messages: one for each click of an
+/// The rate limit on a peer's [`Vote`](seesaw_protocol::peer::Message::Vote) messages: one for each click of an
 /// impatient player, also during a stall of [`RELAYED_TIMEOUT`].
 pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
 
-/// The rate limit on a peer's [`Gesture`](protocol::peer::Message::Gesture) messages. An honest peer sends about
+/// The rate limit on a peer's [`Gesture`](seesaw_protocol::peer::Message::Gesture) messages. An honest peer sends about
 /// ten a second, also during a stall of [`RELAYED_TIMEOUT`].
 pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
 

@@ -10,9 +10,9 @@ use core::fmt::{self, Write as _};
 use core::time::Duration;
 
 use log::Level;
-use protocol::join_code;
-use protocol::name::Name;
-use protocol::time::Instant;
+use seesaw_protocol::join_code;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::time::Instant;
 
 use crate::input::LinkId;
 use crate::limits::{LOG_LINE_COST, LOG_LINES};

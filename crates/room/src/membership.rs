@@ -12,14 +12,14 @@ mod tests;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use crdt::GSet;
-use proof::key::SignedBy;
-use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::PlayerId;
-use protocol::invitation::{InviteCode, InviteCodes};
-use protocol::membership::Member;
-use protocol::stage::{Claim, Term};
-use protocol::time::Instant;
+use delta_crdt::GSet;
+use seesaw_proof::key::SignedBy;
+use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::{InviteCode, InviteCodes};
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::time::Instant;
 
 use crate::conditions::Conditions;
 use crate::config::Opening;
@@ -162,7 +162,7 @@ impl Membership {
         if !role.is_host() {
             return;
         }
-        protocol::join_code::replace_link(&mut self.codes, identity.room, &identity.secret);
+        seesaw_protocol::join_code::replace_link(&mut self.codes, identity.room, &identity.secret);
         // Save at once. After a reload from a save with the former code, this host would refuse the new invitation.
         out.saving.save_at_once();
     }

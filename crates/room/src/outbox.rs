@@ -9,12 +9,12 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use proof::key::{SignedBy, Statement};
-use protocol::application::{DATA, DATA_BYTES};
-use protocol::delta::Delta;
-use protocol::membership::Member;
-use protocol::peer::{self, Bytes, Channel, Hello, Message};
-use protocol::time::Instant;
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::application::{DATA, DATA_BYTES};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::{self, Bytes, Channel, Hello, Message};
+use seesaw_protocol::time::Instant;
 
 use crate::input::LinkId;
 use crate::limits;
@@ -199,11 +199,11 @@ fn lacks_signature(message: &mut Message) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use proof::ideal;
-    use protocol::delta::StampedProfile;
-    use protocol::id::{PlayerId, Replica, RoomId};
-    use protocol::limits::PROTOCOL_VERSION;
-    use protocol::stage::{Claim, Term};
+    use seesaw_proof::ideal;
+    use seesaw_protocol::delta::StampedProfile;
+    use seesaw_protocol::id::{PlayerId, Replica, RoomId};
+    use seesaw_protocol::limits::PROTOCOL_VERSION;
+    use seesaw_protocol::stage::{Claim, Term};
 
     use super::*;
 

@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use proof::key::{Check, Statement};
-use protocol::id::{Address, PlayerId};
-use protocol::name::Name;
-use protocol::peer::{Bytes, Channel, Refusal};
-pub use protocol::refusal::RefusalReason;
-use protocol::signalling::{Candidate, Description, Envelope, Payload};
+use seesaw_proof::key::{Check, Statement};
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::{Bytes, Channel, Refusal};
+pub use seesaw_protocol::refusal::RefusalReason;
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Payload};
 
 use crate::input::{LinkId, SocketId};
 

@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::input::Input;
 use crate::limits;

@@ -21,12 +21,12 @@ mod verification;
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use protocol::extension::{Feature, Notice};
-use protocol::id::{PlayerId, Replica};
-use protocol::membership::Removal;
-use protocol::name::Name;
-use protocol::stage::Claim;
-use protocol::time::Instant;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::membership::Removal;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::Instant;
 
 use crate::input::LinkId;
 use crate::limits;
@@ -153,7 +153,7 @@ impl Peers {
     pub fn notify(&self, id: LinkId, notice: &Notice, out: &mut Outbox) {
         let Some(peer) = self.get(id) else { return };
         if notice.needs().is_none_or(|feature| peer.understands(feature)) {
-            out.send_encoded(id, protocol::wire::encode(notice).into());
+            out.send_encoded(id, seesaw_protocol::wire::encode(notice).into());
         }
     }
 

@@ -2,9 +2,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Delta;
-use protocol::id::{PlayerId, RoomId};
-use protocol::time::{Instant, RoomTime};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::time::{Instant, RoomTime};
 use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
@@ -97,7 +97,7 @@ pub struct Saved {
 
 impl Saved {
     pub(crate) fn encode(&self) -> Vec<u8> {
-        let mut bytes = protocol::peer::plain_bytes(self);
+        let mut bytes = seesaw_protocol::peer::plain_bytes(self);
         bytes.extend_from_slice(&self.data);
         bytes
     }

@@ -1,6 +1,6 @@
 //! The role that this player has in the room: all that the other owners and the application know of the election.
 
-use protocol::peer::Message;
+use seesaw_protocol::peer::Message;
 
 use crate::input::LinkId;
 

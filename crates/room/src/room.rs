@@ -23,11 +23,11 @@ mod view;
 use alloc::collections::VecDeque;
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::application::ApplicationId;
-use protocol::id::Replica;
-use protocol::peer::Channel;
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
 
 use crate::clock::Clock;
 use crate::conditions::Conditions;

@@ -1,7 +1,7 @@
 //! A room together with its application: all that a shell runs for one page.
 
-use protocol::application::ApplicationId;
-use protocol::time::Instant;
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::time::Instant;
 
 use crate::config::Config;
 use crate::input::Input;

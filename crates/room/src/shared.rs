@@ -43,10 +43,10 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use protocol::delta::Delta;
-use protocol::id::PlayerId;
-use protocol::peer::{Channel, Message};
-use protocol::time::{Instant, RoomTime};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::time::{Instant, RoomTime};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -162,7 +162,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     ) -> Result<(), Error> {
         // A store has a higher limit: an oversized room must still load, so that a user can remove data from it.
         let is_stored = matches!(from, Source::Store(_));
-        let limit = if is_stored { protocol::kept::ROOM_BYTES } else { limits::MERGED_BYTES };
+        let limit =
+            if is_stored { seesaw_protocol::kept::ROOM_BYTES } else { limits::MERGED_BYTES };
         let new_part = self.value.merge(delta, bytes, limit)?;
 
         // Even an empty delta from a peer or a store shows that the room exists. An empty saved session does not.

@@ -10,14 +10,14 @@ mod screening;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use crdt::{LwwRegister, Max, Min};
+use delta_crdt::{LwwRegister, Max, Min};
 use litemap::LiteMap;
-use proof::key::SignedBy;
-use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::PlayerId;
-use protocol::membership::{Member, Removal};
-use protocol::name::Name;
-use protocol::stage::{Claim, Term};
+use seesaw_proof::key::SignedBy;
+use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::stage::{Claim, Term};
 
 use crate::keys::Keys;
 use crate::limits;

@@ -4,9 +4,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::Term;
-use protocol::time::Offset;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::Term;
+use seesaw_protocol::time::Offset;
 
 use crate::input::LinkId;
 

@@ -1,8 +1,8 @@
 //! Limits how fast term numbers may rise. They never fall, so a peer that could raise them at will could reach the
 //! largest value, and then nobody could host any more.
 
-use protocol::stage::Term;
-use protocol::time::Instant;
+use seesaw_protocol::stage::Term;
+use seesaw_protocol::time::Instant;
 
 use crate::conditions::Conditions;
 use crate::limits::{self, Rate};

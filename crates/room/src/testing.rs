@@ -1,7 +1,7 @@
 //! Tools for testing single rules of a room or of an application. One real session talks with peers that the test
 //! plays, so each rule is seen by itself. Among real sessions another rule often makes up for a broken one.
 //!
-//! Players are named by numbers, and sign with the [model of signatures](proof::ideal).
+//! Players are named by numbers, and sign with the [model of signatures](seesaw_proof::ideal).
 #![allow(clippy::missing_panics_doc, reason = "a panic fails the test, and its message says why")]
 
 mod owners;
@@ -10,15 +10,15 @@ mod script;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::ideal;
-use proof::key::{Secret, SignedBy, Statement};
-use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::{Address, PlayerId, Replica, RoomId};
-use protocol::invitation::Invitation;
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::membership::{Member, Removal};
-use protocol::peer::{Hello, Nonce};
-use protocol::stage::{Claim, Term};
+use seesaw_proof::ideal;
+use seesaw_proof::key::{Secret, SignedBy, Statement};
+use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::id::{Address, PlayerId, Replica, RoomId};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{Hello, Nonce};
+use seesaw_protocol::stage::{Claim, Term};
 
 use crate::config::{Config, Opening};
 pub use owners::Owners;

@@ -16,11 +16,11 @@ mod terms;
 
 use alloc::vec::Vec;
 
-use protocol::application::ApplicationId;
-use protocol::delta::Delta;
-use protocol::id::PlayerId;
-use protocol::peer::Message;
-use protocol::time::Instant;
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::Instant;
 
 use crate::terms::Terms;
 use crate::testing::{self, Owners, Subject};

@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::limits::{BACKLOG, Rate};
 

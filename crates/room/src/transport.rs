@@ -32,7 +32,7 @@
 //! | `outbox.rs` | the queue of outputs for the shell and the session |
 //! | `clock.rs` | the time of all these, which stands still while the page is stalled |
 //!
-//! The wire formats are [`protocol::relay`] and [`protocol::transport`].
+//! The wire formats are [`seesaw_protocol::relay`] and [`seesaw_protocol::transport`].
 
 mod candidates;
 pub mod cipher;

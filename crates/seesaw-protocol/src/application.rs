@@ -4,7 +4,7 @@
 // the tag, append the application's name to the text `seesaw:told.application`, and take the first four bytes of the
 // SHA-256 hash.
 
-use proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::hash::{Purpose, hash, truncated};
 
 use crate::limits::MESSAGE_BYTES;
 use crate::peer::{Hello, Nonce};

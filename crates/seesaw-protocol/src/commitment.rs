@@ -1,10 +1,10 @@
 //! Before a replica counts presses in a round, it signs a *commitment*: the roots of three hash chains. It then reveals
 //! the elements of these chains one by one. Anybody who has the commitment can check that an element proves a count or
-//! a seal (the end of a count), no matter who forwards it. See [`proof::chain`].
+//! a seal (the end of a count), no matter who forwards it. See [`seesaw_proof::chain`].
 
-use proof::chain::{ChainId, Element};
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::{SignedBy, Statement};
+use seesaw_proof::chain::{ChainId, Element};
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteArray;
 

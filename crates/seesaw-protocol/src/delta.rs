@@ -4,9 +4,9 @@
 
 use alloc::vec::Vec;
 
-use proof::chain::Element;
-use proof::hash::Purpose;
-use proof::key::{SignedBy, Statement};
+use seesaw_proof::chain::Element;
+use seesaw_proof::hash::Purpose;
+use seesaw_proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::commitment::Commitment;

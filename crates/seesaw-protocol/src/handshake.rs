@@ -2,8 +2,8 @@
 
 use alloc::string::String;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Statement;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Statement;
 
 use crate::base32;
 use crate::peer::Hello;

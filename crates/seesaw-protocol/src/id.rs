@@ -4,8 +4,8 @@ use alloc::string::{String, ToString};
 use core::fmt;
 use core::str::FromStr;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::PublicKey;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::PublicKey;
 use serde::{Deserialize, Serialize};
 
 use crate::base32;

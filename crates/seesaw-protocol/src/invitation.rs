@@ -3,8 +3,8 @@
 use core::fmt;
 use core::str::FromStr;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::{Secret, Statement};
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::{Secret, Statement};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteArray;
 

@@ -10,8 +10,8 @@ use alloc::vec::Vec;
 use core::fmt::{self, Write};
 use core::str::FromStr;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Secret;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Secret;
 
 use crate::id::GameId;
 use crate::invitation::{Invitation, InviteCode, InviteCodes};

@@ -2,8 +2,8 @@
 //! anybody can check it, no matter who forwards it. A player's id depends on the game's id, so a signature from one
 //! game is not valid in another.
 
-use proof::hash::Purpose;
-use proof::key::{SignedBy, Statement};
+use seesaw_proof::hash::Purpose;
+use seesaw_proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::id::PlayerId;

@@ -80,8 +80,8 @@ mod tests {
     use crate::settings::Settings;
     use crate::stage::{RoundId, Term};
     use crate::time::GameTime;
-    use proof::chain::Element;
-    use proof::key::{PublicKey, Signature, SignedBy};
+    use seesaw_proof::chain::Element;
+    use seesaw_proof::key::{PublicKey, Signature, SignedBy};
 
     use super::*;
 

@@ -7,8 +7,8 @@
 
 use alloc::vec::Vec;
 
-use proof::chain::Element;
-use proof::key::{PublicKey, Signature, SignedBy};
+use seesaw_proof::chain::Element;
+use seesaw_proof::key::{PublicKey, Signature, SignedBy};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use proof::hash::Purpose;
-use proof::key::{SignedBy, Statement};
+use seesaw_proof::hash::Purpose;
+use seesaw_proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::id::{PlayerId, Replica};

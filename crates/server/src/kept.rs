@@ -1,5 +1,5 @@
 //! Keeps the encrypted pieces of rooms, so that a page finds its room while nobody else is online. The messages are in
-//! [`protocol::kept`].
+//! [`seesaw_protocol::kept`].
 //!
 //! [`route`] turns an HTTP request into a [`RoomRequest`]. A store reads the room's [`index`], asks the [`rules`] for a
 //! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
@@ -22,7 +22,7 @@ mod transfer;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use protocol::kept::{Refusal, Response};
+use seesaw_protocol::kept::{Refusal, Response};
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;

@@ -391,14 +391,14 @@ impl Server {
             .route("/ice", get(servers::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
             .merge(config.origins.guard(guarded));
-        let site =
-            self.site(routes.clone().route(protocol::kept::ROUTE, post_service(kept.clone())));
+        let site = self
+            .site(routes.clone().route(seesaw_protocol::kept::ROUTE, post_service(kept.clone())));
         let files = get(files::serve).with_state(Arc::clone(&site));
         // `GET` requests still go to the site, which may have a file of this name.
         let kept = files.clone().on_service(MethodFilter::POST.or(MethodFilter::OPTIONS), kept);
         let others =
             files.merge(probe.clone()).fallback_service(files::other_method.with_state(site));
-        let app = routes.route(protocol::kept::ROUTE, kept).fallback_service(others);
+        let app = routes.route(seesaw_protocol::kept::ROUTE, kept).fallback_service(others);
         // The health checks are at the root too, where a balancer looks for them.
         config.path.mount(app, probe).merge(health::routes(readiness.clone()))
     }

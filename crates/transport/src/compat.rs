@@ -1,14 +1,14 @@
 //! Compatibility with programs that were written against an earlier release: former names, and a wrapper of the
-//! [room's transport](room::transport) that works with [`game::Input`].
+//! [room's transport](seesaw_room::transport) that works with [`game::Input`].
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use game::{Command, Config, Input, LinkId, SocketId};
-use protocol::id::PlayerId;
-use protocol::peer::Channel;
-use protocol::time::Instant;
-use room::transport::{self as inner, WebRtc};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
+use seesaw_room::transport::{self as inner, WebRtc};
 
 /// Something that happened outside of the transport.
 #[derive(Clone, Debug, PartialEq)]
@@ -37,7 +37,7 @@ pub enum Output {
     /// Hand this to the session.
     Input(Input),
     /// Carry this out. Its link ids name peer connections, whose messages may be as long as
-    /// [`PACKET_BYTES`](protocol::transport::PACKET_BYTES).
+    /// [`PACKET_BYTES`](seesaw_protocol::transport::PACKET_BYTES).
     Command(Command),
     /// Send a binary message on a signalling socket.
     Frame {
@@ -63,16 +63,16 @@ impl From<inner::Output> for Output {
     }
 }
 
-/// The transport of one session, for a shell that has no [`Engine`](room::engine::Engine).
+/// The transport of one session, for a shell that has no [`Engine`](seesaw_room::engine::Engine).
 ///
 /// ```
 /// use game::{Config, Opening, Session};
-/// use protocol::time::Instant;
+/// use seesaw_protocol::time::Instant;
 /// use transport::{Output, Transport, WebRtc};
-/// # use protocol::{id::GameId, invitation::Invitation};
+/// # use seesaw_protocol::{id::GameId, invitation::Invitation};
 /// # let config = Config {
 /// #     invitation: Invitation::public(GameId::from_random(1)),
-/// #     key: proof::ideal::key(2),
+/// #     key: seesaw_proof::ideal::key(2),
 /// #     incarnation: 0,
 /// #     token: "a secret of this tab".into(),
 /// #     profile: game::profile("Ada", 0).expect("the name is visible"),
@@ -80,7 +80,7 @@ impl From<inner::Output> for Output {
 /// #     saved: None,
 /// #     saved_age: core::time::Duration::ZERO,
 /// #     seed: 3,
-/// #     secret: proof::key::Secret([4; 32]),
+/// #     secret: seesaw_proof::key::Secret([4; 32]),
 /// # };
 ///
 /// let now = Instant::from_micros(0);
@@ -127,7 +127,7 @@ impl Transport {
             Incoming::Frame { socket, bytes } => {
                 self.inner.handle_input(now, inner::Incoming::Frame { socket, bytes });
             }
-            Incoming::Input(input) => match room::Input::try_from(input) {
+            Incoming::Input(input) => match seesaw_room::Input::try_from(input) {
                 Ok(input) => self.inner.handle_input(now, input.into()),
                 Err(action) => {
                     self.inner.record_action(now);
@@ -188,7 +188,7 @@ impl Transport {
 
 /// The bounds and the intervals of a transport.
 pub mod limits {
-    pub use room::transport::limits::*;
+    pub use seesaw_room::transport::limits::*;
 
     /// The former name of [`AWAITED_DUPLICATES`].
     #[deprecated(since = "0.1.4", note = "use `AWAITED_DUPLICATES`")]

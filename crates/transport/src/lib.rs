@@ -1,7 +1,7 @@
 //! The [`reception`], which is the way into a game by its join code. Like the session, it is sans-IO.
 //!
-//! The links of a session are carried by [`room::transport`]. The other items of this crate adapt that transport for
-//! programs that were written against an earlier release.
+//! The links of a session are carried by [`seesaw_room::transport`]. The other items of this crate adapt that transport
+//! for programs that were written against an earlier release.
 #![no_std]
 
 extern crate alloc;
@@ -11,4 +11,4 @@ pub mod reception;
 
 #[expect(deprecated, reason = "`door` keeps its released path")]
 pub use compat::{Incoming, Output, Transport, door, limits};
-pub use room::transport::WebRtc;
+pub use seesaw_room::transport::WebRtc;

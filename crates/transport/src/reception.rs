@@ -1,4 +1,4 @@
-//! Joining a game by its [code](protocol::join_code), sans-IO.
+//! Joining a game by its [code](seesaw_protocol::join_code), sans-IO.
 //!
 //! | who | type | what it does |
 //! | --- | --- | --- |
@@ -17,8 +17,8 @@ mod member;
 
 use alloc::string::String;
 
-use protocol::signalling::{Envelope, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Payload};
+use seesaw_protocol::time::Instant;
 
 pub use finder::Finder;
 pub use keeper::{Keeper, Policy};

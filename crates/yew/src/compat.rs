@@ -1,3 +1,3 @@
 //! Former names, for programs that were written against an earlier release.
 
-pub use room::shared::PassingMessage;
+pub use seesaw_room::shared::PassingMessage;

@@ -58,10 +58,10 @@ pub use hooks::{
     forget_room, kept_rooms, new_invitation, use_connection, use_kept, use_members, use_messages,
     use_origin, use_people, use_room, use_selector,
 };
-pub use protocol::id::{PlayerId, Replica};
-pub use protocol::invitation::Invitation;
-pub use protocol::kept::Refusal;
-pub use room::shared::{
+pub use seesaw_protocol::id::{PlayerId, Replica};
+pub use seesaw_protocol::invitation::Invitation;
+pub use seesaw_protocol::kept::Refusal;
+pub use seesaw_room::shared::{
     EphemeralMessage, Error, IntoDelta, Kept, Origin, Shareable, State, limits,
 };
-pub use room::{Connection, Ending, crdt};
+pub use seesaw_room::{Connection, Ending, crdt};

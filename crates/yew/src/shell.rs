@@ -1,10 +1,10 @@
-//! The browser's side of a [`room::Session`]. The hooks run on it, and so does the game Seesaw, which has an
-//! [`Application`](room::Application) of its own. A page that uses the hooks needs nothing from here.
+//! The browser's side of a [`seesaw_room::Session`]. The hooks run on it, and so does the game Seesaw, which has an
+//! [`Application`](seesaw_room::Application) of its own. A page that uses the hooks needs nothing from here.
 //!
 //! To run a session, open a [`KeyPair`](keys::KeyPair) for the tab's [`Identity`](identity::Identity). Put the
-//! session into an [`Engine`](room::engine::Engine), and hand the engine's tasks to `platform::Platform`. Pass what that
-//! reports through an [`InputQueue`](queue::InputQueue), and set an [`Alarm`](alarm::Alarm) to the next wake-up. The
-//! source of the hooks does this in `hooks/page.rs`.
+//! session into an [`Engine`](seesaw_room::engine::Engine), and hand the engine's tasks to `platform::Platform`. Pass
+//! what that reports through an [`InputQueue`](queue::InputQueue), and set an [`Alarm`](alarm::Alarm) to the next
+//! wake-up. The source of the hooks does this in `hooks/page.rs`.
 //!
 //! A function that starts a listener or a timer returns a value, and dropping that value stops it.
 

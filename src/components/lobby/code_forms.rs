@@ -1,7 +1,7 @@
 //! The forms that accept a code or a link: the player's form on the landing page, and the form for a big screen.
 
-use protocol::delta::Profile;
-use protocol::join_code::ALPHABET;
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::join_code::ALPHABET;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The scores of a round in large figures, between their characters and their counts. The pot pours to the winner.
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use crate::components::shared::keycaps::keycaps;

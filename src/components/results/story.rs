@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use game::Snapshot;
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use super::scorecard::scorecard;

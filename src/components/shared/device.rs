@@ -1,6 +1,6 @@
 //! The context that tells components about the person's device and the site.
 
-use protocol::name::Name;
+use seesaw_protocol::name::Name;
 use yew::prelude::*;
 
 use crate::text::Keys;

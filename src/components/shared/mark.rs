@@ -1,7 +1,7 @@
 //! A player's [`Character`] in the document.
 
 use game::Snapshot;
-use protocol::delta::{Colour, Team};
+use seesaw_protocol::delta::{Colour, Team};
 use yew::prelude::*;
 
 use crate::view_model::{Character, Mood, Stroke};

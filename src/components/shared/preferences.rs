@@ -1,6 +1,6 @@
 //! The menu in the corner of every page, with the person's preferences.
 
-use protocol::name::Name;
+use seesaw_protocol::name::Name;
 use yew::prelude::*;
 
 use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE};

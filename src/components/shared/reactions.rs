@@ -2,7 +2,7 @@
 //! readers name the buttons, and do not read out what others send.
 
 use game::Control;
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::icon::SMILE;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use protocol::join_code::JoinCode;
+use seesaw_protocol::join_code::JoinCode;
 use yew::prelude::*;
 
 /// The surroundings of a page.

@@ -1,6 +1,6 @@
 //! Links and codes as people paste and type them, and as messengers leave them.
 
-pub(crate) use protocol::relay::has_relay_parameter;
+pub(crate) use seesaw_protocol::relay::has_relay_parameter;
 
 use crate::view_model::Route;
 

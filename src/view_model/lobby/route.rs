@@ -1,8 +1,8 @@
 //! The routes: what an address asks for. The game is named in the fragment, which browsers do not send to
 //! servers; the query names the number of bots of a practice.
 
-use protocol::invitation::Invitation;
-use protocol::join_code::{self, JoinCode};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::{self, JoinCode};
 
 use super::pasted::plain;
 
@@ -176,8 +176,8 @@ pub(crate) fn bots(query: &str) -> u8 {
 
 #[cfg(test)]
 mod tests {
-    use protocol::id::GameId;
-    use protocol::invitation::InviteCode;
+    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::invitation::InviteCode;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 //! outcomes of the match, which all pages share, so every page gives the same ones.
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use super::scorecard::{Entry, Scorecard};
 use crate::view_model::shared::place::match_score;
@@ -142,7 +142,7 @@ fn max_deficit(player: PlayerId, snapshot: &Snapshot) -> u64 {
 mod tests {
     use super::*;
     use game::rules::Outcome;
-    use protocol::stage::RoundId;
+    use seesaw_protocol::stage::RoundId;
 
     use crate::view_model::results::scorecard::tests::scorecard;
     use crate::view_model::shared::player::tests::snapshot;

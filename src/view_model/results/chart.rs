@@ -2,7 +2,7 @@
 //! axis is the chart's own; that of the vertical axis is a thousandth of the height, from the top.
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use crate::view_model::round::recording::{Recording, moments};
 
@@ -253,9 +253,9 @@ mod tests {
     use core::time::Duration;
     use game::Phase;
     use game::rules::Outcome;
-    use protocol::id::PlayerId;
-    use protocol::settings::Settings;
-    use protocol::stage::RoundId;
+    use seesaw_protocol::id::PlayerId;
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::RoundId;
 
     const NAMES: [&str; 12] = ["A", "B", "C", "D", "E", "F", "G", "H", "I", "J", "K", "L"];
 

@@ -40,7 +40,7 @@ mod tests {
     use core::time::Duration;
 
     use game::rules::Outcome;
-    use protocol::stage::RoundId;
+    use seesaw_protocol::stage::RoundId;
 
     use super::*;
     use crate::view_model::tests::snapshot;

@@ -7,11 +7,11 @@ use std::rc::Rc;
 
 use game::rules::Tally;
 use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
-use protocol::delta::{Colour, Participation};
-use protocol::id::{GameId, PlayerId};
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use protocol::settings::Settings;
+use seesaw_protocol::delta::{Colour, Participation};
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::settings::Settings;
 
 use super::progress::Progress;
 use crate::view_model::shared::player::winners;

@@ -3,7 +3,7 @@
 use core::cmp::Reverse;
 
 use game::{Direction, Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 
 use super::facts::{self, Best};
 use crate::view_model::shared::place;
@@ -145,7 +145,7 @@ pub(crate) fn feat(
 
 #[cfg(test)]
 mod tests {
-    use protocol::id::PlayerId;
+    use seesaw_protocol::id::PlayerId;
 
     use super::*;
     use crate::view_model::tests::snapshot;

@@ -3,9 +3,9 @@
 use game::party::RoundKind;
 use game::rules::{self, Tally};
 use game::{GameState, PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
 
 use crate::view_model::shared::page::Page;
 

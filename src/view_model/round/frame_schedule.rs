@@ -9,7 +9,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// A message that waits this long for a frame is still handled in time. This is a little more than one frame at 60 Hz.
 /// It does not depend on the screen, because a faster screen makes no message more urgent.

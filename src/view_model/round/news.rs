@@ -5,7 +5,7 @@ use core::time::Duration;
 
 use game::party::Light;
 use game::{Phase, Snapshot};
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use super::numbers::light;
 use crate::view_model::{GameView, count, has_won, is_swapped};
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
     use crate::view_model::Penalty;
     use crate::view_model::shared::player::tests::snapshot;
-    use protocol::settings::Twist;
+    use seesaw_protocol::settings::Twist;
 
     fn turns(phases: &[Phase]) -> Vec<News> {
         let snapshot = |phase: &Phase| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", 0)]) };

@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use game::party::Light;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
-use protocol::settings::Twist;
+use seesaw_protocol::settings::Twist;
 
 use crate::view_model::{ConnectionQuality, Page};
 

@@ -4,7 +4,7 @@
 use core::time::Duration;
 
 use game::{Direction, Phase, Snapshot};
-use protocol::stage::RoundId;
+use seesaw_protocol::stage::RoundId;
 
 /// A round that this player played from its beginning.
 #[derive(Clone, Debug, Default, PartialEq)]

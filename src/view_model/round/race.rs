@@ -5,9 +5,9 @@ use core::time::Duration;
 
 use game::party::Light;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
 
 use super::numbers::{FAST_PACE, Time, is_blind, permille};
 use crate::view_model::shared::character::Mood;

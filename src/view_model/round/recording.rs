@@ -4,8 +4,8 @@
 use core::time::Duration;
 
 use game::{Phase, Snapshot};
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
 
 use super::numbers::millis;
 
@@ -97,7 +97,7 @@ impl Track {
 pub(in crate::view_model) mod tests {
     use super::*;
     use crate::view_model::shared::player::tests::snapshot;
-    use protocol::settings::Settings;
+    use seesaw_protocol::settings::Settings;
 
     /// A round of five seconds, of which `millis` milliseconds are over.
     fn playing(millis: u64, counts: &[u64]) -> Snapshot {

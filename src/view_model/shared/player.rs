@@ -1,8 +1,8 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
 use game::{Connection, Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::{COLOURS, Colour, Participation, Team};
-use protocol::id::PlayerId;
+use seesaw_protocol::delta::{COLOURS, Colour, Participation, Team};
+use seesaw_protocol::id::PlayerId;
 
 /// The winners of the round or the match that has just ended. Other phases have none.
 #[must_use]
@@ -131,10 +131,10 @@ pub(crate) mod tests {
     use super::*;
     use game::rules::Tally;
     use game::{Connection, StartGate};
-    use protocol::id::GameId;
-    use protocol::invitation::Invitation;
-    use protocol::name::Name;
-    use protocol::settings::Settings;
+    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::invitation::Invitation;
+    use seesaw_protocol::name::Name;
+    use seesaw_protocol::settings::Settings;
 
     /// A snapshot in which these players have this many balanced presses. The first one is this player
     /// and the host.

@@ -1,10 +1,10 @@
 //! The statistics: what the driver counts and measures, and rates computed from it.
 
 use game::{GameEvent, LinkId, SessionStatistics};
-use protocol::peer::Channel;
-use protocol::time::Instant;
-use room::engine::Transfer;
-use room::{Command, Input};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Transfer;
+use seesaw_room::{Command, Input};
 
 /// The number of messages and of their bytes, in one direction on one channel, since the session
 /// started.
@@ -87,9 +87,9 @@ impl Statistics {
 pub(crate) mod tests {
     use super::*;
     use game::LinkStatistics;
-    use protocol::id::{PlayerId, Replica};
-    use protocol::stage::Term;
-    use protocol::time::Offset;
+    use seesaw_protocol::id::{PlayerId, Replica};
+    use seesaw_protocol::stage::Term;
+    use seesaw_protocol::time::Offset;
 
     /// Statistics at this millisecond, of a guest of the first player.
     pub(crate) fn statistics_at(millis: u64) -> Statistics {

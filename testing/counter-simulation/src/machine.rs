@@ -7,7 +7,7 @@ use core::time::Duration;
 use counter::{Config, CounterName, Incarnation, Input, Node, Output, Row, Value};
 use counter_store::{Disk, Pair, Store, Trouble};
 use practice::random::Rng;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// The counter that all clients count on.
 pub(crate) fn world() -> CounterName {

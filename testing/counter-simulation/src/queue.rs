@@ -3,7 +3,7 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 #[derive(Debug)]
 pub(crate) struct Queue<E> {

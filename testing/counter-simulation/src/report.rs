@@ -4,7 +4,7 @@ use core::fmt;
 use std::collections::BTreeMap;
 
 use counter::{Incarnation, Numbers, Refusal, Value};
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use thiserror::Error;
 
 /// The result of a run.

@@ -6,7 +6,7 @@ use core::time::Duration;
 use counter::Input;
 use counter_store::Trouble;
 use practice::random::Rng;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::event::{Event, Repair, Who};
 use crate::plan::{Fault, Plan};

@@ -2,7 +2,7 @@
 
 use core::fmt::{Debug, Display};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 #[derive(Debug)]
 pub(crate) struct Trace {

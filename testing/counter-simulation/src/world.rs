@@ -8,7 +8,7 @@ use counter::{
 };
 use counter_store::Trouble;
 use practice::random::Rng;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use std::collections::BTreeMap;
 
 use crate::clients::{Adder, Page};

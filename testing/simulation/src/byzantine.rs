@@ -18,16 +18,16 @@ use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
 use game::{LinkId, SocketId, Writer};
-use proof::chain::Element;
-use protocol::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
-use protocol::gesture::{Gesture, REACTIONS, Reaction};
-use protocol::id::{Address, PlayerId, Replica};
-use protocol::limits::MESSAGE_BYTES;
-use protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
-use protocol::signalling::{Description, Envelope, Kind, Payload};
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
-use room::Input;
+use seesaw_proof::chain::Element;
+use seesaw_protocol::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
+use seesaw_protocol::gesture::{Gesture, REACTIONS, Reaction};
+use seesaw_protocol::id::{Address, PlayerId, Replica};
+use seesaw_protocol::limits::MESSAGE_BYTES;
+use seesaw_protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
+use seesaw_room::Input;
 
 use crate::event::Delivery;
 use crate::ids::TabId;

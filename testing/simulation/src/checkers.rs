@@ -16,9 +16,9 @@ pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
 
 use game::{GameEvent, LinkId};
-use proof::key::Statement;
-use protocol::id::PlayerId;
-use protocol::peer::Channel;
+use seesaw_proof::key::Statement;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Channel;
 
 use crate::ids::TabId;
 use crate::report::Tally;

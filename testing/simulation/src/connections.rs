@@ -8,9 +8,9 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use game::LinkId;
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description};
-use room::Input;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_room::Input;
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};

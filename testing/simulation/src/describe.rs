@@ -1,9 +1,9 @@
 //! Lines of the log, for a person who reads a replay.
 
 use game::Command;
-use protocol::id::Address;
-use room::Input;
-use room::engine::Transfer;
+use seesaw_protocol::id::Address;
+use seesaw_room::Input;
+use seesaw_room::engine::Transfer;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -65,8 +65,8 @@ fn describe_tab(scene: &Scene, tab: &Tab) -> String {
 }
 
 fn message(bytes: &[u8]) -> Box<dyn core::fmt::Debug> {
-    match protocol::peer::decode(bytes) {
+    match seesaw_protocol::peer::decode(bytes) {
         Ok(message) => Box::new(message),
-        Err(_) => Box::new(protocol::wire::decode(bytes, false)),
+        Err(_) => Box::new(seesaw_protocol::wire::decode(bytes, false)),
     }
 }

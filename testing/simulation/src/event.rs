@@ -1,9 +1,9 @@
 //! The events of the simulated world, and the inputs of sessions that result from them.
 
-use protocol::kept::{Request, Response};
-use room::Input;
-use room::shared::Store;
-use room::transport::Incoming;
+use seesaw_protocol::kept::{Request, Response};
+use seesaw_room::Input;
+use seesaw_room::shared::Store;
+use seesaw_room::transport::Incoming;
 
 use crate::fault::Repair;
 use crate::ids::{EndId, SocketNo, TabId};

@@ -4,7 +4,7 @@
 use core::time::Duration;
 
 use game::Connection;
-use protocol::stage::Stage;
+use seesaw_protocol::stage::Stage;
 
 use crate::ids::TabId;
 use crate::observation::{Change, Observation};

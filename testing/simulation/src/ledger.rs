@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use game::{Direction, LinkId, Session};
-use proof::chain::Element;
-use protocol::delta::{Count, Delta, LiveCount, RoundDelta};
-use protocol::id::Replica;
-use protocol::peer::{self, Message};
-use protocol::stage::{RoundId, Stage, StageTag};
+use seesaw_proof::chain::Element;
+use seesaw_protocol::delta::{Count, Delta, LiveCount, RoundDelta};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{self, Message};
+use seesaw_protocol::stage::{RoundId, Stage, StageTag};
 
 use crate::counts::{Entry, Pair};
 use crate::ids::TabId;

@@ -4,7 +4,7 @@
 //! trace as one without an observer.
 
 use game::Session;
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use crate::ids::TabId;
 use crate::scene::Scene;

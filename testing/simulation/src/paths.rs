@@ -1,6 +1,6 @@
 //! The ways in which a player's browser and network can reach other players.
 
-use room::Input;
+use seesaw_room::Input;
 
 /// How a player's browser and network can reach other players.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! The phase of a match, as a session sees it. Faults are planned for phases.
 
 use game::Session;
-use protocol::stage::Stage;
-use protocol::time::Instant;
+use seesaw_protocol::stage::Stage;
+use seesaw_protocol::time::Instant;
 
 /// A phase of a match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

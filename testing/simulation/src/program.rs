@@ -3,10 +3,10 @@
 use core::fmt::Debug;
 
 use game::{Config, Session};
-use protocol::id::Replica;
-use protocol::time::Instant;
-use room::RoomState;
-use room::engine::Driven;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::time::Instant;
+use seesaw_room::RoomState;
+use seesaw_room::engine::Driven;
 
 use crate::counts::{Entry, counts_of};
 use crate::ledger::Ledger;

@@ -3,9 +3,9 @@
 
 use game::{LinkId, Session};
 use practice::random::Rng;
-use proof::ideal;
-use protocol::id::{GameId, Replica};
-use protocol::invitation::Invitation;
+use seesaw_proof::ideal;
+use seesaw_protocol::id::{GameId, Replica};
+use seesaw_protocol::invitation::Invitation;
 
 use crate::connections::Connections;
 use crate::environment::Environment;

@@ -1,4 +1,4 @@
-//! Rooms with a [shared state](room::shared), on the same network and under the same faults as games.
+//! Rooms with a [shared state](seesaw_room::shared), on the same network and under the same faults as games.
 //!
 //! Users change the state and send ephemeral messages, whether they are connected or not. A ledger records what they did.
 //! No page may ever hold more than that. Once the faults are over, all pages must follow one host and hold the same

@@ -1,14 +1,14 @@
-//! The shell of each page. It connects the [engine](room::engine) that real pages and bots run with the simulated
-//! browser, and shows the world each transfer.
+//! The shell of each page. It connects the [engine](seesaw_room::engine) that real pages and bots run with the
+//! simulated browser, and shows the world each transfer.
 
 use core::time::Duration;
 
 use game::Action;
 use practice::IDEAL;
-use protocol::peer::Channel;
-use room::engine::{Driven, Queued, Task, Transfer};
-use room::transport::Incoming;
-use room::{Command, Input, SocketId};
+use seesaw_protocol::peer::Channel;
+use seesaw_room::engine::{Driven, Queued, Task, Transfer};
+use seesaw_room::transport::Incoming;
+use seesaw_room::{Command, Input, SocketId};
 
 use crate::describe;
 use crate::environment::Environment;

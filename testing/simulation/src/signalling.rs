@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use broker::relay::{Relay, RelayConfig, Verdict};
 use broker::{Broker, CloseReason};
 use game::SocketId;
-use protocol::id::Address;
-use protocol::limits;
-use protocol::signalling::{Envelope, Kind, Payload};
-use room::Input;
-use room::transport::Incoming;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::limits;
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_room::Input;
+use seesaw_room::transport::Incoming;
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};
@@ -436,7 +436,7 @@ impl Signalling {
     ) {
         let has_relay = self.server.relay.as_ref().is_some_and(|relay| relay.serves(socket));
         let is_announced = has_relay && message.kind == Kind::Open;
-        let message = if is_announced { protocol::relay::announcement() } else { message };
+        let message = if is_announced { seesaw_protocol::relay::announcement() } else { message };
         self.transmit(env, socket, FromServer::Message(Box::new(message)));
     }
 

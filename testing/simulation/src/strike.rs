@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::{Action, Control};
-use room::Input;
+use seesaw_room::Input;
 
 use crate::event::Delivery;
 use crate::fault::{Fault, FaultKind, Repair, Victim};

@@ -4,14 +4,14 @@
 use core::time::Duration;
 
 use game::{Action, Config, Opening, Session};
-use proof::hash::{Purpose, hash};
-use proof::key::{PublicKey, Secret};
-use protocol::delta::Participation;
-use protocol::id::{GameId, PlayerId, Replica};
-use protocol::invitation::Invitation;
-use protocol::time::Instant;
-use room::engine::{Engine, Queued, Transfer};
-use room::transport::{Incoming, Transport, WebRtc};
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::key::{PublicKey, Secret};
+use seesaw_protocol::delta::Participation;
+use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::{Engine, Queued, Transfer};
+use seesaw_room::transport::{Incoming, Transport, WebRtc};
 
 use crate::counts::Entry;
 use crate::ids::TabId;
@@ -142,7 +142,7 @@ impl<P: Program> Tab<P> {
         self.player
     }
 
-    /// The public key of its player, one of [`proof::ideal`].
+    /// The public key of its player, one of [`seesaw_proof::ideal`].
     pub(crate) const fn key(&self) -> PublicKey {
         self.key
     }
@@ -458,7 +458,7 @@ impl<P: Program> Tab<P> {
 }
 
 /// The name and colour of the player in a tab.
-pub(crate) fn profile(tab: TabId) -> protocol::delta::Profile {
+pub(crate) fn profile(tab: TabId) -> seesaw_protocol::delta::Profile {
     let colour = u8::try_from(tab.index()).unwrap_or(0);
     game::profile(&format!("player {tab}"), colour).expect("a visible name")
 }

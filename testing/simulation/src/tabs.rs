@@ -3,7 +3,7 @@
 use core::ops::{Index, IndexMut};
 
 use game::Session;
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use crate::ids::TabId;
 use crate::program::Program;

@@ -5,7 +5,7 @@ use core::fmt;
 use core::ops::Add;
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// A point in the simulated world's time, in microseconds since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

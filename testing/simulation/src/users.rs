@@ -8,11 +8,11 @@ use game::{
     Action, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot, Session,
     Snapshot,
 };
-use protocol::delta::{Participation, Team};
-use protocol::gesture::{REACTIONS, Reaction};
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Stage};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Participation, Team};
+use seesaw_protocol::gesture::{REACTIONS, Reaction};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::time::GameTime;
 
 use crate::ids::TabId;
 use crate::plan::Player;

@@ -4,8 +4,8 @@ use core::fmt;
 use core::time::Duration;
 
 use game::RefusalReason;
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::{RoundId, Term};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::{RoundId, Term};
 
 use crate::ids::TabId;
 use crate::time::Moment;

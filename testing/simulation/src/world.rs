@@ -5,10 +5,10 @@
 use core::mem::take;
 
 use game::{Action, Command, GameEvent, Session};
-use protocol::peer::Message;
-use protocol::stage::Term;
-use room::Input;
-use room::engine::{Queued, Transfer};
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::Term;
+use seesaw_room::Input;
+use seesaw_room::engine::{Queued, Transfer};
 
 use crate::byzantine::{Act, ByzantinePlayers};
 use crate::checkers::{BeforeInput, Checkers, Verdict};
@@ -202,7 +202,7 @@ impl Shell for World<'_> {
         self.scene.env.trace.mix_text(event);
         match event {
             GameEvent::StartedOver => self.note_start_over(tab),
-            GameEvent::Room(room::Event::HostChanged { .. }) => {
+            GameEvent::Room(seesaw_room::Event::HostChanged { .. }) => {
                 self.scene.env.tally.host_changes += 1;
             }
             _ => {}
@@ -402,5 +402,5 @@ fn followed_term(session: &Session) -> Option<Term> {
 fn is_hand_over(input: &Input) -> bool {
     let Input::Received { bytes, .. } = input else { return false };
     // The message has no content, so it is one byte long.
-    bytes.len() == 1 && matches!(protocol::peer::decode(bytes), Ok(Message::HandOver))
+    bytes.len() == 1 && matches!(seesaw_protocol::peer::decode(bytes), Ok(Message::HandOver))
 }

@@ -27,8 +27,11 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("tutorial", &["seesaw-yew"]),
-    ("game", &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"]),
-    ("broker", &["seesaw-protocol"]),
+    (
+        "game",
+        &["delta-crdt", "proof", "protocol", "seesaw-proof", "seesaw-protocol", "seesaw-room"],
+    ),
+    ("broker", &["protocol", "seesaw-protocol"]),
     ("counter", &["left-out", "delta-crdt", "seesaw-protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["seesaw-proof", "seesaw-protocol", "game"]),

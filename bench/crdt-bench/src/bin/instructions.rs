@@ -6,9 +6,9 @@ use std::env;
 use std::hint::black_box;
 use std::process::ExitCode;
 
-use crdt::PnCounter;
 use crdt_bench::{HashMaps, Subject, entries};
 use crdts::PNCounter;
+use delta_crdt::PnCounter;
 
 const OPERATIONS: [&str; 6] = [
     "build in random order",

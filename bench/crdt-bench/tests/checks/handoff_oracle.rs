@@ -4,7 +4,7 @@
 //! The authors' clients of one tier must not merge with each other (see
 //! `a_stale_state_of_another_client_is_refused` in the crate's tests), so these don't.
 
-use crdt::{HandoffCounter, HandoffView};
+use delta_crdt::{HandoffCounter, HandoffView};
 use handoff_counter::Counter;
 use proptest::collection::vec;
 use proptest::prelude::{ProptestConfig, Strategy, any, prop_assert_eq, prop_oneof, proptest};

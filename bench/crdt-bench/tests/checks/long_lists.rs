@@ -1,7 +1,7 @@
 //! The size of a list after 100,000 insertions.
 
-use crdt::document::Document;
-use crdt::{Error, List, Register};
+use delta_crdt::document::Document;
+use delta_crdt::{Error, List, Register};
 
 type Strings = List<Register<String>>;
 

@@ -1,7 +1,7 @@
 //! The soak test's use of kept rooms.
 
 use anyhow::{Result, ensure};
-use protocol::kept::{Piece, PieceId, ROUTE, Request, Response};
+use seesaw_protocol::kept::{Piece, PieceId, ROUTE, Request, Response};
 
 use super::target::Target;
 use crate::rooms::spread;

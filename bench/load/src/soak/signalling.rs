@@ -1,9 +1,9 @@
 //! The soak test's players. Each game has a new id.
 
 use anyhow::{Result, ensure};
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::peer::Channel;
-use protocol::relay::Frame;
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::Frame;
 use tungstenite::protocol::frame::coding::{Control, Data, OpCode};
 
 use super::target::Target;

@@ -3,8 +3,8 @@
 //! A request that reveals whether a code is held is allowed only while its source has guesses left. After that, right
 //! and wrong codes are refused alike. A code that was held recently does not count as a wrong guess.
 
-use protocol::signalling::CODE_PREFIX;
-use protocol::time::Instant;
+use seesaw_protocol::signalling::CODE_PREFIX;
+use seesaw_protocol::time::Instant;
 
 use super::Broker;
 use crate::guesses::Guess;

@@ -1,8 +1,8 @@
 //! The broker's part in a realm of several nodes: it forwards messages to clients of other nodes,
 //! and delivers theirs. Which node holds which id is decided in [`crate::cluster`].
 
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 
 use super::Broker;
 use crate::ids::{PeerId, Source};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::holding::{ClaimStamp, Holding};
 use super::node_id::NodeId;

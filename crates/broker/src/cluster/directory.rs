@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::NODE_TIMEOUT;
 use super::holding::{ClaimStamp, Holding, Summary, TokenDigest};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::NODE_TIMEOUT;
 use super::holding::{ClaimStamp, TokenDigest};

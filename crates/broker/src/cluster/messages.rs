@@ -1,6 +1,6 @@
 //! The messages between nodes.
 
-use protocol::signalling::Envelope;
+use seesaw_protocol::signalling::Envelope;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::holding::{ClaimStamp, Holding, Summary};

@@ -4,7 +4,7 @@ use core::time::Duration;
 
 use broker::limits::{CODE_GUESS_INTERVAL, CODE_GUESSES, CODE_MEMORY, CODE_VACANCY};
 use broker::{Config, ConnectParams, ConnectRefusal, Event, Input, PeerId};
-use protocol::signalling::{CODE_PREFIX, Kind};
+use seesaw_protocol::signalling::{CODE_PREFIX, Kind};
 
 use crate::support::Effect::{self, Refused, Sent};
 use crate::support::{Realm, notification, open, relayed, source, to};

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use crate::support::source;
 use broker::{Broker, Command, Config, ConnectParams, Input, Output, SocketId};
-use protocol::signalling::{Envelope, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Payload};
+use seesaw_protocol::time::Instant;
 use serde_json::value::RawValue;
 
 const TRANSCRIPTS: &str = include_str!("../golden/transcripts.txt");

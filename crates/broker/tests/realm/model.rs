@@ -10,8 +10,8 @@ use broker::{
 };
 use proptest::collection::vec;
 use proptest::prelude::*;
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 
 const IDS: [&str; 4] = ["alice", "bob", "carol", "dave"];
 

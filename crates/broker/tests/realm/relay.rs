@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
 use broker::{Event, PeerId, Rate, SocketId, Source};
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::peer::Channel;
-use protocol::relay::Frame;
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::Frame;
+use seesaw_protocol::time::Instant;
 
 const START: Instant = Instant::from_micros(60_000_000);
 

@@ -7,8 +7,8 @@ use broker::{
     CloseReason, Config, ConnectParams, ConnectRefusal, DeliveryFailure, Event, Input, PeerId,
     Rate, SocketId, limits,
 };
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 
 fn realm() -> Realm {
     Realm::new(Config::default())

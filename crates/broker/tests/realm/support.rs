@@ -7,8 +7,8 @@ use broker::{
     Broker, CloseReason, Command, Config, ConnectParams, ConnectRefusal, Event, Input, Output,
     SocketId, Source,
 };
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 
 /// The broker under test. Its payloads are numbers.
 pub(crate) struct Realm {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use counter::{
     Answer, Config, Direction, Incarnation, Input, Node, Output, Refusal, RestoreError, Value,
 };
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::support::{Shell, world};
 

@@ -7,7 +7,7 @@ use counter::{
     Answer, ClientView, Config, CounterName, Direction, IdempotencyKey, Incarnation, Input, Node,
     OnDemand, Output, Refusal, RequestId, Row, Value,
 };
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 pub(crate) fn world() -> CounterName {
     "world".parse().expect("a valid name")

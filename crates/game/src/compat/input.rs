@@ -1,12 +1,12 @@
-//! One type for the [room's inputs](room::Input) and the player's [actions](crate::Action).
+//! One type for the [room's inputs](seesaw_room::Input) and the player's [actions](crate::Action).
 
 use alloc::vec::Vec;
 
-use proof::key::{Signature, Statement};
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description, Envelope, Payload};
-use protocol::time::Instant;
-use room::{LinkId, SocketId};
+use seesaw_proof::key::{Signature, Statement};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Payload};
+use seesaw_protocol::time::Instant;
+use seesaw_room::{LinkId, SocketId};
 
 use crate::action::{Control, Direction};
 
@@ -121,20 +121,20 @@ impl Input {
     /// It has the form of a live message, because a further variant would break the shells that match on this type.
     #[must_use]
     pub fn path_changed(link: LinkId, is_relayed: bool) -> Self {
-        room::Input::path_changed(link, is_relayed).into()
+        seesaw_room::Input::path_changed(link, is_relayed).into()
     }
 
-    /// Whether this is a timer or a message, which a [stalled](room::StallDetector) page does not get.
+    /// Whether this is a timer or a message, which a [stalled](seesaw_room::StallDetector) page does not get.
     #[must_use]
     pub const fn shows_listening(&self) -> bool {
         matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })
     }
 }
 
-impl From<room::Input> for Input {
+impl From<seesaw_room::Input> for Input {
     #[inline]
-    fn from(input: room::Input) -> Self {
-        use room::Input as Room;
+    fn from(input: seesaw_room::Input) -> Self {
+        use seesaw_room::Input as Room;
         match input {
             Room::Tick => Self::Tick,
             Room::Signalled { socket, envelope } => Self::Signalled { socket, envelope },
@@ -155,7 +155,7 @@ impl From<room::Input> for Input {
 }
 
 /// Every input is one of the room, except for what the player does.
-impl TryFrom<Input> for room::Input {
+impl TryFrom<Input> for seesaw_room::Input {
     /// The input itself, which is a press or a control.
     type Error = Input;
 

@@ -1,10 +1,10 @@
 //! A session's outputs, with the events of the room and of the game in one flat type.
 
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
-use protocol::name::Name;
-use protocol::peer::Refusal;
-use room::{Command, RefusalReason};
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::Refusal;
+use seesaw_room::{Command, RefusalReason};
 
 use crate::event::GameEvent;
 
@@ -80,24 +80,24 @@ impl Event {
     }
 }
 
-impl From<room::Output> for Output {
+impl From<seesaw_room::Output> for Output {
     #[inline]
-    fn from(output: room::Output) -> Self {
+    fn from(output: seesaw_room::Output) -> Self {
         match output {
-            room::Output::Command(command) => Self::Command(command),
-            room::Output::Event(event) => Self::Event(event.into()),
+            seesaw_room::Output::Command(command) => Self::Command(command),
+            seesaw_room::Output::Event(event) => Self::Event(event.into()),
         }
     }
 }
 
-impl From<room::Event> for Event {
-    fn from(event: room::Event) -> Self {
+impl From<seesaw_room::Event> for Event {
+    fn from(event: seesaw_room::Event) -> Self {
         match event {
-            room::Event::Joined { name } => Self::Joined { name },
-            room::Event::Left { name } => Self::Left { name },
-            room::Event::Removed { name, by } => Self::Removed { name, by },
-            room::Event::HostChanged { host } => Self::HostChanged { host },
-            room::Event::Refused { player, refusal, reason } => {
+            seesaw_room::Event::Joined { name } => Self::Joined { name },
+            seesaw_room::Event::Left { name } => Self::Left { name },
+            seesaw_room::Event::Removed { name, by } => Self::Removed { name, by },
+            seesaw_room::Event::HostChanged { host } => Self::HostChanged { host },
+            seesaw_room::Event::Refused { player, refusal, reason } => {
                 Self::Refused { player, refusal, reason }
             }
         }

@@ -3,9 +3,9 @@
 
 use core::time::Duration;
 
-use protocol::id::GameId;
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
 
 use super::RoundKind;
 

@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Delta;
-use protocol::extension::Feature;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::peer::{DecodeError, Message, Present};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
-use room::{
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::extension::Feature;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::peer::{DecodeError, Message, Present};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_room::{
     Application, Change, Checks, Conditions, LinkId, Received, RefusalReason, Room, RoomState, Step,
 };
 

@@ -2,12 +2,12 @@
 
 use alloc::collections::VecDeque;
 
-use protocol::delta::{Delta, Profile};
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
-use protocol::time::Instant;
-use room::engine::Task;
-use room::{Ending, LinkId, Outbox, Output, Room};
+use seesaw_protocol::delta::{Delta, Profile};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Task;
+use seesaw_room::{Ending, LinkId, Outbox, Output, Room};
 
 use super::replication::Replication;
 use super::rounds::{self, Rounds};

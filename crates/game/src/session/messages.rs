@@ -1,12 +1,12 @@
 //! Routes each message that the room passes on to the owner that handles it. An owner that refuses a message returns
 //! the reason, and the functions here pass it up to the room.
 
-use proof::chain::Element;
-use protocol::delta::{Delta, LiveCount, Section};
-use protocol::extension::Notice;
-use protocol::peer::Message;
-use protocol::stage::StageTag;
-use room::{Application as _, LinkId, RefusalReason, Relation, Room};
+use seesaw_proof::chain::Element;
+use seesaw_protocol::delta::{Delta, LiveCount, Section};
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::StageTag;
+use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
 
 use super::game::Game;
 use super::replication::{Origin, StartedOver};

@@ -18,11 +18,11 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::delta::{Delta, Section};
-use protocol::extension::{Feature, Features};
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Term};
-use protocol::time::Instant;
+use seesaw_protocol::delta::{Delta, Section};
+use seesaw_protocol::extension::{Feature, Features};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::time::Instant;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
@@ -39,10 +39,10 @@ use delta_queue::DeltaQueue;
 use first_call::FirstCall;
 use live_counts::UnprovedCounts;
 use replicated::Replicated;
-use room::LinkId;
-use room::Outbox;
-use room::{Presence, View};
-use room::{Relation, Role};
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::{Presence, View};
+use seesaw_room::{Relation, Role};
 
 /// The replica of the game, and what each peer lacks of it.
 #[derive(Clone, Debug)]

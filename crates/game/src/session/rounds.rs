@@ -20,11 +20,11 @@ mod writers;
 use alloc::boxed::Box;
 use core::time::Duration;
 
-use proof::key::{SignedBy, Statement};
-use protocol::gesture::Reaction;
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, StageRecord};
-use protocol::time::{GameTime, Instant};
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, StageRecord};
+use seesaw_protocol::time::{GameTime, Instant};
 
 use super::replication::Replication;
 use crate::action::Direction;
@@ -37,15 +37,15 @@ use gestures::Gestures;
 use log::MatchLog;
 use meeting::Meeting;
 use pauses::Votes;
-use room::Clock;
-use room::Command;
-use room::Identity;
-use room::Outbox;
-use room::Role;
-use room::{Membership, Presence};
-use room::{Peers, Room, View};
 use scores::Scores;
 use sealing::Sealing;
+use seesaw_room::Clock;
+use seesaw_room::Command;
+use seesaw_room::Identity;
+use seesaw_room::Outbox;
+use seesaw_room::Role;
+use seesaw_room::{Membership, Presence};
+use seesaw_room::{Peers, Room, View};
 use writers::{OwnRound, Writers};
 
 /// What the rounds read of the rest of the session.

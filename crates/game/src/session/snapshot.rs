@@ -4,12 +4,12 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::delta::Team;
-use protocol::id::PlayerId;
-use protocol::invitation::Invitation;
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use room::Presence;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_room::Presence;
 
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
@@ -22,7 +22,7 @@ use crate::state::GameState;
 
 /// The room and the game's owners at one instant.
 pub(super) struct View<'a> {
-    pub(super) room: room::View<'a>,
+    pub(super) room: seesaw_room::View<'a>,
     pub(super) connection: Connection,
     pub(super) replication: &'a Replication,
     pub(super) rounds: &'a Rounds,

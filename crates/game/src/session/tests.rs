@@ -1,6 +1,6 @@
-//! Tests of single rules of the session, with the [tools of the room](room::testing). One real session talks with peers
-//! that the test plays, so each rule is seen by itself. Among real sessions, as in `session-tests` and the simulation,
-//! another rule often makes up for a broken one.
+//! Tests of single rules of the session, with the [tools of the room](seesaw_room::testing). One real session talks
+//! with peers that the test plays, so each rule is seen by itself. Among real sessions, as in `session-tests` and the
+//! simulation, another rule often makes up for a broken one.
 
 mod features;
 mod hosts;
@@ -20,12 +20,12 @@ mod state;
 mod synchronisation;
 mod teams;
 
-use proof::key::Secret;
-use protocol::delta::Delta;
-use protocol::id::Replica;
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
-pub(super) use room::testing::{
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+pub(super) use seesaw_room::testing::{
     MICRO, SECOND, address, claim, config, hello, player, profile, removal, renaming, replica,
     sign, stamped, term,
 };

@@ -50,31 +50,33 @@ pub enum Ending {
     Left,
 }
 
-impl From<room::Connection> for Connection {
-    fn from(connection: room::Connection) -> Self {
+impl From<seesaw_room::Connection> for Connection {
+    fn from(connection: seesaw_room::Connection) -> Self {
         match connection {
-            room::Connection::ReachingServer => Self::ReachingServer,
-            room::Connection::FindingHost | room::Connection::CatchingUp => Self::FindingHost,
-            room::Connection::HostAbsent => Self::HostAbsent,
-            room::Connection::Connected { server } => Self::Connected { server },
-            room::Connection::Reconnecting => Self::Reconnecting,
-            room::Connection::Ended(ending) => Self::Ended(ending.into()),
+            seesaw_room::Connection::ReachingServer => Self::ReachingServer,
+            seesaw_room::Connection::FindingHost | seesaw_room::Connection::CatchingUp => {
+                Self::FindingHost
+            }
+            seesaw_room::Connection::HostAbsent => Self::HostAbsent,
+            seesaw_room::Connection::Connected { server } => Self::Connected { server },
+            seesaw_room::Connection::Reconnecting => Self::Reconnecting,
+            seesaw_room::Connection::Ended(ending) => Self::Ended(ending.into()),
         }
     }
 }
 
-impl From<room::Ending> for Ending {
-    fn from(ending: room::Ending) -> Self {
+impl From<seesaw_room::Ending> for Ending {
+    fn from(ending: seesaw_room::Ending) -> Self {
         match ending {
-            room::Ending::ServerUnreachable => Self::ServerUnreachable,
-            room::Ending::NoRoute => Self::NoRoute,
-            room::Ending::Version { theirs } => Self::Version { theirs },
-            room::Ending::Removed => Self::Removed,
-            room::Ending::Full => Self::Full,
-            room::Ending::Closed => Self::Closed,
-            room::Ending::Uninvited => Self::Uninvited,
-            room::Ending::Replaced => Self::Replaced,
-            room::Ending::Left => Self::Left,
+            seesaw_room::Ending::ServerUnreachable => Self::ServerUnreachable,
+            seesaw_room::Ending::NoRoute => Self::NoRoute,
+            seesaw_room::Ending::Version { theirs } => Self::Version { theirs },
+            seesaw_room::Ending::Removed => Self::Removed,
+            seesaw_room::Ending::Full => Self::Full,
+            seesaw_room::Ending::Closed => Self::Closed,
+            seesaw_room::Ending::Uninvited => Self::Uninvited,
+            seesaw_room::Ending::Replaced => Self::Replaced,
+            seesaw_room::Ending::Left => Self::Left,
             _ => Self::Refused,
         }
     }

@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::Team;
-use protocol::id::PlayerId;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
 use crate::party::{self, Lights, RoundKind, Signal};

@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 use core::hash::Hasher;
 
-use protocol::delta::{Delta, Digest, RoundDelta, Section};
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Section};
+use seesaw_protocol::stage::RoundId;
 
 use super::GameState;
 use super::round::Round;
@@ -141,7 +141,7 @@ impl GameState {
     /// FNV-1a over the section's encoding. The hash need not be cryptographic: a player that forges a collision makes
     /// its state look up to date, and only misses changes itself.
     fn hash(&self, section: Section) -> u64 {
-        let bytes = protocol::peer::plain_bytes(&self.delta(&self.section(section)));
+        let bytes = seesaw_protocol::peer::plain_bytes(&self.delta(&self.section(section)));
         let mut hasher = fnv::FnvHasher::default();
         hasher.write(&bytes);
         hasher.finish()

@@ -8,14 +8,14 @@
 
 use alloc::vec::Vec;
 
-use crdt::PnCounter;
+use delta_crdt::PnCounter;
 use litemap::LiteMap;
-use proof::chain::{ChainId, Element, Proof};
-use protocol::commitment::{ChainKind, Commitment};
-use protocol::delta::{Count, RoundDelta, Seal};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::INCARNATIONS;
-use protocol::stage::RoundId;
+use seesaw_proof::chain::{ChainId, Element, Proof};
+use seesaw_protocol::commitment::{ChainKind, Commitment};
+use seesaw_protocol::delta::{Count, RoundDelta, Seal};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::INCARNATIONS;
+use seesaw_protocol::stage::RoundId;
 
 use crate::limits;
 

@@ -1,8 +1,8 @@
 //! The round that is counted down, played or tallied, by the stage that the match is in.
 
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::GameTime;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
 
 use super::GameState;
 

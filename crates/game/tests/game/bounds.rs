@@ -4,14 +4,14 @@
 use core::time::Duration;
 
 use game::{GameState, Writer, limits};
-use proof::key::{Secret, Signature, SignedBy};
 use proptest::prelude::*;
-use protocol::commitment::Commitment;
-use protocol::delta::{Delta, RoundDelta, StampedProfile};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::{INCARNATIONS, ROUNDS};
-use protocol::membership::{Member, Removal};
-use protocol::stage::{RoundId, Term};
+use seesaw_proof::key::{Secret, Signature, SignedBy};
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{Delta, RoundDelta, StampedProfile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::{INCARNATIONS, ROUNDS};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::stage::{RoundId, Term};
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -30,7 +30,7 @@ fn player(bits: u64) -> PlayerId {
 
 /// A signature of anybody. The state does not verify signatures; sessions do.
 fn signed_by() -> Option<SignedBy> {
-    Some(SignedBy { key: proof::ideal::key(1), signature: Signature::from([1; 64]) })
+    Some(SignedBy { key: seesaw_proof::ideal::key(1), signature: Signature::from([1; 64]) })
 }
 
 /// The count and the seal of a replica, with its commitment.

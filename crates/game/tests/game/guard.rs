@@ -4,17 +4,17 @@ use core::time::Duration;
 
 use game::guard::{Delivery, Guard};
 use game::{GameState, RefusalReason};
-use proof::chain::Element;
-use proof::key::SignedBy;
-use protocol::commitment::Commitment;
-use protocol::delta::{Colour, Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::{PLAYERS, PRESS_BURST, PRESSES_PER_SECOND};
-use protocol::membership::{Member, Removal};
-use protocol::name::Name;
-use protocol::settings::Settings;
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_proof::chain::Element;
+use seesaw_proof::key::SignedBy;
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{Colour, Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::{PLAYERS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -174,7 +174,7 @@ fn counts_are_of_rounds_that_have_begun() {
 #[test]
 fn a_guest_brings_entries_of_members_only() {
     let brought = Member { player: replica(5, 0).player, seat: 4, request: None };
-    let signed_by = SignedBy { key: proof::ideal::key(1), signature: [0; 64].into() };
+    let signed_by = SignedBy { key: seesaw_proof::ideal::key(1), signature: [0; 64].into() };
     let removal = |(bits, number, host)| {
         let term = Term { number, host: replica(host, 0) };
         Removal { player: replica(bits, 0).player, term, signed_by }

@@ -4,15 +4,15 @@
 use core::time::Duration;
 
 use game::{Changes, GameState, MergeOutcome, Writer};
-use proof::key::{Secret, Signature, SignedBy};
 use proptest::prelude::*;
-use protocol::commitment::Commitment;
-use protocol::delta::{Delta, RoundDelta, StampedProfile};
-use protocol::id::{PlayerId, Replica};
-use protocol::membership::{Member, Removal};
-use protocol::settings::Settings;
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_proof::key::{Secret, Signature, SignedBy};
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{Delta, RoundDelta, StampedProfile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 fn player() -> impl Strategy<Value = PlayerId> {
     (0..5_u64).prop_map(PlayerId::from_random)
@@ -47,7 +47,10 @@ fn stage() -> impl Strategy<Value = StageRecord> {
 
 /// A signature of anybody. The state does not verify signatures; sessions do.
 fn signed_by(byte: u8) -> Option<SignedBy> {
-    Some(SignedBy { key: proof::ideal::key(byte.into()), signature: Signature::from([byte; 64]) })
+    Some(SignedBy {
+        key: seesaw_proof::ideal::key(byte.into()),
+        signature: Signature::from([byte; 64]),
+    })
 }
 
 fn commitment(writer: &Writer) -> Commitment {
@@ -227,8 +230,8 @@ fn a_delta_for_a_hundred_players_in_which_two_moved_has_two_entries() {
     }
     let delta = state.delta(&changes);
     assert_eq!(delta.rounds[0].counts.len(), 2);
-    let message = protocol::peer::Message::Delta(delta);
-    let bytes = protocol::peer::encode(&message).expect("small");
+    let message = seesaw_protocol::peer::Message::Delta(delta);
+    let bytes = seesaw_protocol::peer::encode(&message).expect("small");
     assert!(bytes.len() < 70, "{} bytes", bytes.len());
 }
 
@@ -253,7 +256,8 @@ fn entries(writer: &Writer, change: impl Fn(&mut RoundDelta)) -> Delta {
 #[test]
 fn only_some_false_proofs_of_a_delta_are_checked() {
     let (mut state, writer) = with_three_presses();
-    let forged = protocol::delta::Count { positive: 700, ..writer.count(3, 0).expect("few") };
+    let forged =
+        seesaw_protocol::delta::Count { positive: 700, ..writer.count(3, 0).expect("few") };
     let outcome = state.merge(&entries(&writer, |delta| delta.counts = vec![forged; 500]));
     assert_eq!(outcome.refuted, game::limits::FALSE_PROOFS_CHECKED);
 }
@@ -266,10 +270,10 @@ fn nobody_but_its_owner_can_raise_a_count_or_seal_it() {
     let other = signed_writer(writer.round(), 1, 2);
     let refused = MergeOutcome { refuted: 1, ..MergeOutcome::default() };
     for forged in [
-        protocol::delta::Count { positive: 4, ..seen },
-        protocol::delta::Count { negative: 1, ..seen },
-        protocol::delta::Count { positive: 0, negative: 3, ..seen },
-        protocol::delta::Count { positive: 5_000, ..seen },
+        seesaw_protocol::delta::Count { positive: 4, ..seen },
+        seesaw_protocol::delta::Count { negative: 1, ..seen },
+        seesaw_protocol::delta::Count { positive: 0, negative: 3, ..seen },
+        seesaw_protocol::delta::Count { positive: 5_000, ..seen },
         other.count(9, 9).expect("few presses"),
     ] {
         let mut after = state.clone();

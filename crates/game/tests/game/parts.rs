@@ -1,15 +1,15 @@
 //! The parts in which a large delta travels.
 
 use game::limits;
-use proof::key::{PublicKey, Signature, SignedBy};
-use protocol::delta::{Delta, StampedProfile, Team};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::{NAME_CHARS, PLAYERS};
-use protocol::membership::{Member, Removal};
-use protocol::peer::{self, Message};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_proof::key::{PublicKey, Signature, SignedBy};
+use seesaw_protocol::delta::{Delta, StampedProfile, Team};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::{NAME_CHARS, PLAYERS};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{self, Message};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 /// The longest stage, lists of players and profiles that there can be.
 #[test]

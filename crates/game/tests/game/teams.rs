@@ -3,9 +3,9 @@
 
 use game::rules::{Tally, deal, per_head, team_scores, teams_won};
 use proptest::prelude::*;
-use protocol::delta::Team;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
 
 fn team() -> impl Strategy<Value = Team> {
     prop::sample::select(Team::ALL.to_vec())

@@ -1,6 +1,6 @@
 //! A replica: its state, and the presses that it would count under a correct merge rule.
 
-use crdt::Lattice;
+use delta_crdt::Lattice;
 
 use super::state::{Counter, State, count, open};
 use super::{Column, Id, Payload, Setup, Side, Table};

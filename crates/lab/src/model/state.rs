@@ -1,7 +1,7 @@
 //! The state of one replica under each rule. The correct merges come from `delta-crdt`; the faulty ones are here.
 
-use crdt::document::{Document, Tree};
-use crdt::{Error, GSet, HandoffCounter, Lattice, LwwRegister, PnCounter, Set, TwoPhaseSet};
+use delta_crdt::document::{Document, Tree};
+use delta_crdt::{Error, GSet, HandoffCounter, Lattice, LwwRegister, PnCounter, Set, TwoPhaseSet};
 use serde::Serialize;
 
 use super::{Column, Id, Label, Payload, Rule, Side, Table};

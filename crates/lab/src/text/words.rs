@@ -1,6 +1,6 @@
 //! The lab's strings in English. Each other language is a file of the same names in the same order, such as `es.txt`.
 
-catalogue::catalogue! {
+seesaw_catalogue::catalogue! {
     /// All strings of one language. `{0}` and `{1}` are placeholders for values.
     Words
     lab {

@@ -1,11 +1,11 @@
 //! Faults that a test asks for: forged messages, and networks, servers and players that fail.
 
 use game::{Input, LinkId, SocketId};
-use protocol::handshake::{Side, Transcript, hash_description, hash_hello};
-use protocol::id::{Address, PlayerId};
-use protocol::invitation::InviteCodes;
-use protocol::peer::{self, Channel, Hello, Message};
-use protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::handshake::{Side, Transcript, hash_description, hash_hello};
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::invitation::InviteCodes;
+use seesaw_protocol::peer::{self, Channel, Hello, Message};
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 
 use super::{Clients, GAME, LiveDelivery};
 use crate::loopback::Loopback;

@@ -1,8 +1,8 @@
 //! The shell of the sessions: it carries out their commands on the loopback network.
 
 use game::{Command, Input, LinkId, Output};
-use protocol::peer::{self, Channel, Hello, Message};
-use protocol::signalling::{Envelope, Payload};
+use seesaw_protocol::peer::{self, Channel, Hello, Message};
+use seesaw_protocol::signalling::{Envelope, Payload};
 
 use super::{Clients, DELIVERIES, LiveDelivery, OUTPUTS, Sent};
 
@@ -93,7 +93,7 @@ impl Clients {
             || self.is_partitioned(client, link)
             || self.offline.contains(&client);
         let record = &mut self.clients[client];
-        protocol::wire::decode(&bytes, false).expect("a session sends what it can read");
+        seesaw_protocol::wire::decode(&bytes, false).expect("a session sends what it can read");
         let message = peer::decode(&bytes).ok();
         if let (Some(version), Some(Message::Hello(hello))) = (record.version, &message) {
             let hello = Message::Hello(Hello { version, ..hello.clone() });

@@ -4,7 +4,7 @@ use core::fmt;
 use core::time::Duration;
 
 use log::Level;
-use protocol::peer::Refusal;
+use seesaw_protocol::peer::Refusal;
 
 use crate::limits::LINK_TIMEOUT;
 use crate::logging::seconds;

@@ -3,10 +3,10 @@
 
 use alloc::vec::Vec;
 
-use protocol::handshake::Side;
-use protocol::id::{Address, PlayerId};
-use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use super::negotiation::RemoteCandidate;
 use super::signalling::{SIGN_OF_LIFE, ServerEvent};

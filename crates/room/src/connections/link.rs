@@ -3,12 +3,14 @@
 use alloc::string::String;
 use core::time::Duration;
 
-use proof::hash::{Purpose, hash};
-use proof::key::{Secret, Statement};
-use protocol::handshake::{PartHash, Side, hash_description, number_of_restart, prove_restart};
-use protocol::id::{Address, PlayerId};
-use protocol::signalling::{Candidate, Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::key::{Secret, Statement};
+use seesaw_protocol::handshake::{
+    PartHash, Side, hash_description, number_of_restart, prove_restart,
+};
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::signalling::{Candidate, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use super::negotiation::Negotiation;
 use crate::input::SocketId;
@@ -286,8 +288,8 @@ impl Link {
 
 #[cfg(test)]
 mod tests {
-    use proof::hash::Purpose;
-    use protocol::id::RoomId;
+    use seesaw_proof::hash::Purpose;
+    use seesaw_protocol::id::RoomId;
 
     use super::*;
 

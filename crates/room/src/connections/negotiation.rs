@@ -7,7 +7,7 @@
 
 use alloc::vec::Vec;
 
-use protocol::signalling::Candidate;
+use seesaw_protocol::signalling::Candidate;
 
 use crate::limits;
 

@@ -12,9 +12,9 @@ use alloc::vec::Vec;
 use core::ops::Range;
 use core::time::Duration;
 
-use protocol::id::{Address, PlayerId, RoomId};
-use protocol::signalling::{Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use crate::input::SocketId;
 use crate::limits;

@@ -2,9 +2,9 @@
 
 use alloc::string::ToString;
 
-use protocol::handshake::Side;
-use protocol::id::Address;
-use protocol::time::Instant;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::time::Instant;
 
 use super::{Connections, Link};
 use crate::input::{LinkId, SocketId};

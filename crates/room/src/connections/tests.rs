@@ -1,7 +1,7 @@
 //! Tests of the connections without the other owners.
 
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 
 use super::*;
 use crate::Output;

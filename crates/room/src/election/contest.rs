@@ -8,9 +8,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::id::PlayerId;
-use protocol::stage::Claim;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::Instant;
 
 use super::context::Context;
 use crate::input::LinkId;

@@ -3,9 +3,9 @@
 use alloc::vec::Vec;
 use core::fmt::Display;
 
-use protocol::id::{Address, PlayerId, Replica, RoomId};
-use protocol::stage::{Claim, Term};
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, PlayerId, Replica, RoomId};
+use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::time::Instant;
 
 use super::case::{Case, Position, Via};
 use super::discovery::{Discovery, DiscoveryStep, Searcher};

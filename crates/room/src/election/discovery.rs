@@ -7,9 +7,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::time::Instant;
 
 use crate::connections::Failure;
 use crate::input::LinkId;

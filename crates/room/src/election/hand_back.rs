@@ -2,9 +2,9 @@
 
 use core::time::Duration;
 
-use protocol::id::{PlayerId, Replica};
-use protocol::peer::Message;
-use protocol::time::Instant;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::Instant;
 
 use super::contest::Contests;
 use super::context::Context;

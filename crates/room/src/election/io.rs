@@ -1,8 +1,8 @@
 //! The inputs and the events of the election.
 
-use protocol::id::{Address, PlayerId};
-use protocol::peer::Refusal;
-use protocol::stage::{Claim, Term};
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::peer::Refusal;
+use seesaw_protocol::stage::{Claim, Term};
 
 use super::case::Via;
 use crate::connections::{CloseCause, Failure};

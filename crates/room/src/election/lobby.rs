@@ -5,9 +5,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::Instant;
 
 use super::context::Context;
 use crate::limits;

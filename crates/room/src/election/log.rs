@@ -1,9 +1,9 @@
 //! The election's log lines. The rule numbers in them refer to `docs/ELECTION.md`.
 
 use log::Level;
-use protocol::id::PlayerId;
-use protocol::peer::Refusal;
-use protocol::stage::Term;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Refusal;
+use seesaw_protocol::stage::Term;
 
 use super::context::Context;
 use super::discovery::Searcher;

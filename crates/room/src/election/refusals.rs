@@ -1,6 +1,6 @@
 //! Decides whether a peer's refusal ends this session.
 
-use protocol::peer::Refusal;
+use seesaw_protocol::peer::Refusal;
 
 use super::context::Context;
 use crate::input::LinkId;

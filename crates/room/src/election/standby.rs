@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::{Address, PlayerId};
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, PlayerId};
+use seesaw_protocol::time::Instant;
 
 use super::context::Context;
 use crate::input::LinkId;

@@ -30,9 +30,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::peer::Message;
-use protocol::stage::{Claim, Term};
-use protocol::time::Instant;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::time::Instant;
 
 use super::context::Context;
 use super::io::Event;

@@ -1,6 +1,6 @@
 //! The election by itself.
 
-use protocol::peer::Hello;
+use seesaw_protocol::peer::Hello;
 
 use super::*;
 use crate::connections::Failure;

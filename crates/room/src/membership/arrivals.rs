@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Delta;
-use protocol::invitation::InviteCode;
-use protocol::limits::PLAYERS;
-use protocol::membership::Member;
-use protocol::peer::{Hello, Message};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::invitation::InviteCode;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::{Hello, Message};
 
 use super::{Context, Membership};
 use crate::input::LinkId;

@@ -4,9 +4,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::peer::Present;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Present;
+use seesaw_protocol::time::Instant;
 
 use super::{Context, Membership};
 use crate::limits;

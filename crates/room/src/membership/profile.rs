@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::{SignedBy, Statement};
-use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::membership::Member;
-use protocol::peer::Hello;
-use protocol::stage::Claim;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::stage::Claim;
 
 use super::{Context, Membership};
 use crate::identity::Identity;

@@ -3,10 +3,10 @@
 
 use alloc::vec::Vec;
 
-use proof::key::{SignedBy, Statement};
-use protocol::delta::Delta;
-use protocol::id::PlayerId;
-use protocol::membership::Removal;
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::membership::Removal;
 
 use super::{Context, Membership};
 use crate::input::LinkId;

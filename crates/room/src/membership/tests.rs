@@ -1,6 +1,6 @@
 //! The membership by itself.
 
-use protocol::limits::PLAYERS;
+use seesaw_protocol::limits::PLAYERS;
 
 use super::*;
 use crate::testing::{MICRO, Owners, hello, player, removal, replica, term};
@@ -54,7 +54,8 @@ fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
 #[test]
 fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
     let signed = removal(1);
-    let statement = protocol::membership::Removal::statement(player(1), signed.removals[0].term);
+    let statement =
+        seesaw_protocol::membership::Removal::statement(player(1), signed.removals[0].term);
     for role in [Role::Host, Role::Neither] {
         let mut owners = Owners { role, ..Owners::new(0, 2) };
         let (membership, context) = owners.membership();
@@ -127,7 +128,7 @@ fn a_new_host_is_recorded_however_many_forgotten_hosts_came_before() {
 #[test]
 fn an_order_to_remove_a_player_ends_with_its_signature_or_its_term() {
     let signed_by = removal(1).removals[0].signed_by;
-    let statement = protocol::membership::Removal::statement(player(1), term(1, 0));
+    let statement = seesaw_protocol::membership::Removal::statement(player(1), term(1, 0));
     let mut owners = Owners::new(0, 2);
     let (membership, context) = owners.membership();
     membership.order_removal(player(1), &context, &mut Outbox::default());

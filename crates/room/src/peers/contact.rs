@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::handshake_state::Handshake;
 use super::peer::Peer;

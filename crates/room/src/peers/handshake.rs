@@ -2,7 +2,7 @@
 //!
 //! Each side sends a hello once the channels are open, and its proof once the other's hello has
 //! arrived: a signature of everything that the two have told each other
-//! ([`Transcript`](protocol::handshake::Transcript)). A link on which both proofs were given, and
+//! ([`Transcript`](seesaw_protocol::handshake::Transcript)). A link on which both proofs were given, and
 //! whose peer was accepted, is *established*: it has a [`Peer`]. Nothing that a peer says is believed
 //! before that.
 //!
@@ -12,11 +12,11 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use proof::key::{Signature, Statement};
-use protocol::id::{PlayerId, Replica};
-use protocol::invitation::{InviteCode, InviteCodes, InviteProof};
-use protocol::peer::{Hello, Message};
-use protocol::time::Instant;
+use seesaw_proof::key::{Signature, Statement};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::invitation::{InviteCode, InviteCodes, InviteProof};
+use seesaw_protocol::peer::{Hello, Message};
+use seesaw_protocol::time::Instant;
 
 use super::contact::{Contact, Progress};
 use super::handshake_state::Handshake;

@@ -3,11 +3,11 @@
 use alloc::boxed::Box;
 use core::time::Duration;
 
-use proof::key::Statement;
-use protocol::handshake::{PartHash, Side, Transcript, hash_hello};
-use protocol::id::PlayerId;
-use protocol::peer::Hello;
-use protocol::time::Instant;
+use seesaw_proof::key::Statement;
+use seesaw_protocol::handshake::{PartHash, Side, Transcript, hash_hello};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::time::Instant;
 
 use crate::connections::Binding;
 

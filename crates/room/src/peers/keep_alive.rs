@@ -7,9 +7,9 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::peer::Message;
-use protocol::time::{Instant, RoomTime};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::{Peers, PingPace};
 use crate::connections::{CloseCause, Connections};

@@ -9,7 +9,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::round_trip::RoundTrips;
 use crate::limits;

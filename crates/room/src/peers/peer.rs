@@ -1,13 +1,13 @@
 //! The peer of an established link.
 
-use proof::key::SignedBy;
-use protocol::extension::{Feature, Features};
-use protocol::id::{PlayerId, Replica};
-use protocol::invitation::InviteCode;
-use protocol::name::Name;
-use protocol::peer::Hello;
-use protocol::stage::Claim;
-use protocol::time::Instant;
+use seesaw_proof::key::SignedBy;
+use seesaw_protocol::extension::{Feature, Features};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::invitation::InviteCode;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::Instant;
 
 use super::liveness::Liveness;
 

@@ -6,9 +6,9 @@
 
 use core::time::Duration;
 
-use protocol::gesture::Gesture;
-use protocol::peer::Message;
-use protocol::time::Instant;
+use seesaw_protocol::gesture::Gesture;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::Instant;
 
 use crate::limits;
 use crate::token_bucket::TokenBucket;

@@ -8,11 +8,11 @@
 
 use alloc::vec::Vec;
 
-use protocol::application;
-use protocol::extension::Notice;
-use protocol::peer::{Channel, Message};
-use protocol::time::Instant;
-use protocol::wire::{self, Decoded};
+use seesaw_protocol::application;
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::wire::{self, Decoded};
 
 use super::contact::{Buffering, Contact};
 use super::unverified::Unverified;

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use protocol::peer::{Message, Refusal};
-use protocol::time::Instant;
+use seesaw_protocol::peer::{Message, Refusal};
+use seesaw_protocol::time::Instant;
 
 use super::{Peer, Peers};
 use crate::input::LinkId;

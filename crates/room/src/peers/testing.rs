@@ -1,6 +1,6 @@
 //! Shortcuts for the tests of the other owners and of applications.
 
-use proof::key::Statement;
+use seesaw_proof::key::Statement;
 
 use super::Peers;
 use crate::input::LinkId;

@@ -1,6 +1,6 @@
 //! The peers by themselves.
 
-use protocol::peer::{self, Channel, Hello, Message};
+use seesaw_protocol::peer::{self, Channel, Hello, Message};
 
 use super::*;
 use crate::RefusalReason;

@@ -4,7 +4,7 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use protocol::peer::Message;
+use seesaw_protocol::peer::Message;
 
 use crate::limits;
 

@@ -3,13 +3,13 @@
 
 use alloc::vec::Vec;
 
-use proof::key::{Check, SignedBy, Statement};
-use protocol::delta::{Delta, StampedProfile};
-use protocol::id::{PlayerId, RoomId};
-use protocol::membership::{Member, Removal};
-use protocol::peer::{Hello, Message};
-use protocol::stage::Claim;
-use protocol::time::Instant;
+use seesaw_proof::key::{Check, SignedBy, Statement};
+use seesaw_protocol::delta::{Delta, StampedProfile};
+use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{Hello, Message};
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::Instant;
 
 use super::handshake_state::Handshake;
 use crate::input::LinkId;

@@ -3,9 +3,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::{Delta, Profile};
-use protocol::id::PlayerId;
-use protocol::peer::Message;
+use seesaw_protocol::delta::{Delta, Profile};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Message;
 
 use super::Room;
 use super::application::Application;

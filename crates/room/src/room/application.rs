@@ -3,13 +3,13 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::{SignedBy, Statement};
-use protocol::delta::Delta;
-use protocol::extension::Notice;
-use protocol::id::PlayerId;
-use protocol::peer::{Channel, Message, Present};
-use protocol::stage::{RoundId, Term};
-use protocol::time::{Instant, RoomTime};
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::{Channel, Message, Present};
+use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::Room;
 use crate::conditions::Conditions;

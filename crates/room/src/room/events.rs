@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use proof::key::{Signature, SignedBy, Statement};
-use protocol::delta::Delta;
-use protocol::peer::{Message, Refusal};
-use protocol::stage::{Claim, Term};
+use seesaw_proof::key::{Signature, SignedBy, Statement};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::peer::{Message, Refusal};
+use seesaw_protocol::stage::{Claim, Term};
 
 use super::Room;
 use super::application::{Application, Change};

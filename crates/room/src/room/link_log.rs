@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use protocol::name::Name;
-use protocol::time::Instant;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::time::Instant;
 
 use crate::connections::CloseCause;
 use crate::input::LinkId;

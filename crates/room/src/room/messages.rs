@@ -1,11 +1,11 @@
 //! Routes each message of a peer to the owner that handles it, or to the application. Whoever refuses a message returns
 //! the reason, and the functions here pass it up to the place where the message was read.
 
-use protocol::delta::Delta;
-use protocol::extension::{Feature, Notice};
-use protocol::peer::{Channel, Hello, Message};
-use protocol::stage::Claim;
-use protocol::time::RoomTime;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::peer::{Channel, Hello, Message};
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::RoomTime;
 
 use super::Room;
 use super::application::{Application, Change, Received};

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::time::{Instant, Offset};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::time::{Instant, Offset};
 
 use super::{Application, Room};
 use crate::clock::Clock;

@@ -7,9 +7,9 @@
 use alloc::vec::Vec;
 use core::ops::Deref;
 
-use protocol::delta::Delta;
-use protocol::id::PlayerId;
-use protocol::membership::Member;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::membership::Member;
 
 use crate::limits::{MET, REMEMBERED, SEATS, SPARED_REMOVALS};
 use crate::persistence::Saved;

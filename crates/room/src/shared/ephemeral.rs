@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use super::frame::{Ephemeral, Frame};
 use super::limits;

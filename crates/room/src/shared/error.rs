@@ -3,7 +3,7 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use protocol::kept::Refusal;
+use seesaw_protocol::kept::Refusal;
 
 use super::limits;
 
@@ -23,7 +23,7 @@ pub enum Error {
     Encoding,
     /// The CRDT has refused the change.
     #[error(transparent)]
-    Crdt(crdt::Error),
+    Crdt(delta_crdt::Error),
     /// The session is over.
     #[error("this page is no longer in the room")]
     Ended,
@@ -53,13 +53,13 @@ pub enum Error {
     Forged,
 }
 
-impl From<crdt::Error> for Error {
-    fn from(error: crdt::Error) -> Self {
+impl From<delta_crdt::Error> for Error {
+    fn from(error: delta_crdt::Error) -> Self {
         match error {
-            crdt::Error::TooLarge => Self::StateTooLarge,
-            crdt::Error::Encoding => Self::Encoding,
-            crdt::Error::Gone => Self::Gone,
-            crdt::Error::Outdated => Self::Outdated,
+            delta_crdt::Error::TooLarge => Self::StateTooLarge,
+            delta_crdt::Error::Encoding => Self::Encoding,
+            delta_crdt::Error::Gone => Self::Gone,
+            delta_crdt::Error::Outdated => Self::Outdated,
             other => Self::Crdt(other),
         }
     }

@@ -1,13 +1,14 @@
-//! What two pages with a shared state send each other as [data](protocol::application::DATA), in postcard's format.
+//! What two pages with a shared state send each other as [data](seesaw_protocol::application::DATA), in postcard's
+//! format.
 
 // A state with `#[derive(Shared)]` has other bytes in these frames, so its tag is that of the application's name
 // followed by a zero byte and the text `edited in place`.
 
 use alloc::vec::Vec;
 
-use protocol::id::PlayerId;
-use protocol::peer::{self, Channel, DecodeError};
-use protocol::time::RoomTime;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::{self, Channel, DecodeError};
+use seesaw_protocol::time::RoomTime;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -32,15 +33,15 @@ pub(super) enum Frame<'a> {
     Acknowledge,
     Ephemeral(Vec<Ephemeral<'a>>),
     /// The last [`Part`](Self::Part) of a delta, for a peer that has
-    /// [announced](protocol::extension::Feature::Readings) that it can decode this. No reading of the application's
-    /// clock that went into the delta is above `reading`.
+    /// [announced](seesaw_protocol::extension::Feature::Readings) that it can decode this. No reading of the
+    /// application's clock that went into the delta is above `reading`.
     TimedPart {
         reading: RoomTime,
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
-    /// Members with their persons, for a peer that has [announced](protocol::extension::Feature::People) that it can
-    /// decode this.
+    /// Members with their persons, for a peer that has [announced](seesaw_protocol::extension::Feature::People) that it
+    /// can decode this.
     People(Vec<(PlayerId, PlayerId)>),
 }
 

@@ -11,9 +11,9 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::fmt;
 
-use proof::key::Secret;
-use protocol::kept::{Request, Response};
-use protocol::time::{Instant, RoomTime};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::{Request, Response};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::error::{Error, ErrorQueue};
 use super::limits::{DEVICE_PACING, SERVER_PACING};

@@ -7,7 +7,7 @@
 use core::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use core::time::Duration;
 
-use protocol::time::{Instant, Offset, RoomTime};
+use seesaw_protocol::time::{Instant, Offset, RoomTime};
 
 use crate::limits::LATEST_TIME;
 

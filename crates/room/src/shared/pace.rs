@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::limits;
 use crate::input::LinkId;

@@ -5,9 +5,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::extension::Feature;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
+use seesaw_protocol::extension::Feature;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
 
 use super::frame::Frame;
 use crate::input::LinkId;

@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 use core::mem::take;
 
-use protocol::delta::{Delta, Digest};
-use protocol::id::PlayerId;
-use protocol::peer::Message;
-use protocol::time::Instant;
+use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::Instant;
 
 use super::directory::Directory;
 use super::limits::TERM_INTERVAL;

@@ -3,9 +3,9 @@
 use core::mem::take;
 use core::time::Duration;
 
-use protocol::id::{PlayerId, Replica};
-use protocol::kept::Response;
-use protocol::time::Instant;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::kept::Response;
+use seesaw_protocol::time::Instant;
 
 use super::error::Error;
 use super::frame::{self, Ephemeral};
@@ -21,16 +21,16 @@ pub trait IntoDelta<T> {
     /// # Errors
     ///
     /// The CRDT has refused the change.
-    fn into_delta(self) -> Result<T, crdt::Error>;
+    fn into_delta(self) -> Result<T, delta_crdt::Error>;
 }
 
 impl<T> IntoDelta<T> for T {
-    fn into_delta(self) -> Result<T, crdt::Error> {
+    fn into_delta(self) -> Result<T, delta_crdt::Error> {
         Ok(self)
     }
 }
 
-impl<T> IntoDelta<T> for Result<T, crdt::Error> {
+impl<T> IntoDelta<T> for Result<T, delta_crdt::Error> {
     fn into_delta(self) -> Self {
         self
     }

@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Secret;
-use protocol::application::ApplicationId;
-use protocol::id::{PlayerId, RoomId};
-use protocol::time::{Instant, RoomTime};
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::directory::Directory;
 use super::error::{Error, ErrorQueue};

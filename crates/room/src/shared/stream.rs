@@ -12,8 +12,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use protocol::extension::{Feature, Notice};
-use protocol::time::RoomTime;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::time::RoomTime;
 
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};

@@ -17,11 +17,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec;
 
-use crdt::{Max, PnCounter, lattice};
-use protocol::application::{self, ApplicationId, DATA};
-use protocol::handshake::Side;
-use protocol::id::Replica;
-use protocol::time::Instant;
+use delta_crdt::{Max, PnCounter, lattice};
+use seesaw_protocol::application::{self, ApplicationId, DATA};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::time::Instant;
 use serde::Deserialize;
 
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};

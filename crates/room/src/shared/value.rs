@@ -6,9 +6,9 @@ mod plain;
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
 
-use crdt::Lattice;
-use crdt::document::{self, Root};
-use protocol::peer::DecodeError;
+use delta_crdt::Lattice;
+use delta_crdt::document::{self, Root};
+use seesaw_protocol::peer::DecodeError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -51,7 +51,7 @@ impl<T: State> Form<T> for document::Plain {
     type Value = Plain<T>;
 }
 
-impl<T: crdt::Shared> Form<T> for document::Derived {
+impl<T: delta_crdt::Shared> Form<T> for document::Derived {
     type Value = Edited<T>;
 }
 

@@ -3,12 +3,12 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Delta;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::membership::{Member, Removal};
-use protocol::stage::Term;
-use protocol::time::Instant;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::stage::Term;
+use seesaw_protocol::time::Instant;
 
 use super::RoomState;
 use crate::limits;

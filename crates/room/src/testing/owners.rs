@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use protocol::application::ApplicationId;
-use protocol::handshake::Side;
-use protocol::peer::{self, Hello, Message};
-use protocol::time::Instant;
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{self, Hello, Message};
+use seesaw_protocol::time::Instant;
 
 use super::{ROOM, address, config, founding, hello, player, replica, term};
 use crate::clock::Clock;

@@ -3,15 +3,15 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::ideal;
-use protocol::delta::Delta;
-use protocol::handshake::Side;
-use protocol::id::Address;
-use protocol::invitation::InviteCodes;
-use protocol::peer::{self, Channel, Hello, Message, Present};
-use protocol::signalling::{Envelope, Kind};
-use protocol::stage::Claim;
-use protocol::time::Instant;
+use seesaw_proof::ideal;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::invitation::InviteCodes;
+use seesaw_protocol::peer::{self, Channel, Hello, Message, Present};
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::stage::Claim;
+use seesaw_protocol::time::Instant;
 
 use super::{ROOM, SECOND, config, founding, hello, player, term};
 use crate::config::{Config, Opening};

@@ -1,8 +1,8 @@
 //! Pages of different applications, and the conditions that an application sets.
 
-use protocol::application::ApplicationId;
-use protocol::handshake::Side;
-use protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{Hello, Message, Refusal};
 
 use super::Script;
 use crate::testing::{SECOND, config, hello, player, term};

@@ -3,10 +3,10 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use protocol::handshake::Side;
-use protocol::id::Address;
-use protocol::peer::Message;
-use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 
 use super::Script;
 use crate::count;
@@ -54,7 +54,8 @@ fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
         let mut script = Script::guest(2, 3);
         script.lose(0);
         if is_linked {
-            let reloaded = protocol::peer::Hello { incarnation: 1, ..hello(0, Some(term(1, 0))) };
+            let reloaded =
+                seesaw_protocol::peer::Hello { incarnation: 1, ..hello(0, Some(term(1, 0))) };
             script.connect(Side::Answerer, &reloaded);
         }
         script.pass(limits::CLAIM_PATIENCE / 2);

@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-use proof::key::Secret;
-use protocol::handshake::Side;
-use protocol::id::PlayerId;
-use protocol::limits::{PLAYERS, PROTOCOL_VERSION};
-use protocol::peer::{Hello, Message, Refusal};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::{PLAYERS, PROTOCOL_VERSION};
+use seesaw_protocol::peer::{Hello, Message, Refusal};
 
 use super::Script;
 use crate::count;

@@ -1,8 +1,8 @@
 //! Taking the host's place, keeping it, and giving it back.
 
-use protocol::delta::{Participation, Profile};
-use protocol::handshake::Side;
-use protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{Hello, Message, Refusal};
 
 use super::Script;
 use crate::count;
@@ -205,7 +205,10 @@ fn a_page_that_was_loaded_again_before_it_knew_the_players_looks_for_the_host() 
     let mut script = Script::new(config(1, Opening::Join), true);
     let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
     let members = [member(1)].into();
-    script.receive(host, Message::Delta(protocol::delta::Delta { members, ..Default::default() }));
+    script.receive(
+        host,
+        Message::Delta(seesaw_protocol::delta::Delta { members, ..Default::default() }),
+    );
     assert!(!reload(&script, 1).is_host());
 }
 

@@ -1,9 +1,9 @@
 //! What a room logs about its decisions.
 
-use protocol::handshake::Side;
-use protocol::id::RoomId;
-use protocol::peer::{Hello, Message, Refusal};
-use protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 
 use super::Script;
 use crate::logging::tests::{logged, warned};

@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::handshake::Side;
-use protocol::id::Address;
-use protocol::peer::Message;
-use protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::signalling::{Envelope, Kind};
 
 use super::Script;
 use crate::count;

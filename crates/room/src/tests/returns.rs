@@ -1,8 +1,8 @@
 //! What is forgotten when a player returns, a page wakes up, or the host changes.
 
-use protocol::handshake::Side;
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::peer::Message;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::peer::Message;
 
 use super::Script;
 use crate::testing::{SECOND, claim, hello, player, removal, term};
@@ -102,7 +102,7 @@ fn a_new_invitation_is_saved_at_once() {
 fn a_new_host_invites_with_the_code_of_the_room_and_not_with_the_code_that_it_came_with() {
     let mut script = Script::guest(1, 2);
     let mut codes = *script.room().membership.codes();
-    codes.replace(&proof::key::Secret([1; 32]));
+    codes.replace(&seesaw_proof::key::Secret([1; 32]));
     script.conditions().invite_codes = Some(codes);
     script.lose(0);
     assert_eq!(*script.room().membership.codes(), codes);

@@ -1,9 +1,9 @@
 //! Signed profiles, and the verification of a peer's signatures.
 
-use proof::key::Signature;
-use protocol::delta::Delta;
-use protocol::membership::Member;
-use protocol::peer::Message;
+use seesaw_proof::key::Signature;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::Message;
 
 use super::Script;
 use crate::testing::{MICRO, SECOND, claim, member, player, profile, renaming, term};

@@ -1,6 +1,6 @@
 //! The link of a guest with the successor, and the suspicion of the host.
 
-use protocol::peer::Message;
+use seesaw_protocol::peer::Message;
 
 use super::Script;
 use crate::count;

@@ -1,6 +1,6 @@
 //! The room's state, without a session.
 
-use protocol::delta::Delta;
+use seesaw_protocol::delta::Delta;
 
 use crate::state::{RoomKeys, RoomState};
 use crate::testing::{claim, founding, player, renaming, term};

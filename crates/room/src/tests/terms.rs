@@ -1,8 +1,8 @@
 //! The terms that a session believes, and its answers to claims.
 
-use protocol::delta::{Delta, Digest};
-use protocol::handshake::Side;
-use protocol::peer::Message;
+use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::Message;
 
 use super::Script;
 use crate::election::{Input, Via};

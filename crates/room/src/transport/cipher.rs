@@ -20,10 +20,10 @@ use alloc::vec::Vec;
 use crate::input::LinkId;
 use chacha20poly1305::aead::Aead;
 use chacha20poly1305::{ChaCha20Poly1305, KeyInit, Nonce};
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Secret;
-use protocol::handshake::Side;
-use protocol::transport::{Record, Route};
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::transport::{Record, Route};
 use x25519_dalek::{X25519_BASEPOINT_BYTES, x25519};
 
 /// The key pair of one end of a link.

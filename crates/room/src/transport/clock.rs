@@ -4,7 +4,7 @@
 use core::time::Duration;
 
 use crate::stall::StallDetector;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// The shell's clock, minus the time for which the page was stalled.
 #[derive(Debug, Default)]

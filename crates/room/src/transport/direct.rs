@@ -12,10 +12,10 @@ use crate::limits::CANDIDATES;
 use crate::logging::seconds;
 use crate::output::Command;
 use log::Level;
-use protocol::handshake::Side;
-use protocol::signalling::{Candidate, Description};
-use protocol::time::Instant;
-use protocol::transport::Note;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::Note;
 
 use super::candidates::Candidates;
 use super::io::WebRtc;

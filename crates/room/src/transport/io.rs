@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::input::{Input, LinkId, SocketId};
 use crate::output::Command;
-use protocol::peer::Channel;
+use seesaw_protocol::peer::Channel;
 
 /// Something that happened outside of the transport.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,7 +43,7 @@ pub enum Output {
     /// Hand this to the session.
     Input(Input),
     /// Carry this out. Its link ids name peer connections, whose messages may be as long as
-    /// [`PACKET_BYTES`](protocol::transport::PACKET_BYTES).
+    /// [`PACKET_BYTES`](seesaw_protocol::transport::PACKET_BYTES).
     Command(Command),
     /// Send a binary message on a signalling socket.
     Frame {

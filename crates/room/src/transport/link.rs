@@ -10,12 +10,12 @@ use core::time::Duration;
 
 use crate::input::{Input, LinkId, SocketId};
 use crate::output::Command;
-use protocol::id::PlayerId;
-use protocol::peer::{self, Channel, Message};
-use protocol::relay::Frame;
-use protocol::signalling::Candidate;
-use protocol::time::Instant;
-use protocol::transport::{Content, Header, Note, Packet, Record, Route};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::{self, Channel, Message};
+use seesaw_protocol::relay::Frame;
+use seesaw_protocol::signalling::Candidate;
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::{Content, Header, Note, Packet, Record, Route};
 
 use super::cipher::Cipher;
 use super::direct::{self, AttemptEnd, Direct};

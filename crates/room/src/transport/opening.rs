@@ -4,11 +4,11 @@
 use alloc::vec::Vec;
 
 use crate::input::{Input, LinkId};
-use protocol::handshake::Side;
-use protocol::id::PlayerId;
-use protocol::signalling::{Candidate, Description};
-use protocol::time::Instant;
-use protocol::transport::{Introduction, Route};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::{Introduction, Route};
 
 use super::candidates::Candidates;
 use super::cipher::KeyPair;

@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 use crate::input::{Input, LinkId, SocketId};
 use crate::logging::Log;
 use crate::output::Command;
-use protocol::peer::Channel;
-use protocol::time::Instant;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
 
 use super::io::{Output, Report, WebRtc};
 

@@ -1,7 +1,7 @@
 //! Tracks whether the peer of a link answers, and on which path. It watches the session's own pings, so it adds no
 //! traffic to a link that works.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::limits;
 

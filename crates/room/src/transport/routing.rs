@@ -7,12 +7,12 @@ use crate::config::Config;
 use crate::input::{Input, LinkId, SocketId};
 use crate::output::Command;
 use litemap::LiteMap;
-use proof::key::Secret;
-use protocol::id::PlayerId;
-use protocol::relay::{self, Frame};
-use protocol::signalling::{Description, Envelope, Kind, Payload};
-use protocol::time::Instant;
-use protocol::transport::{Introduction, Record};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::relay::{self, Frame};
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::{Introduction, Record};
 
 use super::candidates::Candidates;
 use super::cipher::KeyPair;

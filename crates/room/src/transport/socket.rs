@@ -9,11 +9,11 @@ use core::time::Duration;
 
 use crate::input::{Input, SocketId};
 use crate::output::Command;
-use protocol::id::Address;
-use protocol::peer::Channel;
-use protocol::relay::Frame;
-use protocol::signalling::{Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::Frame;
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use super::limits;
 use super::outbox::Outbox;

@@ -6,7 +6,7 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use protocol::transport::Content;
+use seesaw_protocol::transport::Content;
 
 use super::limits;
 

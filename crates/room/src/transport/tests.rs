@@ -8,13 +8,13 @@ mod sockets;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::handshake::Side;
-use protocol::peer::{self, Channel, Message};
-use protocol::relay::{self, Frame};
-use protocol::signalling::Description;
-use protocol::time::Instant;
-use protocol::transport::{Content, Header, Introduction, Note, Packet};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{self, Channel, Message};
+use seesaw_protocol::relay::{self, Frame};
+use seesaw_protocol::signalling::Description;
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::{Content, Header, Introduction, Note, Packet};
 
 use super::cipher::{Cipher, KeyPair};
 use super::{Incoming, Output, Report, Transport, WebRtc, limits};

@@ -1,7 +1,7 @@
 //! A link whose server or peer does not support the relay. Its commands and inputs pass through the transport
 //! unchanged, to and from the peer connection that has the link's id. This module only watches them.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use super::candidates::Candidates;
 use super::outbox::Outbox;

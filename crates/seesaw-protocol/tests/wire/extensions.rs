@@ -1,11 +1,11 @@
 //! Notices have golden bytes, and what a later version adds is skipped.
 
-use protocol::extension::{Feature, Notice};
-use protocol::id::PlayerId;
-use protocol::limits::MESSAGE_BYTES;
-use protocol::peer::{self, DecodeError};
-use protocol::stage::RoundId;
-use protocol::wire::{Decoded, EXTENSION, decode, encode};
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::MESSAGE_BYTES;
+use seesaw_protocol::peer::{self, DecodeError};
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::wire::{Decoded, EXTENSION, decode, encode};
 
 use crate::peer_wire::{hex, seal_hash};
 

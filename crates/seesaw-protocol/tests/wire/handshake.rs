@@ -1,13 +1,13 @@
 //! A handshake signs everything that the two sides told each other, and the side that signs.
 
-use proof::key::PublicKey;
-use protocol::delta::{Colour, Profile, StampedProfile};
-use protocol::handshake::{PartHash, Side, Transcript, hash_description, hash_hello};
-use protocol::id::{GameId, PlayerId, Replica};
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::name::Name;
-use protocol::peer::Hello;
-use protocol::stage::{Claim, Term};
+use seesaw_proof::key::PublicKey;
+use seesaw_protocol::delta::{Colour, Profile, StampedProfile};
+use seesaw_protocol::handshake::{PartHash, Side, Transcript, hash_description, hash_hello};
+use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::stage::{Claim, Term};
 
 fn hello() -> Hello {
     let name = Name::clean("Ana").expect("a name");

@@ -1,7 +1,7 @@
 //! The wire format of kept rooms: golden vectors, limits, and bytes from outside.
 
 use proptest::prelude::*;
-use protocol::kept::{
+use seesaw_protocol::kept::{
     DecodeError, PIECE_BYTES, PIECES, Piece, REQUEST_BYTES, Refusal, Request, Response,
 };
 

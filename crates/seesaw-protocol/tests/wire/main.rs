@@ -1,7 +1,5 @@
 //! The wire formats: golden bytes, round trips, and bytes that are not valid.
 
-extern crate seesaw_protocol as protocol;
-
 mod extensions;
 mod handshake;
 mod kept;

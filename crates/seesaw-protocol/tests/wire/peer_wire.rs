@@ -1,24 +1,24 @@
 //! The wire format of the data channels: golden vectors, so that it does not change by accident,
 //! and arbitrary bytes, which must decode to a message or to a reason.
 
-use proof::chain::Element;
-use proof::key::{PublicKey, Signature, SignedBy};
 use proptest::prelude::*;
-use protocol::commitment::{Commitment, SealHash};
-use protocol::delta::{
+use seesaw_proof::chain::Element;
+use seesaw_proof::key::{PublicKey, Signature, SignedBy};
+use seesaw_protocol::commitment::{Commitment, SealHash};
+use seesaw_protocol::delta::{
     Checksum, Colour, Count, Delta, Digest, LiveCount, Participation, PlacedReplica, Profile,
     RoundDelta, Seal, Section, StampedProfile, Team,
 };
-use protocol::gesture::{Gesture, Reaction};
-use protocol::id::{GameId, PlayerId, Replica};
-use protocol::invitation::InviteProof;
-use protocol::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
-use protocol::membership::{Member, Removal};
-use protocol::name::Name;
-use protocol::peer::{DecodeError, Hello, Message, Present, Refusal, Vote, decode, encode};
-use protocol::settings::{Settings, Twist};
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, StageTag, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::gesture::{Gesture, Reaction};
+use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::invitation::InviteProof;
+use seesaw_protocol::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::{DecodeError, Hello, Message, Present, Refusal, Vote, decode, encode};
+use seesaw_protocol::settings::{Settings, Twist};
+use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, StageTag, Term};
+use seesaw_protocol::time::GameTime;
 
 const PLAYER: PlayerId = PlayerId::from_random(0x0102_0304_0506_0708);
 const REPLICA: Replica = Replica { player: PLAYER, incarnation: 3 };
@@ -231,7 +231,7 @@ fn the_released_messages_keep_their_meaning() {
 #[test]
 fn party_is_one_bit_of_the_settings_and_a_mark_in_the_nonce() {
     let party = Settings::default().with_party(true);
-    assert_eq!(protocol::peer::plain_bytes(&party), hex("830f010800 00"));
+    assert_eq!(seesaw_protocol::peer::plain_bytes(&party), hex("830f010800 00"));
     let stage = Some(StageRecord { settings: party, ..stage() });
     let message = Message::Delta(Delta { stage, ..Delta::default() });
     assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
@@ -242,9 +242,9 @@ fn party_is_one_bit_of_the_settings_and_a_mark_in_the_nonce() {
 
 #[test]
 fn graded_shares_are_another_bit_and_another_mark() {
-    use protocol::peer::Revision::{Classic, Crowds, Party};
+    use seesaw_protocol::peer::Revision::{Classic, Crowds, Party};
     let graded = Settings::default().with_party(true).with_graded(true);
-    assert_eq!(protocol::peer::plain_bytes(&graded), hex("c30f010800 00"));
+    assert_eq!(seesaw_protocol::peer::plain_bytes(&graded), hex("c30f010800 00"));
     let stage = Some(StageRecord { settings: graded, ..stage() });
     let message = Message::Delta(Delta { stage, ..Delta::default() });
     assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));

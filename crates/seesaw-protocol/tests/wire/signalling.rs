@@ -1,6 +1,6 @@
 //! Golden vectors of the signalling protocol: the exact text that `PeerServer` and `PeerJS` write.
 
-use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 
 type Message = Envelope<Payload>;
 

@@ -1,11 +1,13 @@
 //! The wire formats of the relay and of the transport: golden vectors, and bytes from outside.
 
 use proptest::prelude::*;
-use protocol::id::PlayerId;
-use protocol::limits::MESSAGE_BYTES;
-use protocol::peer::Channel;
-use protocol::relay::{FRAME_BYTES, Frame};
-use protocol::transport::{Content, Header, Introduction, Note, PACKET_BYTES, Packet, Record};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::MESSAGE_BYTES;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::{FRAME_BYTES, Frame};
+use seesaw_protocol::transport::{
+    Content, Header, Introduction, Note, PACKET_BYTES, Packet, Record,
+};
 
 const PLAYER: PlayerId = PlayerId::from_random(0x0102_0304_0506_0708);
 

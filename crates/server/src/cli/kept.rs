@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytesize::ByteSize;
 use clap::builder::{OsStringValueParser, TypedValueParser};
 use clap::{Args, value_parser};
-use protocol::kept::ROOM_BYTES;
+use seesaw_protocol::kept::ROOM_BYTES;
 
 use super::limit;
 use crate::kept::{KeptRooms, Limits, Shape};

@@ -5,8 +5,8 @@ use std::time::Duration;
 use broker::{Rate, limits};
 use clap::builder::BoolishValueParser;
 use clap::{ArgAction, Args};
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::KEY;
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::signalling::KEY;
 
 use super::{duration, limit};
 use crate::http::origins::{AllowedOrigins, Origin, OriginError};

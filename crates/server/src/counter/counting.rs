@@ -200,7 +200,7 @@ mod tests {
     fn counting() -> Counting {
         let realm = Realm::new(broker::Config::default(), 1_000, Arc::default());
         let config = ::counter::Config::new(Vec::new());
-        let now = protocol::time::Instant::default();
+        let now = seesaw_protocol::time::Instant::default();
         let node =
             ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
         let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());

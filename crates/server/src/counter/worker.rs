@@ -212,7 +212,7 @@ impl Worker {
         Input::CommitFailed
     }
 
-    fn tell(&self, now: protocol::time::Instant, input: Input) {
+    fn tell(&self, now: seesaw_protocol::time::Instant, input: Input) {
         self.counter.node().handle_input(now, input);
     }
 

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use std::io::Cursor;
 use std::time::Duration;
 
-use protocol::limits;
+use seesaw_protocol::limits;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader, copy_buf, sink};
 use tokio::time::timeout;
 use tungstenite::protocol::frame::FrameHeader;

@@ -1,7 +1,7 @@
 //! The list of a room's pieces, as both stores keep it. A store changes a room by replacing its index in one step, so a
 //! reader sees either a compacted piece or the piece that replaced it.
 
-use protocol::kept::{PIECE_BYTES, PIECES, Piece, PieceId, ROOM_BYTES};
+use seesaw_protocol::kept::{PIECE_BYTES, PIECES, Piece, PieceId, ROOM_BYTES};
 use serde::{Deserialize, Serialize};
 
 use super::time::Time;

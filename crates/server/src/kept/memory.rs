@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use broker::Source;
-use protocol::kept::Refusal;
+use seesaw_protocol::kept::Refusal;
 
 /// The bound for all addresses. Decoding and encoding copy a message, so the peak can be twice as high.
 const TOTAL_BYTES: usize = 128 << 20;
@@ -78,7 +78,7 @@ impl Drop for Reservation {
 mod tests {
     use std::net::IpAddr;
 
-    use protocol::kept::{REQUEST_BYTES, ROOM_BYTES};
+    use seesaw_protocol::kept::{REQUEST_BYTES, ROOM_BYTES};
 
     use super::*;
 

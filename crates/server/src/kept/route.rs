@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response as HttpResponse};
 use axum::{Extension, Router};
 use broker::Source;
 use futures_util::{StreamExt, stream};
-use protocol::kept::{DecodeError, REQUEST_BYTES, Refusal, Request, Response};
+use seesaw_protocol::kept::{DecodeError, REQUEST_BYTES, Refusal, Request, Response};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
+use seesaw_protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use sha2::{Digest, Sha256};
 
 use super::growth::DailyGrowth;

@@ -8,7 +8,7 @@ use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::Registry;
-use protocol::kept::Refusal;
+use seesaw_protocol::kept::Refusal;
 use tracing::{info, warn};
 
 use crate::http::health::Readiness;

@@ -5,7 +5,7 @@
 use std::{fmt, io};
 
 use broker::{CloseReason, ConnectRefusal, PeerId, SocketId};
-use protocol::signalling::CODE_PREFIX;
+use seesaw_protocol::signalling::CODE_PREFIX;
 use tracing::debug;
 
 use crate::http::refusal::RATE_LIMITED;

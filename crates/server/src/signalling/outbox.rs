@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 
 use broker::{Shares, Source, admits_share, charged_bytes};
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use tokio::time::Instant as Deadline;
 
 use crate::http::websocket::{CloseFrame, Outgoing};

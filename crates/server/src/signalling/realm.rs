@@ -17,9 +17,9 @@ use broker::{
     Broker, CloseReason, Command, ConnectParams, ConnectRefusal, DeliveryFailure, Event, Input,
     Output, PeerId, SocketId, Source,
 };
-use protocol::id::Address;
-use protocol::signalling::{CLOSE_REPLACED, CODE_PREFIX, Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::signalling::{CLOSE_REPLACED, CODE_PREFIX, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use tokio_util::sync::CancellationToken;
@@ -309,7 +309,7 @@ impl State {
     fn send(&mut self, socket: SocketId, message: Envelope<RawPayload>, charged_to: Source) {
         let has_relay = || self.relaying.as_ref().is_some_and(|it| it.relay.serves(socket));
         let frame = if message.kind == Kind::Open && has_relay() {
-            let announcement = protocol::relay::announcement();
+            let announcement = seesaw_protocol::relay::announcement();
             Outgoing::text(ENVELOPE_BYTES, |buffer| write_json(buffer, &announcement))
         } else {
             text(&message)

@@ -52,7 +52,7 @@ async fn open_socket(
 ) -> Response {
     let query = query.unwrap_or_default();
     let params = connect_params(&query);
-    let wants_relay = parameter(&query, protocol::relay::PARAMETER) == "1";
+    let wants_relay = parameter(&query, seesaw_protocol::relay::PARAMETER) == "1";
     upgrade::accept(&mut request, SEND_BUFFER_BYTES, &tasks, move |stream, unread| {
         if wants_relay {
             keep_unsent_short(&stream);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
 use broker::{ConnectParams, SocketId, Source};
-use protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::signalling::{Envelope, Kind};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};

@@ -90,7 +90,9 @@ pub(crate) async fn serve(State(site): State<Arc<Site>>, request: Request) -> Re
 /// Responds to methods other than `GET`. Only a `POST` for kept rooms is allowed. It may arrive below any folder,
 /// because pages use a relative URL for it.
 pub(crate) async fn other_method(State(site): State<Arc<Site>>, request: Request) -> Response {
-    if request.method() == Method::POST && request.uri().path().ends_with(protocol::kept::ROUTE) {
+    if request.method() == Method::POST
+        && request.uri().path().ends_with(seesaw_protocol::kept::ROUTE)
+    {
         return site.at_root(request).await;
     }
     StatusCode::METHOD_NOT_ALLOWED.into_response()

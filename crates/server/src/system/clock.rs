@@ -1,6 +1,6 @@
 //! The clock that supplies the time to the sans-IO crates.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// A clock that starts at zero and is never stepped.
 #[derive(Clone, Copy, Debug)]

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use broker::limits::CODE_GUESSES;
-use protocol::signalling::{CODE_PREFIX, TOO_MANY_CODES};
+use seesaw_protocol::signalling::{CODE_PREFIX, TOO_MANY_CODES};
 use serde_json::{Value, json};
 use server::Config;
 

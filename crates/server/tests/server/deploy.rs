@@ -10,7 +10,7 @@ use std::process::Command;
 use clap::CommandFactory;
 use futures_util::{SinkExt, StreamExt};
 use harness::Process;
-use protocol::peer::Channel;
+use seesaw_protocol::peer::Channel;
 use serde_json::Value;
 use server::cli::Cli;
 use server::{CertificateFiles, CertificateSource, Config, TrustedProxies};

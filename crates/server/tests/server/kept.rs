@@ -14,7 +14,7 @@ mod route;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::process::Stdio;
 
-use protocol::kept::{Piece, PieceId, ROUTE, Refusal, Request, Response};
+use seesaw_protocol::kept::{Piece, PieceId, ROUTE, Refusal, Request, Response};
 use tokio::process::{Child, Command};
 
 use crate::program::{log_until, program, started};

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use broker::Rate;
 use harness::Nats;
-use protocol::signalling::CLOSE_REPLACED;
+use seesaw_protocol::signalling::CLOSE_REPLACED;
 use serde_json::{Value, json};
 use server::{Config, NatsConfig};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, copy_bidirectional};

@@ -3,9 +3,9 @@
 use std::net::{Ipv4Addr, SocketAddr};
 
 use broker::Rate;
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::peer::Channel;
-use protocol::relay::{FRAME_BYTES, Frame};
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::{FRAME_BYTES, Frame};
 use serde_json::{Value, json};
 use server::{Config, IceConfig, RelayConfig, Server, StartError, StunListen};
 use tokio::net::UdpSocket;

@@ -4,8 +4,8 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use broker::Rate;
-use protocol::limits;
-use protocol::signalling::CLOSE_REPLACED;
+use seesaw_protocol::limits;
+use seesaw_protocol::signalling::CLOSE_REPLACED;
 use serde_json::json;
 use server::{Config, Refusal};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use protocol::limits::SIGNAL_BYTES;
+use seesaw_protocol::limits::SIGNAL_BYTES;
 use tokio::io::{AsyncBufReadExt, BufReader, Lines};
 use tokio::process::{Child, ChildStderr};
 use tokio_tungstenite::tungstenite::Message;

@@ -4,12 +4,12 @@ use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 
-use proof::hash::{Purpose, hash};
-use proof::key::Secret;
-use protocol::join_code::to_hex;
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::{Description, Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_proof::hash::{Purpose, hash};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::join_code::to_hex;
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use super::Action;
 

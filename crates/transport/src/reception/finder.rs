@@ -5,11 +5,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::invitation::Invitation;
-use protocol::join_code::{self, Call, JoinCode, Reply};
-use protocol::signalling::Kind;
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::{self, Call, JoinCode, Reply};
+use seesaw_protocol::signalling::Kind;
+use seesaw_protocol::time::Instant;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, Side};

@@ -10,17 +10,17 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use game::LinkId;
-use proof::key::Secret;
-use protocol::handshake;
-use protocol::invitation::Invitation;
-use protocol::join_code::{self, Call, JoinCode, Reply};
-use protocol::name::Name;
-use protocol::signalling::{Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::handshake;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::{self, Call, JoinCode, Reply};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};
-use room::transport::cipher::KeyPair;
+use seesaw_room::transport::cipher::KeyPair;
 
 /// The most knocks that are stored: enough for a school class. Further callers are told to wait, and knock again.
 const KNOCKS: usize = 40;

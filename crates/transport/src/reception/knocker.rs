@@ -4,18 +4,18 @@ use alloc::string::String;
 use core::time::Duration;
 
 use game::LinkId;
-use proof::key::Secret;
-use protocol::handshake;
-use protocol::invitation::Invitation;
-use protocol::join_code::{self, Call, JoinCode, Reply};
-use protocol::name::Name;
-use protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
-use protocol::time::Instant;
-use protocol::transport::Record;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::handshake;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::{self, Call, JoinCode, Reply};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::Record;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};
-use room::transport::cipher::KeyPair;
+use seesaw_room::transport::cipher::KeyPair;
 
 /// The interval of the knocks. Two may be lost before the host forgets the newcomer.
 const REPEAT: Duration = Duration::from_millis(2_500);

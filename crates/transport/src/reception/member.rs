@@ -4,11 +4,11 @@
 use alloc::boxed::Box;
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::id::PlayerId;
-use protocol::invitation::Invitation;
-use protocol::join_code::JoinCode;
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::JoinCode;
+use seesaw_protocol::time::Instant;
 
 use super::{Action, Finder, Heard, Keeper, Side};
 

@@ -1,13 +1,13 @@
 //! The server can neither read, change, replay nor reorder what is played.
 
 use game::{Config, Input, LinkId, SocketId};
-use proof::key::Secret;
 use proptest::prelude::*;
-use protocol::peer::{self, Channel, Message};
-use protocol::relay::Frame;
-use protocol::signalling::Description;
-use protocol::time::Instant;
-use protocol::transport::Introduction;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::peer::{self, Channel, Message};
+use seesaw_protocol::relay::Frame;
+use seesaw_protocol::signalling::Description;
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::transport::Introduction;
 use transport::{Incoming, Output, Transport, WebRtc};
 
 use crate::world::{CODE, GUEST, HOST, NAMES, World, config};
@@ -99,7 +99,7 @@ impl Middle {
         let end = |facing: usize| {
             let config = Config { secret: Secret([9; 32]), ..config(1 - facing) };
             let mut end = Transport::new(&config, WebRtc::Missing);
-            let address = protocol::id::Address::Player {
+            let address = seesaw_protocol::id::Address::Player {
                 game: config.invitation.game,
                 player: config.player(),
             };
@@ -107,7 +107,7 @@ impl Middle {
                 NOW,
                 game::Command::OpenSocket { socket: SOCKET, address, token: config.token },
             );
-            let envelope = protocol::relay::announcement();
+            let envelope = seesaw_protocol::relay::announcement();
             end.handle_input(NOW, Input::Signalled { socket: SOCKET, envelope }.into());
             end
         };

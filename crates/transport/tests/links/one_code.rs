@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use broker::{Broker, CloseReason, Command, Config, ConnectParams, Input, Output, SocketId};
 use practice::random::Rng;
-use proof::key::Secret;
-use protocol::id::PlayerId;
-use protocol::invitation::Invitation;
-use protocol::join_code::{self, JoinCode};
-use protocol::limits::SIGNAL_LEASE;
-use protocol::name::Name;
-use protocol::signalling::{Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::join_code::{self, JoinCode};
+use seesaw_protocol::limits::SIGNAL_LEASE;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 use transport::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
 
 const STEP: Duration = Duration::from_millis(100);

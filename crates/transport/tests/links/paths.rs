@@ -1,7 +1,7 @@
 //! A link takes the best path that there is, and loses nothing when that changes.
 
 use game::{Connection, Control, Ending, Input, LinkId, SocketId};
-use protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::signalling::{Envelope, Kind};
 
 use crate::world::{GUEST, HOST, World};
 

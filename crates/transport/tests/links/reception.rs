@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use proof::key::Secret;
-use protocol::id::GameId;
-use protocol::invitation::{Invitation, InviteCode};
-use protocol::join_code::JoinCode;
-use protocol::name::Name;
-use protocol::signalling::{Envelope, Kind};
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::GameId;
+use seesaw_protocol::invitation::{Invitation, InviteCode};
+use seesaw_protocol::join_code::JoinCode;
+use seesaw_protocol::name::Name;
+use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::time::Instant;
 use transport::reception::{
     Action, Answer, Finder, Heard, Keeper, Knocker, Member, Policy, Side, Situation,
 };
@@ -102,7 +102,7 @@ fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
     assert_eq!([friend.answer(), stranger.answer()], [Answer::Admitted(link()), Answer::Refused]);
     assert_eq!(server.ids.len(), 1, "both have closed their sockets");
     let secret = &link().to_string()[12..];
-    let in_hex = protocol::join_code::to_hex(secret.as_bytes());
+    let in_hex = seesaw_protocol::join_code::to_hex(secret.as_bytes());
     assert!(!server.seen.contains(secret) && !server.seen.contains(&in_hex));
 }
 

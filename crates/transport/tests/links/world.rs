@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use game::{Command, Config, Connection, Event, Input, LinkId, Opening, Session, SocketId};
 use practice::IDEAL;
-use proof::key::Secret;
-use protocol::id::{Address, GameId};
-use protocol::invitation::{Invitation, InviteCode};
-use protocol::peer::Channel;
-use protocol::relay::{self, Frame};
-use protocol::signalling::{Description, Envelope, Payload};
-use protocol::time::Instant;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::invitation::{Invitation, InviteCode};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::{self, Frame};
+use seesaw_protocol::signalling::{Description, Envelope, Payload};
+use seesaw_protocol::time::Instant;
 use transport::{Incoming, Output, Transport, WebRtc};
 
 pub(crate) const HOST: usize = 0;
@@ -69,7 +69,7 @@ pub(crate) struct World {
 pub(crate) fn config(at: usize) -> Config {
     Config {
         invitation: Invitation { game: GameId::from_random(1), code: CODE },
-        key: proof::ideal::key(at as u64),
+        key: seesaw_proof::ideal::key(at as u64),
         incarnation: 0,
         token: "a secret".into(),
         profile: game::profile(NAMES[at], 0).expect("the name is visible"),

@@ -4,7 +4,7 @@ use core::any::{Any, type_name};
 use core::fmt;
 use std::rc::Rc;
 
-use room::crdt::Shared;
+use seesaw_room::crdt::Shared;
 
 /// The value of the property [`first_content`](super::RoomProps::first_content).
 #[derive(Clone)]

@@ -4,11 +4,11 @@ use core::cell::Ref;
 use core::time::Duration;
 use std::rc::Rc;
 
-use protocol::id::{PlayerId, Replica};
-use protocol::invitation::Invitation;
-use protocol::name::{Name, NameError};
-use room::crdt::Shared;
-use room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::{Name, NameError};
+use seesaw_room::crdt::Shared;
+use seesaw_room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State};
 use yew::prelude::*;
 
 use super::key::RoomKey;
@@ -81,8 +81,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
     }
 
     /// Takes back the last edit of this page, for everybody. Returns whether there was one. A reload forgets the edits.
-    /// [`Document::undo`](room::crdt::document::Document::undo) says what happens to the changes that others have made
-    /// since.
+    /// [`Document::undo`](seesaw_room::crdt::document::Document::undo) says what happens to the changes that others
+    /// have made since.
     ///
     /// # Errors
     ///
@@ -204,7 +204,7 @@ impl<T> RoomHandle<T> {
     }
 }
 
-/// A state that is a plain [`Lattice`](room::crdt::Lattice).
+/// A state that is a plain [`Lattice`](seesaw_room::crdt::Lattice).
 impl<T: State + 'static> RoomHandle<T> {
     /// Changes the state. This page shows the change in its next frame, also while there is no connection.
     ///

@@ -6,9 +6,9 @@ mod database;
 mod record;
 mod server;
 
-use protocol::name::Name;
-use room::Opening;
-use room::shared::Error;
+use seesaw_protocol::name::Name;
+use seesaw_room::Opening;
+use seesaw_room::shared::Error;
 
 use super::key::RoomKey;
 use super::{person, saves};

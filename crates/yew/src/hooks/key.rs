@@ -5,11 +5,11 @@ use core::fmt;
 use core::hash::{Hash, Hasher};
 use core::str::FromStr;
 
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Secret;
-use protocol::id::{ParseIdError, PlayerId, RoomId};
-use protocol::invitation::{Invitation, InviteCode};
-use room::Opening;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::{ParseIdError, PlayerId, RoomId};
+use seesaw_protocol::invitation::{Invitation, InviteCode};
+use seesaw_room::Opening;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::new_keys;
@@ -252,8 +252,8 @@ pub fn new_invitation() -> Invitation {
 
 #[cfg(test)]
 mod tests {
-    use room::crdt::document::Document;
-    use room::crdt::{Error, Map, Register, Set, Shared};
+    use seesaw_room::crdt::document::Document;
+    use seesaw_room::crdt::{Error, Map, Register, Set, Shared};
 
     use super::*;
 

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use protocol::id::PlayerId;
-use room::shared::{Kept, Origin};
-use room::{Connection, Role, Room, RoomState};
+use seesaw_protocol::id::PlayerId;
+use seesaw_room::shared::{Kept, Origin};
+use seesaw_room::{Connection, Role, Room, RoomState};
 use yew::prelude::*;
 
 use super::use_provided;
@@ -40,7 +40,7 @@ pub(super) fn members_of(
     let me = view.identity.me.player;
     let host = match view.role {
         Role::Host => Some(me),
-        Role::Guest(link) => view.peers.get(link).map(room::Peer::player),
+        Role::Guest(link) => view.peers.get(link).map(seesaw_room::Peer::player),
         Role::Neither => None,
     };
     let connected = if room.ending().is_some() { &[] } else { view.presence().players() };

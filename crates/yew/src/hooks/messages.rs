@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use protocol::id::PlayerId;
-use room::shared::EphemeralMessage;
+use seesaw_protocol::id::PlayerId;
+use seesaw_room::shared::EphemeralMessage;
 use yew::prelude::*;
 
 use super::listeners::{Listeners, use_listener};

@@ -5,8 +5,8 @@
 
 use core::cell::RefCell;
 
-use proof::hash::{Purpose, hash, truncated};
-use protocol::id::RoomId;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_protocol::id::RoomId;
 
 use crate::shell::storage::Memory;
 

@@ -11,13 +11,13 @@ use std::rc::{Rc, Weak};
 use gloo::events::EventListener;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use protocol::id::{PlayerId, RoomId};
-use room::engine::{Engine, Task};
-use room::shared::{
+use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_room::engine::{Engine, Task};
+use seesaw_room::shared::{
     EphemeralMessage, Error, Extras, Keep, Kept, Origin, Setup, Shared, Store, Value,
 };
-use room::transport::Incoming;
-use room::{Application, Command, Connection, Ending, Event, Input};
+use seesaw_room::transport::Incoming;
+use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
 use yew::Callback;
 
 use super::first_content::FirstContent;
@@ -39,7 +39,7 @@ use crate::shell::{clock, page_lifecycle, web};
 /// still change the tab's title.
 const FRAME_FALLBACK_MS: u32 = 250;
 
-type Session<V, M> = room::Session<Shared<<V as Value>::Delta, M, V>>;
+type Session<V, M> = seesaw_room::Session<Shared<<V as Value>::Delta, M, V>>;
 
 /// What the provider passes down, besides the state.
 #[derive(Clone, PartialEq)]
@@ -147,8 +147,9 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         callbacks: Callbacks,
     ) -> Self {
         let SessionInputs { mut config, keys, storage_id, record, is_kept_member, person } = inputs;
-        let is_readable =
-            |saved: &[u8]| room::shared::is_readable::<V::Delta>(saved, config.invitation.game);
+        let is_readable = |saved: &[u8]| {
+            seesaw_room::shared::is_readable::<V::Delta>(saved, config.invitation.game)
+        };
         let (save_slot, saved_sessions) = Slot::choose(storage_id, &is_readable);
         config.saved = saved_sessions.own;
 

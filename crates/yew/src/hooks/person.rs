@@ -1,7 +1,7 @@
 //! The id that all tabs of this browser have in common in one room.
 
-use proof::hash::{Purpose, hash, truncated};
-use protocol::id::{PlayerId, RoomId};
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_protocol::id::{PlayerId, RoomId};
 
 use crate::shell::random;
 use crate::shell::storage::Memory;

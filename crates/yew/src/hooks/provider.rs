@@ -3,9 +3,9 @@
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use protocol::invitation::Invitation;
-use room::shared::{EphemeralMessage, Error, Kept, Origin, Shareable, State, Value};
-use room::{Connection, Ending};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_room::shared::{EphemeralMessage, Error, Kept, Origin, Shareable, State, Value};
+use seesaw_room::{Connection, Ending};
 use yew::prelude::*;
 
 use super::address::Destination;

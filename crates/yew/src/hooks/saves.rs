@@ -3,8 +3,8 @@
 //! A page never saves over a session that it can't read, because the deployment may be rolled back. So the tab has a
 //! list of slots. A page merges every slot that it can read, and writes to the first of them or else to a new one.
 
-use protocol::id::RoomId;
-use room::shared::Error;
+use seesaw_protocol::id::RoomId;
+use seesaw_room::shared::Error;
 
 use crate::shell::storage::Memory;
 use crate::shell::{clock, identity};

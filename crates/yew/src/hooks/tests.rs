@@ -15,9 +15,9 @@ use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use js_sys::Promise;
-use room::Connection;
-use room::crdt::{List, Max, Register, Shared};
-use room::shared::{Error, Kept, Origin, Shareable};
+use seesaw_room::Connection;
+use seesaw_room::crdt::{List, Max, Register, Shared};
+use seesaw_room::shared::{Error, Kept, Origin, Shareable};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 use yew::AppHandle;

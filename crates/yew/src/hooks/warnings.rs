@@ -2,7 +2,7 @@
 
 use core::cell::RefCell;
 
-use room::shared::Error;
+use seesaw_room::shared::Error;
 use yew::Callback;
 
 pub(super) struct Warnings {

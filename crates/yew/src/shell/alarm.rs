@@ -7,7 +7,7 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::Array;
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, Url, Worker};
 

@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 use web_sys::Performance;
 
 /// The maximum age at which an event's time stamp is trusted. The main thread is hardly ever busy for longer, and a

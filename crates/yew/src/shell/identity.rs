@@ -6,12 +6,12 @@ mod parking;
 
 use core::time::Duration;
 
-use proof::key::PublicKey;
-use protocol::delta::{Colour, Participation, Profile, Team};
-use protocol::id::RoomId;
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use room::{Config, Opening};
+use seesaw_proof::key::PublicKey;
+use seesaw_protocol::delta::{Colour, Participation, Profile, Team};
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::Name;
+use seesaw_room::{Config, Opening};
 
 use crate::shell::clock;
 use crate::shell::random;
@@ -219,7 +219,7 @@ mod tests {
             incarnation: 3,
             token: "0123456789abcdefghjkmnpqrs".into(),
             opening: Opening::Join,
-            profile: room::profile("Ada of the Arrows", 7).unwrap(),
+            profile: seesaw_room::profile("Ada of the Arrows", 7).unwrap(),
         }
     }
 

@@ -4,7 +4,7 @@
 mod bundled;
 
 use js_sys::{Array, Function, Uint8Array};
-use proof::key::{Check, PublicKey, Signature, Statement};
+use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::shell::web;

@@ -18,9 +18,9 @@ mod socket;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use protocol::id::Address;
-use protocol::peer::Channel;
-use room::{Command, Input, LinkId, SocketId};
+use seesaw_protocol::id::Address;
+use seesaw_protocol::peer::Channel;
+use seesaw_room::{Command, Input, LinkId, SocketId};
 
 pub use ice::warm_up;
 use link::{ClosingLink, Connection, Link};

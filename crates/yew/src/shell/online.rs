@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use protocol::id::RoomId;
-use protocol::time::Instant;
-use room::engine::Task;
-use room::transport::{Incoming, Output, Transport};
-use room::{Command, Config, Input, LinkId};
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Task;
+use seesaw_room::transport::{Incoming, Output, Transport};
+use seesaw_room::{Command, Config, Input, LinkId};
 
 use super::clock;
 use super::keys::KeyPair;

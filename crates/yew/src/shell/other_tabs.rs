@@ -5,7 +5,7 @@ use core::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use protocol::id::RoomId;
+use seesaw_protocol::id::RoomId;
 
 use super::identity;
 use crate::shell::clock;

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use protocol::id::RoomId;
-use protocol::time::Instant;
-use room::engine::Task;
-use room::transport::{Incoming, Transport, WebRtc};
-use room::{Command, Config, Input, LinkId};
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Task;
+use seesaw_room::transport::{Incoming, Transport, WebRtc};
+use seesaw_room::{Command, Config, Input, LinkId};
 
 use super::keys::KeyPair;
 use super::net::{Network, Sink};
@@ -19,7 +19,8 @@ pub fn transport(config: &Config) -> Transport {
     Transport::new(config, if web::has_web_rtc() { WebRtc::Available } else { WebRtc::Missing })
 }
 
-/// The browser, as an [`Engine`](room::engine::Engine) needs it. The session is saved for as long as the tab is open.
+/// The browser, as an [`Engine`](seesaw_room::engine::Engine) needs it. The session is saved for as long as the tab is
+/// open.
 pub struct Platform {
     /// The id under which the tab stores its identity and its session.
     storage_id: RoomId,

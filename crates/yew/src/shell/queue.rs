@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use protocol::peer::Channel;
-use room::Input;
-pub use room::engine::Queued;
-use room::limits::INPUT_QUEUE;
-use room::transport::Incoming;
+use seesaw_protocol::peer::Channel;
+use seesaw_room::Input;
+pub use seesaw_room::engine::Queued;
+use seesaw_room::limits::INPUT_QUEUE;
+use seesaw_room::transport::Incoming;
 
 /// Inputs in the order in which they happened, with at most [`INPUT_QUEUE`] messages of other players.
 #[derive(Debug)]
@@ -46,7 +46,7 @@ impl<A> InputQueue<A> {
 
 #[cfg(test)]
 mod tests {
-    use room::LinkId;
+    use seesaw_room::LinkId;
 
     use super::*;
 

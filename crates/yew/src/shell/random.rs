@@ -1,7 +1,7 @@
 //! Random values from the browser's cryptographic source, for ids, secrets and seeds.
 
-use proof::key::Secret;
-use protocol::id::PlayerId;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::id::PlayerId;
 
 /// 64 random bits.
 ///

@@ -106,5 +106,5 @@ pub async fn fetch(file: &str, method: &str) -> Result<JsValue, JsValue> {
 /// Whether the page's address has the parameter `relay`, which forbids direct connections.
 #[must_use]
 pub fn wants_relay() -> bool {
-    protocol::relay::has_relay_parameter(&window().location().href().unwrap_or_default())
+    seesaw_protocol::relay::has_relay_parameter(&window().location().href().unwrap_or_default())
 }

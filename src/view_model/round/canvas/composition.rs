@@ -3,7 +3,7 @@
 use core::f64::consts::PI;
 
 use game::{PlayerSnapshot, Snapshot};
-use protocol::delta::Team;
+use seesaw_protocol::delta::Team;
 
 use super::Caption;
 use super::movement::{Motion, Movements};

@@ -1,7 +1,7 @@
 //! One picture of the canvas, and the toys that it is made of. The seesaw and the pot have the measures of those that
 //! the style sheet draws outside of a round.
 
-use protocol::id::PlayerId;
+use seesaw_protocol::id::PlayerId;
 
 use super::shape::{Figure, Paint, Shape, Transform};
 use crate::view_model::round::numbers::Balance;

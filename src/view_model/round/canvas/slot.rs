@@ -2,8 +2,8 @@
 
 use core::fmt;
 
-use protocol::delta::Team;
-use protocol::id::PlayerId;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::PlayerId;
 
 /// Something that the canvas draws. Its text form is the value of its element's attribute `data-draws`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

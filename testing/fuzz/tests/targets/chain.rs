@@ -2,7 +2,7 @@
 //! and nothing else, whatever it is told and in whatever order.
 
 use bolero::check;
-use proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, Proof};
+use seesaw_proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, Proof};
 
 /// The chain's capacity in presses. It is small, so that forged counts often meet true elements.
 const LENGTH: u32 = 20;

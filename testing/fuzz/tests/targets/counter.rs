@@ -6,7 +6,7 @@ use counter::{
     Answer, ClientId, ClientView, Config, Incarnation, Input, Node, OnDemand, Output, RequestId,
     Slot, Token, Value, limits, wire,
 };
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// A node whose commits succeed at once.
 struct Shell(Node);

@@ -2,11 +2,11 @@
 //! when it is encoded and decoded again.
 
 use bolero::check;
-use protocol::id::{Address, GameId, PlayerId};
-use protocol::name::Name;
-use protocol::peer;
-use protocol::signalling::{Envelope, Payload};
-use protocol::wire::{self, Decoded};
+use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::name::Name;
+use seesaw_protocol::peer;
+use seesaw_protocol::signalling::{Envelope, Payload};
+use seesaw_protocol::wire::{self, Decoded};
 
 /// Up to 512 bytes. Without a length the engine offers a handful at most when no fuzzer drives it.
 fn bytes() -> impl bolero::ValueGenerator<Output = Vec<u8>> {

@@ -2,8 +2,8 @@
 //! depends on its tree alone, and it can still be edited.
 
 use bolero::check;
-use crdt::document::{Document, Summary, Tree};
-use crdt::{Counter, Error, Lattice, List, Map, Register, Set, Shared};
+use delta_crdt::document::{Document, Summary, Tree};
+use delta_crdt::{Counter, Error, Lattice, List, Map, Register, Set, Shared};
 
 const LIMIT: usize = 1_000;
 

@@ -11,17 +11,17 @@ use game::{
     Config, Control, Direction, Event, GameState, Input, LinkId, Opening, SocketId, limits,
 };
 use practice::clients::{self, Clients, GAME};
-use proof::hash::Purpose;
-use proof::key::{Signature, Statement};
-use protocol::delta::Delta;
-use protocol::gesture::{Gesture, REACTIONS, Reaction};
-use protocol::id::{Address, PlayerId, Replica};
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::peer::{self, Channel, Hello, Message, Present, Vote};
-use protocol::settings::{Settings, Twist};
-use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
-use protocol::stage::RoundId;
-use protocol::time::Instant;
+use seesaw_proof::hash::Purpose;
+use seesaw_proof::key::{Signature, Statement};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::gesture::{Gesture, REACTIONS, Reaction};
+use seesaw_protocol::id::{Address, PlayerId, Replica};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::peer::{self, Channel, Hello, Message, Present, Vote};
+use seesaw_protocol::settings::{Settings, Twist};
+use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::Instant;
 
 /// Bytes as a source of choices. When there are no more bytes, every choice is the first.
 struct Choices<'a>(&'a [u8]);
@@ -91,8 +91,9 @@ fn message(choices: &mut Choices) -> Vec<u8> {
         1 | 2 => {
             let replica = Replica { player: player(choices.below(4)), incarnation: 0 };
             let profile = game::profile("Ben", 1).expect("a name");
-            let profile = protocol::delta::StampedProfile { stamp: 0, profile, signed_by: None };
-            let term = protocol::stage::Term { number: 1, host: replica };
+            let profile =
+                seesaw_protocol::delta::StampedProfile { stamp: 0, profile, signed_by: None };
+            let term = seesaw_protocol::stage::Term { number: 1, host: replica };
             let claim = (choices.below(2) == 0).then(|| practice::entries::claim(term));
             let sender = choices.below(4);
             Message::Hello(Hello {

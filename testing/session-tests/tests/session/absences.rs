@@ -3,7 +3,7 @@
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::player;
-use protocol::settings::Settings;
+use seesaw_protocol::settings::Settings;
 
 use crate::{SECOND, at_result, left, ready, started};
 

@@ -25,14 +25,14 @@ use game::{Event, GameState, Opening, RefusalReason};
 use practice::clients::{GAME, config};
 use practice::entries::counts;
 use practice::{Clients, entries};
-use proof::ideal;
-use proof::key::{PublicKey, SignedBy};
-use protocol::commitment::Commitment;
-use protocol::delta::{Count, Delta, Digest, Section};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::peer::{Channel, Hello, Message, Nonce, Refusal};
-use protocol::stage::Term;
+use seesaw_proof::ideal;
+use seesaw_proof::key::{PublicKey, SignedBy};
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{Count, Delta, Digest, Section};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::peer::{Channel, Hello, Message, Nonce, Refusal};
+use seesaw_protocol::stage::Term;
 
 use crate::{ROUND, playing, replica};
 

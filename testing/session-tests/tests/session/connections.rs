@@ -5,7 +5,7 @@ use std::time::Duration;
 use game::{Connection, Control, Ending, Event, Input, Opening, SocketId};
 use practice::Clients;
 use practice::clients::{config, player};
-use protocol::peer::Message;
+use seesaw_protocol::peer::Message;
 
 use crate::SECOND;
 

@@ -6,8 +6,8 @@ use game::party::Light;
 use game::{Control, Direction, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
-use protocol::delta::{Participation, Profile};
-use protocol::settings::Settings;
+use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::settings::Settings;
 
 use crate::SECOND;
 

@@ -3,8 +3,8 @@
 use game::{Event, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::config;
-use protocol::peer::Channel;
-use protocol::wire::EXTENSION;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::wire::EXTENSION;
 
 use crate::{await_result, playing};
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use game::{Control, Direction, Event, Opening, Phase, limits};
 use practice::Clients;
 use practice::clients::{LiveDelivery, config, player};
-use protocol::gesture::Reaction;
+use seesaw_protocol::gesture::Reaction;
 
 use crate::SECOND;
 
@@ -14,7 +14,7 @@ fn reaction(index: u8) -> Reaction {
 }
 
 /// The reactions that a client was told of, up to now from the last `Clients::forget`.
-fn reacted(clients: &Clients, client: usize) -> Vec<(protocol::id::PlayerId, u8)> {
+fn reacted(clients: &Clients, client: usize) -> Vec<(seesaw_protocol::id::PlayerId, u8)> {
     let shown = |event: &Event| match *event {
         Event::Reacted { player, reaction } => Some((player, reaction.into())),
         _ => None,

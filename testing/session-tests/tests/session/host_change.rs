@@ -6,11 +6,11 @@ use std::time::Duration;
 use game::{Connection, Control, Direction, Event, Input, Opening, Phase};
 use practice::clients::{config, player};
 use practice::{Clients, entries};
-use protocol::delta::{Delta, Participation, RoundDelta};
-use protocol::id::Replica;
-use protocol::peer::{Channel, Message};
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::{Delta, Participation, RoundDelta};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
 
 use crate::{SECOND, await_result, started};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use game::Control;
 use practice::Clients;
-use protocol::peer::{Channel, Message};
+use seesaw_protocol::peer::{Channel, Message};
 
 use crate::{SECOND, started};
 

@@ -7,8 +7,8 @@ use game::{Control, Direction, Input, Phase};
 use practice::Clients;
 use practice::clients::{Sent, player};
 use practice::entries::bytes_without_proofs;
-use protocol::limits::PRESSES_PER_SECOND;
-use protocol::peer::{self, Message};
+use seesaw_protocol::limits::PRESSES_PER_SECOND;
+use seesaw_protocol::peer::{self, Message};
 
 use crate::{SECOND, await_result, started};
 

@@ -29,9 +29,9 @@ use std::time::Duration;
 use game::{Control, Direction, Phase};
 use practice::clients::player;
 use practice::{Clients, entries};
-use protocol::delta::Delta;
-use protocol::id::Replica;
-use protocol::stage::{RoundId, Term};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::stage::{RoundId, Term};
 
 const SECOND: Duration = Duration::from_secs(1);
 

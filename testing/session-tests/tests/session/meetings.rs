@@ -6,10 +6,10 @@ use std::time::Duration;
 use game::{Config, Connection, Control, Direction, Ending, Event, Input, Opening, Phase};
 use practice::clients::{LiveDelivery, Sent, config, player};
 use practice::{Clients, entries};
-use protocol::id::Replica;
-use protocol::peer::{Channel, Message, Refusal};
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{Channel, Message, Refusal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
 
 use crate::{SECOND, started};
 

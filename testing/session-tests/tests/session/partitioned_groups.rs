@@ -5,7 +5,7 @@ use std::time::Duration;
 use game::{Control, Direction, Event, Phase};
 use practice::Clients;
 use practice::clients::player;
-use protocol::settings::Settings;
+use seesaw_protocol::settings::Settings;
 
 use crate::SECOND;
 

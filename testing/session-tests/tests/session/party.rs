@@ -6,7 +6,7 @@ use game::party::{Fouls, Light, RoundKind};
 use game::{Control, Direction, LateStart, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
-use protocol::settings::Settings;
+use seesaw_protocol::settings::Settings;
 
 use crate::SECOND;
 

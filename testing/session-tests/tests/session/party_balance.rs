@@ -7,9 +7,9 @@ use game::Direction;
 use game::party::{self, Fouls, Lights, RoundKind};
 use game::rules::{self, Tally};
 use practice::{Attention, User};
-use protocol::id::{GameId, PlayerId};
-use protocol::settings::Settings;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::RoundId;
 
 const MATCHES: u64 = 1_000;
 const LENGTH: Duration = Duration::from_secs(15);

@@ -5,8 +5,8 @@ use std::time::Duration;
 use game::{Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
-use protocol::delta::{Participation, Profile};
-use protocol::settings::Settings;
+use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::settings::Settings;
 
 use crate::{SECOND, at_result, await_result, left, ready};
 
@@ -261,12 +261,14 @@ fn a_round_in_which_the_host_ends_the_match_does_not_count() {
 #[test]
 fn a_vote_that_arrives_after_the_pause_changes_nothing() {
     let mut clients = Clients::connected(3);
-    let pause = clients.session(1).state().stage().and_then(protocol::stage::StageRecord::pause_id);
+    let pause =
+        clients.session(1).state().stage().and_then(seesaw_protocol::stage::StageRecord::pause_id);
     let pause = pause.expect("the lobby is a pause");
     clients.control(0, Control::Start);
     await_result(&mut clients, 0, 30);
-    let vote = protocol::peer::Message::Vote { pause, vote: protocol::peer::Vote::Hold };
-    clients.forge(1, 0, protocol::peer::Channel::Control, &vote);
+    let vote =
+        seesaw_protocol::peer::Message::Vote { pause, vote: seesaw_protocol::peer::Vote::Hold };
+    clients.forge(1, 0, seesaw_protocol::peer::Channel::Control, &vote);
     assert!(clients.snapshot(0).next_in.is_some());
 }
 

@@ -8,13 +8,13 @@ use game::{
 };
 use practice::clients::{GAME, config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::{Delta, RoundDelta};
-use protocol::id::{GameId, PlayerId};
-use protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
-use protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Delta, RoundDelta};
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
+use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 use crate::{ROUND, SECOND, playing, removed_by, replica};
 

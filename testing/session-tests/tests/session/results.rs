@@ -176,13 +176,14 @@ fn a_player_who_is_back_without_a_seal_is_not_missing() {
 #[test]
 fn only_the_host_says_that_a_count_is_complete() {
     let mut clients = without_the_last(4);
-    let notice = protocol::extension::Notice::CompleteCounts(vec![(crate::ROUND, player(3))]);
+    let notice =
+        seesaw_protocol::extension::Notice::CompleteCounts(vec![(crate::ROUND, player(3))]);
     for to in [0, 1] {
         clients.forge_bytes(
             2,
             to,
-            protocol::peer::Channel::Control,
-            protocol::wire::encode(&notice),
+            seesaw_protocol::peer::Channel::Control,
+            seesaw_protocol::wire::encode(&notice),
         );
     }
     assert_missing(&clients, &[3]);

@@ -5,8 +5,8 @@ use std::time::Duration;
 use game::{Control, Direction, Opening, Phase};
 use practice::Clients;
 use practice::clients::{self, player};
-use protocol::delta::{Profile, Team};
-use protocol::settings::{Settings, Twist};
+use seesaw_protocol::delta::{Profile, Team};
+use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::SECOND;
 

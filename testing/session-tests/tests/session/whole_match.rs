@@ -5,7 +5,7 @@ use std::time::Duration;
 use game::{Connection, Control, Direction, Ending, Event, Input, Opening, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
-use protocol::settings::Settings;
+use seesaw_protocol::settings::Settings;
 
 use crate::{SECOND, started};
 

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use practice::random::Rng;
-use protocol::time::GameTime;
+use seesaw_protocol::time::GameTime;
 
 /// The clock by which a byzantine player answers pings.
 #[derive(Debug)]

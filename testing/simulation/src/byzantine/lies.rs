@@ -1,15 +1,15 @@
 //! The false entries and messages that need no random choice.
 
 use game::Writer;
-use proof::chain::Element;
-use proof::ideal;
-use proof::key::{Secret, SignedBy, Statement};
-use protocol::commitment::SealHash;
-use protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
-use protocol::id::{PlayerId, Replica};
-use protocol::membership::{Member, Removal};
-use protocol::peer::{self, Message, Present};
-use protocol::stage::{Claim, RoundId, Term};
+use seesaw_proof::chain::Element;
+use seesaw_proof::ideal;
+use seesaw_proof::key::{Secret, SignedBy, Statement};
+use seesaw_protocol::commitment::SealHash;
+use seesaw_protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{self, Message, Present};
+use seesaw_protocol::stage::{Claim, RoundId, Term};
 
 use crate::scene::Scene;
 use crate::tab::Tab;

@@ -5,10 +5,10 @@ use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
 use game::{Connection, Phase as Shown, Session, Snapshot, TeamSnapshot};
-use protocol::delta::Team;
-use protocol::id::{PlayerId, Replica};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage};
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage};
 
 use super::clocks::ClockChecker;
 use crate::counts::covers;

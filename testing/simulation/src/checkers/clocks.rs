@@ -5,8 +5,8 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use game::{LeadershipRole, LinkId};
-use protocol::peer::{self, Message};
-use protocol::time::GameTime;
+use seesaw_protocol::peer::{self, Message};
+use seesaw_protocol::time::GameTime;
 
 use crate::ids::TabId;
 use crate::scene::Scene;

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use game::{GameState, Writer, limits};
-use protocol::id::PlayerId;
-use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use protocol::stage::RoundId;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::stage::RoundId;
 
 use crate::phase::Phase;
 use crate::scene::Scene;

@@ -5,11 +5,11 @@ use core::time::Duration;
 
 use game::party::{self, Light};
 use game::{Action, Direction, GameEvent, Session, Writer};
-use protocol::settings::Twist;
-use protocol::stage::{RoundId, Stage};
-use protocol::time::{GameTime, Instant};
-use room::Input;
-use room::engine::Transfer;
+use seesaw_protocol::settings::Twist;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_room::Input;
+use seesaw_room::engine::Transfer;
 
 use crate::counts::counts_of;
 use crate::ids::TabId;

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use game::LinkId;
 use game::limits::{self, Rate};
-use protocol::gesture::Gesture;
-use protocol::peer::Message;
-use protocol::wire::{self, Decoded};
+use seesaw_protocol::gesture::Gesture;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::wire::{self, Decoded};
 
 use crate::ids::TabId;
 use crate::scene::Scene;

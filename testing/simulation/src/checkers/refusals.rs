@@ -1,7 +1,7 @@
 //! No honest player's message is refused with a consequence.
 
 use game::{GameEvent, RefusalReason};
-use protocol::peer::Refusal;
+use seesaw_protocol::peer::Refusal;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -20,7 +20,8 @@ impl RefusalChecker {
         by: TabId,
         event: &GameEvent,
     ) -> Result<(), Violation> {
-        let GameEvent::Room(room::Event::Refused { player: Some(player), reason, refusal }) = event
+        let GameEvent::Room(seesaw_room::Event::Refused { player: Some(player), reason, refusal }) =
+            event
         else {
             return Ok(());
         };

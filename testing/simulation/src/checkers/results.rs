@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use game::rules::Outcome;
 use game::{Session, limits};
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Stage};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, Stage};
 
 use crate::ids::TabId;
 use crate::scene::Scene;

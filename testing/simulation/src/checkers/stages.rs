@@ -12,10 +12,10 @@
 use std::collections::BTreeSet;
 
 use game::{Session, limits};
-use protocol::id::Replica;
-use protocol::peer::{self, Hello, Message};
-use protocol::stage::{Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{self, Hello, Message};
+use seesaw_protocol::stage::{Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 use crate::ids::TabId;
 use crate::scene::Scene;

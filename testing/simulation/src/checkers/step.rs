@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use game::{Connection, Ending, Session};
-use proof::key::Statement;
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_proof::key::Statement;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;

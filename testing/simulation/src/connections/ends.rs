@@ -3,7 +3,7 @@
 use core::ops::{Index, IndexMut};
 
 use game::LinkId;
-use protocol::signalling::Description;
+use seesaw_protocol::signalling::Description;
 
 use crate::ids::{EndId, TabId};
 use crate::pipe::Pipe;

@@ -3,10 +3,10 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use crdt::{LwwRegister, Max, PnCounter, lattice};
+use delta_crdt::{LwwRegister, Max, PnCounter, lattice};
 use practice::random::Rng;
-use protocol::id::Replica;
-use protocol::time::Instant;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use super::ledger::{Modelled, Session};

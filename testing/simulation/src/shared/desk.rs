@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crdt::{GSet, List, Map, Register, RowId, Set, Shared};
+use delta_crdt::{GSet, List, Map, Register, RowId, Set, Shared};
 use practice::random::Rng;
-use protocol::id::Replica;
-use protocol::time::Instant;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::time::Instant;
 
 use super::ledger::{Modelled, Session};
 

@@ -3,14 +3,15 @@
 use core::fmt::Debug;
 use std::collections::BTreeSet;
 
-use crdt::Lattice;
+use delta_crdt::Lattice;
 use practice::random::Rng;
-use protocol::id::{PlayerId, Replica};
-use protocol::time::Instant;
-use room::shared::{Shareable, Shared, Value};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::time::Instant;
+use seesaw_room::shared::{Shareable, Shared, Value};
 
 /// An ephemeral message is the id of its sender.
-pub(crate) type Session<T> = room::Session<Shared<Delta<T>, PlayerId, <T as Shareable>::Value>>;
+pub(crate) type Session<T> =
+    seesaw_room::Session<Shared<Delta<T>, PlayerId, <T as Shareable>::Value>>;
 
 pub(crate) type Delta<T> = <<T as Shareable>::Value as Value>::Delta;
 

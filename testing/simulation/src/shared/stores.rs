@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use game::{Config, Opening};
 use practice::random::Rng;
-use proof::ideal;
-use proof::key::Secret;
-use protocol::invitation::Invitation;
-use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
-use protocol::time::Instant;
-use room::shared::{Keep, Setup, Store, StoreRequest};
+use seesaw_proof::ideal;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::kept::{Piece, PieceId, Refusal, Request, Response};
+use seesaw_protocol::time::Instant;
+use seesaw_room::shared::{Keep, Setup, Store, StoreRequest};
 
 use super::ledger::{Modelled, Session};
 use crate::environment::Environment;
@@ -121,7 +121,7 @@ impl Stores {
             key: ideal::key(0),
             incarnation: 0,
             token: String::new(),
-            profile: room::profile("Friend", 0).expect("letters are a name"),
+            profile: seesaw_room::profile("Friend", 0).expect("letters are a name"),
             opening: Opening::Join,
             saved: None,
             saved_age: Duration::ZERO,

@@ -8,14 +8,16 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use game::{Action, Config, Control};
-use proof::ideal;
-use protocol::id::{PlayerId, Replica};
-use protocol::invitation::Invitation;
-use protocol::peer::Channel;
-use protocol::time::Instant;
-use room::engine::Transfer;
-use room::shared::{Error, Setup, Shared, State, Value};
-use room::{Application, Command, Connection, Ending, Input, LinkId, RefusalReason, RoomState};
+use seesaw_proof::ideal;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::time::Instant;
+use seesaw_room::engine::Transfer;
+use seesaw_room::shared::{Error, Setup, Shared, State, Value};
+use seesaw_room::{
+    Application, Command, Connection, Ending, Input, LinkId, RefusalReason, RoomState,
+};
 
 use super::ledger::{Ledger, Modelled, Session, includes};
 use super::months::Kept;
@@ -29,7 +31,7 @@ use crate::shell::Shell;
 use crate::time::Moment;
 use crate::violation::{Failure, Violation};
 
-impl<D, V> Program for room::Session<Shared<D, PlayerId, V>>
+impl<D, V> Program for seesaw_room::Session<Shared<D, PlayerId, V>>
 where
     D: State + Debug,
     V: Value<Delta = D, State: Modelled> + Debug,
@@ -282,7 +284,7 @@ impl<T: Modelled> Shell for World<T> {
         });
     }
 
-    fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<room::Event>) -> Change {
+    fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<seesaw_room::Event>) -> Change {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         if matches!(transfer, Transfer::Input(Input::Unloading))
             && let Some(session) = tabs[tab].session().filter(|it| !it.is_loading())
@@ -299,15 +301,15 @@ impl<T: Modelled> Shell for World<T> {
         }
     }
 
-    fn check_event(&mut self, tab: TabId, event: &room::Event) {
+    fn check_event(&mut self, tab: TabId, event: &seesaw_room::Event) {
         match event {
-            room::Event::HostChanged { .. } => self.scene.env.tally.host_changes += 1,
+            seesaw_room::Event::HostChanged { .. } => self.scene.env.tally.host_changes += 1,
             // A host that has slept, or two hosts that meet, cause these.
-            room::Event::Refused {
+            seesaw_room::Event::Refused {
                 reason: RefusalReason::ClockJump | RefusalReason::HostOnly,
                 ..
             } => self.scene.env.tally.refused += 1,
-            room::Event::Refused { reason, .. } => {
+            seesaw_room::Event::Refused { reason, .. } => {
                 self.blame(tab, format!("refused an honest page: {reason}"));
             }
             _ => {}
@@ -318,7 +320,7 @@ impl<T: Modelled> Shell for World<T> {
         self.scene.tabs[tab].note_membership(self.scene.env.now());
         let me = self.scene.tabs[tab].player();
         while let Some((sender, written)) =
-            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_message)
+            self.scene.tabs[tab].session_mut().and_then(seesaw_room::Session::poll_message)
         {
             if sender != written || sender == me {
                 self.blame(tab, format!("got a message of {written} as one of {sender}"));
@@ -326,7 +328,7 @@ impl<T: Modelled> Shell for World<T> {
         }
         self.send_requests(tab);
         while let Some(error) =
-            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_error)
+            self.scene.tabs[tab].session_mut().and_then(seesaw_room::Session::poll_error)
         {
             if self.stores.is_none() || !matches!(error, Error::Storage | Error::NotKept(_)) {
                 self.blame(tab, format!("reports: {error}"));

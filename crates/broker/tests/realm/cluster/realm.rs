@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use broker::cluster::{Cluster, ClusterInput, ClusterOutput, NodeId, NodeMessage, TokenDigest};
 use broker::{PeerId, SocketId};
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 /// The longest time that a message takes, in milliseconds; twice that is less than the claim's
 /// time limit.

@@ -8,9 +8,9 @@
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
-use protocol::time::GameTime;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::GameTime;
 
 use crate::limits;
 use crate::state::Span;

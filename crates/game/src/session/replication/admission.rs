@@ -2,17 +2,17 @@
 
 use core::time::Duration;
 
-use protocol::delta::Delta;
-use protocol::stage::{Claim, StageRecord, Term};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::stage::{Claim, StageRecord, Term};
 
 use super::Replication;
 use crate::belief::HostDeltaFilter;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
-use room::LinkId;
-use room::Outbox;
-use room::RefusalReason;
-use room::View;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::RefusalReason;
+use seesaw_room::View;
 
 /// The link on which a delta arrived, and the kind of its delivery.
 #[derive(Clone, Copy, Debug)]

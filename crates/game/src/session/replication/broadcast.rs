@@ -10,17 +10,17 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::peer::{Channel, Message, ProvedCounts};
-use protocol::time::Instant;
+use seesaw_protocol::peer::{Channel, Message, ProvedCounts};
+use seesaw_protocol::time::Instant;
 
 use super::live_counts::{live_count, running_stage};
 use super::{Replication, live_interval};
 use crate::changes::{Changes, EntryKey};
 use crate::state::GameState;
-use room::Command;
-use room::Keys;
-use room::Outbox;
-use room::View;
+use seesaw_room::Command;
+use seesaw_room::Keys;
+use seesaw_room::Outbox;
+use seesaw_room::View;
 
 /// Each message proves the counts of one in this many players.
 const PROOF_TURNS: u8 = 10;

@@ -1,7 +1,7 @@
 //! Buffers that are reused from one press to the next, so that a press allocates nothing.
 
-use protocol::delta::{Delta, RoundDelta};
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::{Delta, RoundDelta};
+use seesaw_protocol::stage::RoundId;
 
 use crate::changes::Changes;
 

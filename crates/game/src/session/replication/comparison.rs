@@ -3,21 +3,21 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::{Checksum, Digest, Section};
-use protocol::id::PlayerId;
-use protocol::limits::SECTIONS_IN_PULL;
-use protocol::peer::Message;
-use protocol::time::Instant;
+use seesaw_protocol::delta::{Checksum, Digest, Section};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::SECTIONS_IN_PULL;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::time::Instant;
 
 use super::replicated::Replicated;
 use super::{Replication, is_large_game};
 use crate::changes::Changes;
 use crate::limits;
 use crate::state::GameState;
-use room::LinkId;
-use room::Outbox;
-use room::Relation;
-use room::View;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::Relation;
+use seesaw_room::View;
 
 /// A guest has discarded its state, which stayed ahead of its host's, and must [pull the host's state](Self::pull)
 /// instead.

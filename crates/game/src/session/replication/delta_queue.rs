@@ -6,12 +6,12 @@
 use alloc::vec::Drain;
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::time::Instant;
 
 use crate::changes::{Changes, EntryKey};
 use crate::limits;
-use room::TokenBucket;
+use seesaw_room::TokenBucket;
 
 /// The keys that a peer has not been sent yet.
 #[derive(Clone, Debug)]
@@ -116,8 +116,8 @@ impl DeltaQueue {
 
 #[cfg(test)]
 mod tests {
-    use protocol::id::Replica;
-    use protocol::stage::RoundId;
+    use seesaw_protocol::id::Replica;
+    use seesaw_protocol::stage::RoundId;
 
     use super::*;
 

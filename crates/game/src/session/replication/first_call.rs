@@ -5,9 +5,9 @@
 
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
-use protocol::time::GameTime;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::GameTime;
 
 use crate::state::{GameState, Span};
 
@@ -62,10 +62,10 @@ impl FirstCall {
 mod tests {
     use alloc::vec::Vec;
 
-    use protocol::delta::Delta;
-    use protocol::id::Replica;
-    use protocol::settings::Settings;
-    use protocol::stage::{Stage, StageRecord, Term};
+    use seesaw_protocol::delta::Delta;
+    use seesaw_protocol::id::Replica;
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::{Stage, StageRecord, Term};
 
     use super::*;
 

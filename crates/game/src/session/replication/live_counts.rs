@@ -3,21 +3,21 @@
 //! A host of many players proves only some of them ([`broadcast`](super::broadcast)).
 
 use litemap::LiteMap;
-use proof::chain::Element;
-use protocol::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
-use protocol::id::{PlayerId, Replica};
-use protocol::peer::{Message, ProvedCounts};
-use protocol::stage::{RoundId, StageRecord, StageTag};
+use seesaw_proof::chain::Element;
+use seesaw_protocol::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::{Message, ProvedCounts};
+use seesaw_protocol::stage::{RoundId, StageRecord, StageTag};
 
 use super::Replication;
 use crate::changes::{Changes, EntryKey};
 use crate::rules::Tally;
 use crate::state::GameState;
 use crate::{limits, pace};
-use room::LinkId;
-use room::Outbox;
-use room::RefusalReason;
-use room::View;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::RefusalReason;
+use seesaw_room::View;
 
 /// The counts of the running round that the host has reported, but not proved yet.
 #[derive(Clone, Debug, Default)]

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::{Checksum, Delta, Digest, Section};
+use seesaw_protocol::delta::{Checksum, Delta, Digest, Section};
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::state::GameState;

@@ -1,9 +1,9 @@
 //! Replication by itself.
 
-use protocol::delta::Checksum;
-use protocol::peer::Message;
-use protocol::settings::Settings;
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::delta::Checksum;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::*;
 use crate::RefusalReason;

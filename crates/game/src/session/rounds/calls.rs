@@ -4,17 +4,17 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use protocol::extension::Feature;
-use protocol::id::PlayerId;
-use protocol::peer::Vote;
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::extension::Feature;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::Vote;
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
 use super::{Context, Event, Rounds, stages};
 use crate::action::Control;
 use crate::state::Span;
 use crate::{limits, party};
-use room::Outbox;
+use seesaw_room::Outbox;
 
 impl Rounds {
     /// Called when this player becomes the host. Restarts the numbering of the stages that it calls.

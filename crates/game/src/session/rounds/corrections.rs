@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
 
 use super::scores::Scores;
 use crate::rules::{Outcome, Tally};

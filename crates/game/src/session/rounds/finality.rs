@@ -12,12 +12,12 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::commitment::SealHash;
-use protocol::extension::{Feature, Notice};
-use protocol::id::PlayerId;
-use protocol::peer::plain_bytes;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Instant;
+use seesaw_protocol::commitment::SealHash;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::plain_bytes;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::Instant;
 
 use super::corrections::Corrections;
 use super::gaps::Gaps;
@@ -26,8 +26,8 @@ use super::scores::Scores;
 use super::{Context, Event};
 use crate::limits;
 use crate::snapshot::Caveats;
-use room::Outbox;
-use room::Role;
+use seesaw_room::Outbox;
+use seesaw_room::Role;
 
 /// The scores that this page shows, and those that were declared final.
 #[derive(Clone, Debug, Default)]

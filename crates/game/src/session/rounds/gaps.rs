@@ -5,15 +5,15 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Section;
-use protocol::extension::{Feature, Notice};
-use protocol::id::PlayerId;
-use protocol::stage::RoundId;
+use seesaw_protocol::delta::Section;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
 
 use super::Context;
 use crate::limits;
 use crate::state::GameState;
-use room::Role;
+use seesaw_room::Role;
 
 /// The unsealed counts of a match.
 #[derive(Clone, Debug, Default)]

@@ -4,19 +4,19 @@
 
 use alloc::vec::Vec;
 
-use protocol::gesture::{Gesture, Reaction};
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::peer::Message;
-use protocol::stage::{RoundId, Stage};
-use protocol::time::Instant;
+use seesaw_protocol::gesture::{Gesture, Reaction};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::time::Instant;
 
 use super::{Context, Event, Rounds};
 use crate::action::Direction;
 use crate::limits;
-use room::LinkId;
-use room::Outbox;
-use room::TokenBucket;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::TokenBucket;
 
 /// The warm-up counts of the lobby, and the gestures that wait to be sent.
 #[derive(Clone, Debug)]

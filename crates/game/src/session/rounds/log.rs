@@ -3,10 +3,10 @@
 use core::fmt::Display;
 use core::mem::{Discriminant, discriminant};
 
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Stage};
-use protocol::time::Instant;
-use room::logging::{Log, player_name};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::time::Instant;
+use seesaw_room::logging::{Log, player_name};
 
 use crate::state::GameState;
 

@@ -11,15 +11,15 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Section;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::stage::{Stage, StageRecord};
-use protocol::time::{GameTime, Instant};
+use seesaw_protocol::delta::Section;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::time::{GameTime, Instant};
 
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
-use room::LinkId;
+use seesaw_room::LinkId;
 
 /// The time in which the players of another group follow their former host to this host.
 #[derive(Clone, Debug)]

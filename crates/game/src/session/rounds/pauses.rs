@@ -8,19 +8,19 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::PlayerId;
-use protocol::peer::{Message, Present, Vote};
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Instant;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::peer::{Message, Present, Vote};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::Instant;
 
 use super::calls::may_call_automatically;
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::state::GameState;
-use room::LinkId;
-use room::Outbox;
-use room::Role;
-use room::TokenBucket;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::Role;
+use seesaw_room::TokenBucket;
 
 /// The votes on the end of a pause.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! Detects auto-clickers, which press keys at more regular intervals than a person can.
 
-use protocol::time::Instant;
+use seesaw_protocol::time::Instant;
 
 use crate::action::Direction;
 

@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use protocol::id::PlayerId;
-use protocol::stage::{RoundId, StageRecord};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::{RoundId, StageRecord};
 
 use crate::party::{self, RoundKind};
 use crate::rules::{self, Outcome, Standing, Tally, TeamScore};

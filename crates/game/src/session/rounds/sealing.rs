@@ -11,19 +11,19 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::commitment::SealHash;
-use protocol::extension::Notice;
-use protocol::id::{PlayerId, Replica};
-use protocol::stage::RoundId;
-use protocol::time::GameTime;
+use seesaw_protocol::commitment::SealHash;
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::GameTime;
 
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
-use room::LinkId;
-use room::Outbox;
-use room::Peer;
+use seesaw_room::LinkId;
+use seesaw_room::Outbox;
+use seesaw_room::Peer;
 
 /// The hashes that this page has received at the end of a round, and whether it has revealed its count.
 #[derive(Clone, Debug, Default)]

@@ -9,18 +9,18 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use protocol::delta::{Profile, Team};
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Profile, Team};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
 
 use super::scores::Scores;
 use crate::snapshot::StartGate;
 use crate::state::{GameState, following_round};
 use crate::{limits, rules};
-use room::Presence;
+use seesaw_room::Presence;
 
 /// The players for whose count the host still waits: those who are connected and have not sealed.
 pub(crate) fn unsealed_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {

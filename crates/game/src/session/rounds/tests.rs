@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use protocol::stage::Stage;
+use seesaw_protocol::stage::Stage;
 
 use super::*;
 use crate::Control;

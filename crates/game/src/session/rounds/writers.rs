@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use proof::key::{SignedBy, Statement};
-use protocol::id::Replica;
-use protocol::stage::RoundId;
-use protocol::time::Instant;
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::time::Instant;
 
 use super::rhythm::Rhythm;
 use crate::limits;
@@ -93,8 +93,8 @@ impl Writers {
 mod tests {
     use core::time::Duration;
 
-    use proof::key::Secret;
-    use protocol::id::PlayerId;
+    use seesaw_proof::key::Secret;
+    use seesaw_protocol::id::PlayerId;
 
     use super::*;
 

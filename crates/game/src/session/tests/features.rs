@@ -1,10 +1,10 @@
 //! The announcement of features.
 
-use protocol::extension::{Feature, Notice};
-use protocol::handshake::Side;
-use protocol::peer::{self, Channel, Message};
-use protocol::stage::Stage;
-use protocol::wire;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{self, Channel, Message};
+use seesaw_protocol::stage::Stage;
+use seesaw_protocol::wire;
 
 use super::{Script, calling, config, hello, player, record, replica, term, writer};
 use crate::{Command, Input, LinkId, Opening, RefusalReason};

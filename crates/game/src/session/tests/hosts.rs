@@ -1,13 +1,13 @@
 //! What the game does as a host, and when its host changes.
 
-use protocol::delta::Delta;
-use protocol::gesture::Gesture;
-use protocol::handshake::Side;
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::membership::Member;
-use protocol::peer::{Hello, Message};
-use room::count;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::gesture::Gesture;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::{Hello, Message};
+use seesaw_room::count;
 
 use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, term};
 use crate::session::rounds::Rounds;
@@ -40,7 +40,7 @@ fn a_lobby_that_nobody_can_find_ends() {
 #[test]
 fn the_invitation_of_another_application_is_told_apart_from_a_refusal() {
     let mut script = Script::new(config(1, Opening::Join), true);
-    let nonce = protocol::application::ApplicationId::named("quiz").nonce([0; 16]);
+    let nonce = seesaw_protocol::application::ApplicationId::named("quiz").nonce([0; 16]);
     script.answer_dials(&Hello { nonce, ..hello(0, Some(term(1, 0))) });
     assert!(script.session.met_other_application());
 }

@@ -1,9 +1,9 @@
 //! When a lobby is not handed back. The simulation's `lobby_tests` have the cases in which it is.
 
-use protocol::handshake::Side;
-use protocol::peer::Message;
-use protocol::stage::{RoundId, Stage};
-use room::count;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_room::count;
 
 use super::{Play, ROUND, SECOND, Script, claim, hello, term};
 use crate::{Control, Input};

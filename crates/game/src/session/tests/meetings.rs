@@ -2,10 +2,10 @@
 
 use core::time::Duration;
 
-use protocol::delta::Team;
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use room::limits::FIRST_TIME;
+use seesaw_protocol::delta::Team;
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_room::limits::FIRST_TIME;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
 use crate::limits;

@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-use protocol::extension::{Feature, Notice};
-use protocol::peer::Message;
-use protocol::stage::{Stage, StageRecord};
-use protocol::wire;
-use room::count;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::wire;
+use seesaw_room::count;
 
 use super::{
     NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, calling, claim, player, presses, record,

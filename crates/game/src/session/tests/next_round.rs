@@ -2,12 +2,12 @@
 
 use core::time::Duration;
 
-use protocol::delta::{LiveCount, PlacedReplica};
-use protocol::extension::Notice;
-use protocol::handshake::Side;
-use protocol::peer::Message;
-use protocol::stage::{RoundId, Stage};
-use room::count;
+use seesaw_protocol::delta::{LiveCount, PlacedReplica};
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_room::count;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, hello, player, presses, replica};
 use crate::{Control, Direction, Input, RefusalReason, limits, pace};

@@ -1,9 +1,9 @@
 //! The replication over the owners of a room, without a session.
 
-use protocol::delta::Delta;
-use protocol::stage::Stage;
-use room::testing::{self, founding};
-use room::{Outbox, View};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::stage::Stage;
+use seesaw_room::testing::{self, founding};
+use seesaw_room::{Outbox, View};
 
 use super::{player, record};
 use crate::session::replication::Replication;

@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use protocol::delta::Section;
-use protocol::handshake::Side;
-use protocol::limits::PARTY_VERSION;
-use protocol::peer::{Hello, Message, Refusal};
-use protocol::settings::Settings;
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::delta::Section;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::limits::PARTY_VERSION;
+use seesaw_protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::{Play, Script, calling, hello, player, record};
 use crate::party::{self, CROWD, RoundKind};

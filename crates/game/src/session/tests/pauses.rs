@@ -1,9 +1,9 @@
 //! How long votes, holds and deadlines last.
 
-use protocol::peer::{Message, Vote};
-use protocol::stage::{Stage, StageRecord};
-use protocol::time::GameTime;
-use room::count;
+use seesaw_protocol::peer::{Message, Vote};
+use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
+use seesaw_room::count;
 
 use super::{Play, ROUND, SECOND, Script};
 use crate::session::rounds::Event;

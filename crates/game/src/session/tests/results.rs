@@ -1,17 +1,17 @@
 //! When a result is final.
 
-use protocol::commitment::SealHash;
-use protocol::delta::Delta;
-use protocol::handshake::Side;
-use protocol::peer::{Hello, Message};
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::commitment::SealHash;
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{Hello, Message};
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::{
     MICRO, Play, ROUND, SECOND, Script, calling, hello, player, record, renaming, replica, term,
     writer,
 };
 use crate::{Control, GameState, Phase, limits};
-use room::count;
+use seesaw_room::count;
 
 #[test]
 fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {

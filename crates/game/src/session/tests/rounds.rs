@@ -3,13 +3,13 @@
 use core::time::Duration;
 
 use litemap::LiteMap;
-use protocol::delta::{Participation, Profile, Team};
-use protocol::gesture::{Gesture, Reaction};
-use protocol::handshake::Side;
-use protocol::id::Replica;
-use protocol::peer::{Hello, Message, Vote};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::delta::{Participation, Profile, Team};
+use seesaw_protocol::gesture::{Gesture, Reaction};
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{Hello, Message, Vote};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 
 use super::{
     MICRO, Play, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped,
@@ -18,7 +18,7 @@ use super::{
 use crate::rules::{self, Tally};
 use crate::session::rounds::{scores, stages};
 use crate::{Connection, Control, Direction, Input, Phase, TeamSnapshot, limits};
-use room::count;
+use seesaw_room::count;
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
 

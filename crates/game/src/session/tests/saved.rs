@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-use protocol::id::{GameId, PlayerId};
-use room::Saved;
+use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_room::Saved;
 
 /// Ana's page of version 0.1.0 saved it on the podium, after a round against Ben.
 #[test]

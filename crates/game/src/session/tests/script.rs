@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Delta;
-use protocol::extension::Notice;
-use protocol::peer::{Channel, Message};
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Instant;
-use protocol::wire;
-use room::testing::Subject;
-use room::{Application, Room};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::Instant;
+use seesaw_protocol::wire;
+use seesaw_room::testing::Subject;
+use seesaw_room::{Application, Room};
 
 use super::{calling, player, record};
 use crate::session::replication::Replication;
@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// A session whose peers say what the test lets them say. Its game begins in the lobby.
-pub(super) type Script = room::testing::Script<Session>;
+pub(super) type Script = seesaw_room::testing::Script<Session>;
 
 impl Subject for Session {
     type Input = Input;

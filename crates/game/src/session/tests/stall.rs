@@ -2,13 +2,13 @@
 
 use core::time::Duration;
 
-use protocol::handshake::Side;
-use protocol::peer::Message;
-use protocol::stage::Stage;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::Stage;
 
 use super::{NEXT_ROUND, Play, SECOND, Script, address, calling, record, replica, writer};
 use crate::{Command, Control, Direction, Input, Output, Phase, limits};
-use room::count;
+use seesaw_room::count;
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
 fn stall_page(script: &mut Script, secs: u32) {
@@ -102,8 +102,10 @@ fn a_stalled_new_host_still_waits_for_the_other_guests() {
 
 #[test]
 fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
-    assert!(Input::Tick.shows_listening() && room::Input::Tick.shows_listening());
-    assert!(!Input::Unloading.shows_listening() && !room::Input::Unloading.shows_listening());
+    assert!(Input::Tick.shows_listening() && seesaw_room::Input::Tick.shows_listening());
+    assert!(
+        !Input::Unloading.shows_listening() && !seesaw_room::Input::Unloading.shows_listening()
+    );
 }
 
 #[test]

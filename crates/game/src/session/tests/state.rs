@@ -1,8 +1,8 @@
 //! The parts of the state that only a session asks for.
 
-use protocol::delta::{Delta, RoundDelta, Section};
-use protocol::stage::{RoundId, Stage, StageRecord};
-use room::testing::founding;
+use seesaw_protocol::delta::{Delta, RoundDelta, Section};
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_room::testing::founding;
 
 use super::{ROUND, SECOND, calling, player, record, removal, replica, sign, writer};
 use crate::{Changes, Direction, GameState, Writer};
@@ -50,7 +50,7 @@ fn a_seal_says_how_many_presses_are_unused() {
 
 #[test]
 fn a_count_stays_when_its_commitment_gets_its_signature() {
-    let mut writer = Writer::new(ROUND, replica(1), &proof::key::Secret([1; 32]), SECOND);
+    let mut writer = Writer::new(ROUND, replica(1), &seesaw_proof::key::Secret([1; 32]), SECOND);
     let mut state = GameState::default();
     writer.press(Direction::Right);
     state.merge(&writer.entries());

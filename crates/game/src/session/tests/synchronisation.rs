@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
-use protocol::peer::Message;
-use protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
+use seesaw_protocol::peer::Message;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 
 use super::{
     MICRO, Play, ROUND, SECOND, Script, calling, claim, player, record, removal, renaming, replica,
@@ -14,7 +14,7 @@ use super::{
 };
 use crate::session::replication::live_interval;
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
-use room::{View, count};
+use seesaw_room::{View, count};
 
 fn press(script: &mut Script) {
     script.input(Input::Press { direction: Direction::Left, at: script.now });

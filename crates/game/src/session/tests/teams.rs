@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::Profile;
-use protocol::delta::Team::{Left, Right};
-use protocol::settings::Settings;
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::delta::Profile;
+use seesaw_protocol::delta::Team::{Left, Right};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::{Play, Script, calling, player, profile, record};
 use crate::Control;

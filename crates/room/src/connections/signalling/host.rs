@@ -2,8 +2,8 @@
 
 use core::ops::Range;
 
-use protocol::id::{Address, PlayerId, RoomId};
-use protocol::time::Instant;
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
+use seesaw_protocol::time::Instant;
 
 use super::socket::{Client, Socket};
 use crate::input::SocketId;

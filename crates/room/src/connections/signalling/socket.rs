@@ -4,10 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::id::Address;
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::{Candidate, Envelope, Kind, Payload};
-use protocol::time::Instant;
+use seesaw_protocol::id::Address;
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::signalling::{Candidate, Envelope, Kind, Payload};
+use seesaw_protocol::time::Instant;
 
 use crate::input::SocketId;
 use crate::limits;

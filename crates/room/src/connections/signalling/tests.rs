@@ -1,6 +1,6 @@
 //! The sockets by themselves.
 
-use protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
 
 use super::*;
 

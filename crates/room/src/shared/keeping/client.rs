@@ -11,8 +11,8 @@
 use alloc::vec::Vec;
 use core::mem::take;
 
-use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
-use protocol::time::{Instant, RoomTime};
+use seesaw_protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::index::{Content, PieceIndex};
 use super::piece::{self, PieceCipher};

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use protocol::kept::PieceId;
+use seesaw_protocol::kept::PieceId;
 
 use super::piece;
 use crate::shared::limits::{LOOSE_PIECES, MERGED_BYTES, SLACK_BYTES};
@@ -91,6 +91,6 @@ mod tests {
     fn a_full_room_is_joined_unless_no_store_would_take_its_state_as_one_piece() {
         let index = PieceIndex([1, 2].map(|id| ([id; 16], Content::Merged([id].into()))).into());
         assert_eq!(index.to_compact(MERGED_BYTES, true), index.ids());
-        assert!(index.to_compact(protocol::kept::PIECE_BYTES, true).is_empty());
+        assert!(index.to_compact(seesaw_protocol::kept::PIECE_BYTES, true).is_empty());
     }
 }

@@ -8,10 +8,10 @@ use alloc::vec::Vec;
 
 use chacha20poly1305::aead::{Aead, Payload};
 use chacha20poly1305::{KeyInit, XChaCha20Poly1305};
-use proof::hash::{Purpose, hash, truncated};
-use proof::key::Secret;
-use protocol::kept::Piece;
-use protocol::time::RoomTime;
+use seesaw_proof::hash::{Purpose, hash, truncated};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::Piece;
+use seesaw_protocol::time::RoomTime;
 
 use crate::shared::frame;
 use crate::shared::value::State;

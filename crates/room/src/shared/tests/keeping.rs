@@ -3,9 +3,9 @@
 use alloc::string::ToString;
 use core::time::Duration;
 
-use crdt::{List, Register};
-use proof::key::Secret;
-use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
+use delta_crdt::{List, Register};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::{Piece, PieceId, Refusal, Request, Response};
 
 use super::*;
 use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
@@ -48,13 +48,13 @@ impl MemoryStore {
     }
 }
 
-pub(super) struct Tab<T: crdt::Shared = Words> {
-    pub(super) session: Session<Shared<crdt::document::Tree, (), Edited<T>>>,
+pub(super) struct Tab<T: delta_crdt::Shared = Words> {
+    pub(super) session: Session<Shared<delta_crdt::document::Tree, (), Edited<T>>>,
     pub(super) now: Instant,
     pub(super) device: MemoryStore,
 }
 
-impl<T: crdt::Shared> Tab<T> {
+impl<T: delta_crdt::Shared> Tab<T> {
     /// Pages with a higher `number` were loaded so many hours later.
     pub(super) fn open(number: u8, device: MemoryStore, server: &mut MemoryStore) -> Self {
         Self::start((0, number), device, server)

@@ -1,6 +1,6 @@
 //! Peers that can't be reached, or that lack the room's secret.
 
-use proof::key::{Secret, Statement};
+use seesaw_proof::key::{Secret, Statement};
 
 use super::*;
 use crate::limits::BROKEN_OFF_SWEEPS;
@@ -42,7 +42,7 @@ fn the_invite_code_admits_a_peer_only_together_with_the_secret() {
     for (peers_secret, is_admitted) in [(Some(1), true), (Some(2), false), (None, false)] {
         let (mut script, link, _) = greeted(Some(1));
         let (.., statement) = greeted(peers_secret);
-        let signature = proof::ideal::sign(hello(1, None).key, statement);
+        let signature = seesaw_proof::ideal::sign(hello(1, None).key, statement);
         let invitation = script.room().membership.codes().prove(statement);
         script.receive(link, Message::Proof { signature, invitation });
         assert_eq!(script.session.application().directory.is_member(player(1)), is_admitted);

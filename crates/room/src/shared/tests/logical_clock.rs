@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use protocol::extension::{Feature, Notice};
-use protocol::wire;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::wire;
 
 use super::*;
 use crate::limits::LATEST_TIME;

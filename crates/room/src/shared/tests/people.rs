@@ -1,8 +1,8 @@
 //! Members that are tabs of one person.
 
-use protocol::extension::{Feature, Notice};
-use protocol::limits::PLAYERS;
-use protocol::wire;
+use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::wire;
 
 use super::*;
 

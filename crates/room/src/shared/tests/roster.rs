@@ -1,8 +1,8 @@
 //! How pages with a shared state replicate who is in the room, and who hosts it.
 
-use protocol::delta::Digest;
-use protocol::membership::Removal;
-use protocol::peer::Hello;
+use seesaw_protocol::delta::Digest;
+use seesaw_protocol::membership::Removal;
+use seesaw_protocol::peer::Hello;
 
 use super::*;
 use crate::count;

@@ -1,7 +1,7 @@
 //! What a page takes over from a saved session, and where its state comes from.
 
-use protocol::id::RoomId;
-use protocol::invitation::Invitation;
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::invitation::Invitation;
 
 use super::*;
 use crate::testing::ROOM;

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use proof::key::Secret;
-use protocol::kept::{Refusal, Request, Response};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::{Refusal, Request, Response};
 
 use super::keeping::{MemoryStore, Tab};
 use super::*;

@@ -2,8 +2,8 @@
 
 use alloc::string::ToString;
 
-use proof::key::Secret;
-use protocol::kept::{PIECES, ROOM_BYTES, Refusal, Response};
+use seesaw_proof::key::Secret;
+use seesaw_protocol::kept::{PIECES, ROOM_BYTES, Refusal, Response};
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;

@@ -1,17 +1,17 @@
 //! Which of two pages with different code is told to reload.
 
-use crdt::{List, Register};
+use delta_crdt::{List, Register};
 
 use super::keeping::{HOUR_MS, MemoryStore, Tab, Words};
 use super::*;
 use crate::shared::limits::IDLE_INTERVAL;
 
-#[derive(crdt::Shared)]
+#[derive(delta_crdt::Shared)]
 struct Narrow {
     title: Register<String>,
 }
 
-#[derive(crdt::Shared)]
+#[derive(delta_crdt::Shared)]
 struct Wide {
     words: Words,
     title: Register<String>,

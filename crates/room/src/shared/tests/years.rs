@@ -1,7 +1,7 @@
 //! Rooms that have had more members and more terms than a game has.
 
-use protocol::membership::Member;
-use protocol::peer::{Hello, Present};
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::{Hello, Present};
 
 use super::*;
 use crate::limits::{ENTRIES_PER_MESSAGE, MEMBERS, MET, SEATS, TERMS};
@@ -10,9 +10,9 @@ use crate::testing::{claim, profile, removal};
 /// The hello of a player of any number. The script's shell finds every signature valid.
 fn visitor(index: u64) -> Hello {
     let template = hello(1, None);
-    let key = proof::ideal::key(index);
-    let signed_by = template.request.map(|it| proof::key::SignedBy { key, ..it });
-    let profile = protocol::delta::StampedProfile { signed_by, ..template.profile.clone() };
+    let key = seesaw_proof::ideal::key(index);
+    let signed_by = template.request.map(|it| seesaw_proof::key::SignedBy { key, ..it });
+    let profile = seesaw_protocol::delta::StampedProfile { signed_by, ..template.profile.clone() };
     Hello { key, request: signed_by, profile, ..template }
 }
 
@@ -44,7 +44,7 @@ impl Script {
         }
     }
 
-    fn name_of(&self, index: u64) -> Option<&protocol::delta::Profile> {
+    fn name_of(&self, index: u64) -> Option<&seesaw_protocol::delta::Profile> {
         self.session.application().state().profile(player(index))
     }
 
@@ -159,7 +159,7 @@ fn a_member_that_has_missed_many_terms_follows_the_present_host() {
     for missed in [300, 1_000_000] {
         let mut script = Script::guest(1, 2).reload(1);
         let host = Replica { incarnation: 300, ..replica(0) };
-        let present = protocol::stage::Term { number: 1 + missed, host };
+        let present = seesaw_protocol::stage::Term { number: 1 + missed, host };
         let link =
             script.connect(Side::Offerer, &Hello { incarnation: 300, ..hello(0, Some(present)) });
         assert_eq!(script.session.application().state().host_term(), Some(present));

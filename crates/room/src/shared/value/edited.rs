@@ -10,9 +10,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crdt::document::{Document, Tree};
-use crdt::{Lattice, Shared};
-use protocol::peer::DecodeError;
+use delta_crdt::document::{Document, Tree};
+use delta_crdt::{Lattice, Shared};
+use seesaw_protocol::peer::DecodeError;
 
 use super::{Author, Direction, Edit, Value};
 use crate::shared::error::Error;

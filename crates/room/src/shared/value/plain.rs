@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use core::hash::Hasher;
 
 use fnv::FnvHasher;
-use protocol::peer::DecodeError;
+use seesaw_protocol::peer::DecodeError;
 
 use super::{Author, Edit, State, Value};
 use crate::shared::error::Error;

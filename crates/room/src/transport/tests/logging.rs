@@ -1,6 +1,6 @@
 //! What a transport logs about its paths.
 
-use protocol::signalling::{Candidate, Envelope, Kind};
+use seesaw_protocol::signalling::{Candidate, Envelope, Kind};
 
 use super::*;
 use crate::logging::tests::{logged, warned};

@@ -1,6 +1,6 @@
 //! The replacement of a socket that has fallen silent.
 
-use protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::signalling::{Envelope, Kind};
 
 use super::*;
 

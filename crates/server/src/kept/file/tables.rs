@@ -2,11 +2,11 @@
 
 use std::ops::Bound;
 
-use protocol::kept::{Piece, PieceId, Refusal, Response};
 use redb::{
     Database, ReadTransaction, ReadableTable, ReadableTableMetadata, Table, TableDefinition,
     TableError, WriteTransaction,
 };
+use seesaw_protocol::kept::{Piece, PieceId, Refusal, Response};
 
 use super::Fault;
 use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};

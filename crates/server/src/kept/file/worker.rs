@@ -8,8 +8,8 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use protocol::kept::{Refusal, Response};
 use redb::Database;
+use seesaw_protocol::kept::{Refusal, Response};
 use tokio_util::task::TaskTracker;
 use tracing::{error, info};
 

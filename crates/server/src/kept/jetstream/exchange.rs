@@ -1,6 +1,6 @@
 //! Serves one request from the stream. If another node changes the room meanwhile, the request is planned again.
 
-use protocol::kept::{Refusal, Response};
+use seesaw_protocol::kept::{Refusal, Response};
 use tracing::{debug, warn};
 
 use super::Node;

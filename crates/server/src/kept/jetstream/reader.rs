@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::try_join_all;
-use protocol::kept::Piece;
+use seesaw_protocol::kept::Piece;
 use tracing::warn;
 
 use super::fault::Fault;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
 use broker::{Input, SocketId};
-use protocol::relay::Frame;
+use seesaw_protocol::relay::Frame;
 use tokio::time::Instant;
 
 use super::{Realm, State};
@@ -147,8 +147,8 @@ mod tests {
     use std::sync::Arc;
 
     use broker::{ConnectParams, Rate};
-    use protocol::id::{Address, GameId, PlayerId};
-    use protocol::peer::Channel;
+    use seesaw_protocol::id::{Address, GameId, PlayerId};
+    use seesaw_protocol::peer::Channel;
 
     use super::*;
 

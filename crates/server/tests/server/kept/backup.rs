@@ -6,7 +6,7 @@ use std::io::Read;
 
 use flate2::read::GzDecoder;
 use futures_util::future::join_all;
-use protocol::kept::{PIECES, Piece, ROUTE, Request};
+use seesaw_protocol::kept::{PIECES, Piece, ROUTE, Request};
 
 use super::file::Folder;
 use super::jetstream::Bus;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
-use protocol::kept::{PIECE_BYTES, Piece, PieceId, ROUTE, Refusal, Request, Response};
+use seesaw_protocol::kept::{PIECE_BYTES, Piece, PieceId, ROUTE, Refusal, Request, Response};
 
 use super::{Node, decoded, ids, piece, post};
 use crate::support::within;

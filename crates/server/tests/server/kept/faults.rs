@@ -1,7 +1,7 @@
 //! A stream that has lost a message or has a limit, and a full disk.
 
 use async_nats::jetstream::stream::{Config, DiscardPolicy};
-use protocol::kept::{Refusal, Request};
+use seesaw_protocol::kept::{Refusal, Request};
 
 use super::jetstream::{Bus, create_stream};
 use super::{Node, ids, piece};

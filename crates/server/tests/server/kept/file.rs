@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use futures_util::future::join_all;
-use protocol::kept::{PIECE_BYTES, Refusal};
+use seesaw_protocol::kept::{PIECE_BYTES, Refusal};
 use tempfile::TempDir;
 use tokio::process::Command;
 

@@ -2,7 +2,7 @@
 
 use async_nats::jetstream::{self, Context, stream::Config};
 use harness::Nats;
-use protocol::kept::{Refusal, Request, Response};
+use seesaw_protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};

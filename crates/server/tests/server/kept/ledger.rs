@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use protocol::kept::{Piece, PieceId, Request};
+use seesaw_protocol::kept::{Piece, PieceId, Request};
 use tokio::time::{MissedTickBehavior, interval, timeout};
 use uuid::Uuid;
 

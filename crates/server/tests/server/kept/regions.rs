@@ -2,7 +2,7 @@
 
 use async_nats::jetstream::stream::Config;
 use harness::Nats;
-use protocol::kept::Refusal;
+use seesaw_protocol::kept::Refusal;
 use tempfile::TempDir;
 
 use super::jetstream::create_stream;

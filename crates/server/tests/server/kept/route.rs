@@ -2,7 +2,9 @@
 
 use std::fs;
 
-use protocol::kept::{PIECE_BYTES, PIECES, REQUEST_BYTES, ROUTE, Refusal, Request, Response};
+use seesaw_protocol::kept::{
+    PIECE_BYTES, PIECES, REQUEST_BYTES, ROUTE, Refusal, Request, Response,
+};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 

@@ -4,10 +4,10 @@
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use protocol::id::RoomId;
-use protocol::kept::{Request, Response};
-use protocol::name::Name;
-use room::shared::{Error, Store, StoreRequest};
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::kept::{Request, Response};
+use seesaw_protocol::name::Name;
+use seesaw_room::shared::{Error, Store, StoreRequest};
 
 use super::cache::Cache;
 use super::database;

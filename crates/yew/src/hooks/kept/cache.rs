@@ -5,9 +5,9 @@
 
 use core::mem::take;
 
-use protocol::id::RoomId;
-use protocol::kept::{PIECES, Piece, PieceId, Request, Response};
-use room::shared::Store;
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::kept::{PIECES, Piece, PieceId, Request, Response};
+use seesaw_room::shared::Store;
 
 use super::database;
 

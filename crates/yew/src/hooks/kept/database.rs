@@ -16,9 +16,9 @@ use idb::{
     TransactionMode,
 };
 use js_sys::{Promise, Uint8Array};
-use protocol::id::RoomId;
-use protocol::kept::{Piece, PieceId, Request, Response};
-use room::shared::Store;
+use seesaw_protocol::id::RoomId;
+use seesaw_protocol::kept::{Piece, PieceId, Request, Response};
+use seesaw_room::shared::Store;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
@@ -52,7 +52,7 @@ impl From<idb::Error> for Failure {
     }
 }
 
-impl From<Failure> for room::shared::Error {
+impl From<Failure> for seesaw_room::shared::Error {
     fn from(_: Failure) -> Self {
         Self::Storage
     }

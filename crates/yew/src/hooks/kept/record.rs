@@ -1,6 +1,6 @@
 //! What the browser remembers about a kept room besides its state: its key, and who this person is in it.
 
-use protocol::name::Name;
+use seesaw_protocol::name::Name;
 use serde::{Deserialize, Serialize};
 
 /// The first byte of a record. The fields follow in postcard's format.
@@ -24,7 +24,7 @@ pub(in crate::hooks) struct Record {
 
 impl Record {
     pub(super) fn encode(&self) -> Vec<u8> {
-        protocol::peer::plain_bytes(&(FORMAT, self))
+        seesaw_protocol::peer::plain_bytes(&(FORMAT, self))
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Option<Self> {

@@ -5,8 +5,8 @@ use core::time::Duration;
 
 use gloo::timers::callback::Timeout;
 use js_sys::{Function, Object, Promise, Reflect, Uint8Array};
-use protocol::kept::{ROOM_BYTES, ROUTE, Refusal, Request, Response};
-use protocol::time::Instant;
+use seesaw_protocol::kept::{ROOM_BYTES, ROUTE, Refusal, Request, Response};
+use seesaw_protocol::time::Instant;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, Url};

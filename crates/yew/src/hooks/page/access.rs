@@ -3,12 +3,12 @@
 use core::cell::Ref;
 use core::time::Duration;
 
-use protocol::delta::{Colour, Profile};
-use protocol::id::{PlayerId, Replica};
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
-use room::{Application, Ending};
+use seesaw_protocol::delta::{Colour, Profile};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::name::Name;
+use seesaw_room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
+use seesaw_room::{Application, Ending};
 use yew::AttrValue;
 
 use super::Page;

@@ -1,6 +1,6 @@
 //! What an edit may do, and what happens when it fails.
 
-use room::shared::limits;
+use seesaw_room::shared::limits;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;

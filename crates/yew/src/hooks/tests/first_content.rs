@@ -1,6 +1,6 @@
 //! A new room gets its first content exactly once.
 
-use room::Ending;
+use seesaw_room::Ending;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;

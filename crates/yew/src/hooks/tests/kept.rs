@@ -2,8 +2,8 @@
 
 use idb::{Factory, TransactionMode};
 use js_sys::Uint8Array;
-use room::Ending;
-use room::crdt::Counter;
+use seesaw_room::Ending;
+use seesaw_room::crdt::Counter;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;

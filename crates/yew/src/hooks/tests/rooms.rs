@@ -1,6 +1,6 @@
 //! Which room a provider enters, and how it has come there.
 
-use room::Ending;
+use seesaw_room::Ending;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;

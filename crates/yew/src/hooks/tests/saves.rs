@@ -1,6 +1,6 @@
 //! What a tab keeps over a reload, in a room that is not kept.
 
-use room::crdt::Counter;
+use seesaw_room::crdt::Counter;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;

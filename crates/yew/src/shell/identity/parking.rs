@@ -4,7 +4,7 @@
 //! Each player has a key of its own, so that two tabs never overwrite each other. The key is `seesaw.parked.TOKEN`, and
 //! its value is `STATE ROOM TIME PLAYER`. Versions up to 0.1.7 write one player to `seesaw.parked`, without a state.
 
-use protocol::id::RoomId;
+use seesaw_protocol::id::RoomId;
 
 use super::{Identity, is_held, serialise_player};
 use crate::shell::storage::Memory;
@@ -147,7 +147,7 @@ impl ParkedPlayer {
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
 mod tests {
-    use room::Opening;
+    use seesaw_room::Opening;
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::super::{forget, hold, load_session, move_in, save_session};
@@ -165,7 +165,7 @@ mod tests {
     }
 
     fn enter(room: RoomId) -> Identity {
-        let player = Identity::fresh(Opening::Join, room::profile("Ana", 3).unwrap());
+        let player = Identity::fresh(Opening::Join, seesaw_room::profile("Ana", 3).unwrap());
         player.save(room);
         player
     }

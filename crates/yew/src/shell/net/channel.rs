@@ -4,8 +4,8 @@ use core::cell::Cell;
 
 use gloo::events::EventListener;
 use js_sys::{ArrayBuffer, Uint8Array};
-use protocol::peer::Channel;
-use protocol::transport::PACKET_BYTES;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::transport::PACKET_BYTES;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     Event, MessageEvent, RtcDataChannel, RtcDataChannelInit, RtcDataChannelState,

@@ -7,8 +7,8 @@ use core::cell::{Cell, RefCell};
 use core::fmt;
 
 use js_sys::Array;
-use protocol::time::Instant;
-use room::logging::{Log, server_text};
+use seesaw_protocol::time::Instant;
+use seesaw_room::logging::{Log, server_text};
 use wasm_bindgen::JsValue;
 
 use super::call::call;

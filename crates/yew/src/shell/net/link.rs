@@ -6,8 +6,8 @@
 //! `setRemoteDescription` before they return, so the browser runs any later `addIceCandidate` after it (the operations
 //! chain of W3C WebRTC section 4.4.1.2).
 //!
-//! [`Command::MakeAnswer`]: room::Command::MakeAnswer
-//! [`Command::TakeAnswer`]: room::Command::TakeAnswer
+//! [`Command::MakeAnswer`]: seesaw_room::Command::MakeAnswer
+//! [`Command::TakeAnswer`]: seesaw_room::Command::TakeAnswer
 
 use core::cell::Cell;
 use core::future::Future;
@@ -16,9 +16,9 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::{JSON, Promise};
-use protocol::peer::Channel;
-use protocol::signalling::{Candidate, Description};
-use room::{Input, LinkId};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_room::{Input, LinkId};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{

@@ -6,8 +6,8 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
-use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::{Envelope, Kind};
+use seesaw_protocol::limits::SIGNAL_HEARTBEAT;
+use seesaw_protocol::signalling::{Envelope, Kind};
 use web_sys::{Event, WebSocket};
 
 use super::signal;

@@ -1,6 +1,6 @@
 //! Signalling messages as text, in the form that PeerJS gives them.
 
-use protocol::signalling::{Envelope, Kind, Payload, SERIALIZATION};
+use seesaw_protocol::signalling::{Envelope, Kind, Payload, SERIALIZATION};
 use serde::Serialize;
 use serde_json::value::RawValue;
 

@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use js_sys::{ArrayBuffer, Uint8Array};
-use protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
-use protocol::peer::Channel;
-use protocol::relay::{self, FRAME_BYTES};
-use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
-use room::logging::{Log, server_text};
-use room::transport::limits::SOCKET_BACKLOG_BYTES;
-use room::{Input, SocketId};
+use seesaw_protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::relay::{self, FRAME_BYTES};
+use seesaw_protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use seesaw_room::logging::{Log, server_text};
+use seesaw_room::transport::limits::SOCKET_BACKLOG_BYTES;
+use seesaw_room::{Input, SocketId};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 

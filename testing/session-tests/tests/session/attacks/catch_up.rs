@@ -7,13 +7,13 @@ use game::{Connection, Control, Phase, limits};
 use practice::Clients;
 use practice::clients::{key, player};
 use practice::entries;
-use protocol::delta::{Delta, Digest, RoundDelta, Section};
-use protocol::id::PlayerId;
-use protocol::limits::PLAYERS;
-use protocol::peer::{Channel, Message};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Section};
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,

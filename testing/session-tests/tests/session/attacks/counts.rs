@@ -6,12 +6,12 @@ use game::{Control, Direction, Input, Opening, RefusalReason, Writer};
 use practice::Clients;
 use practice::clients::{config, key, player};
 use practice::entries::{self, live};
-use proof::key::Secret;
-use protocol::delta::{Count, Delta, RoundDelta};
-use protocol::id::Replica;
-use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use protocol::peer::{Channel, Message};
-use protocol::stage::RoundId;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::{Count, Delta, RoundDelta};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::stage::RoundId;
 
 use super::{
     ROUND, bring, count, counts, hello, impostor, playing, presses, refusals, replica,

@@ -11,11 +11,11 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
-use protocol::delta::{Delta, Digest};
-use protocol::id::{PlayerId, Replica};
-use protocol::peer::{Channel, Message, Present, Refusal, Vote};
-use protocol::settings::Settings;
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::peer::{Channel, Message, Present, Refusal, Vote};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 
 use super::{ROUND, replica, state, term};
 use crate::SECOND;

@@ -6,14 +6,14 @@ use game::limits::{self, Rate};
 use game::{Control, Direction, RefusalReason, Writer};
 use practice::clients::{key, player};
 use practice::{Clients, entries};
-use proof::chain::Element;
-use proof::key::Secret;
-use protocol::delta::{Delta, Digest, RoundDelta, Seal, Section};
-use protocol::gesture::{Gesture, Reaction};
-use protocol::id::Replica;
-use protocol::limits::INCARNATIONS;
-use protocol::peer::{Channel, Message, Refusal, Vote};
-use protocol::stage::RoundId;
+use seesaw_proof::chain::Element;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Seal, Section};
+use seesaw_protocol::gesture::{Gesture, Reaction};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::limits::INCARNATIONS;
+use seesaw_protocol::peer::{Channel, Message, Refusal, Vote};
+use seesaw_protocol::stage::RoundId;
 
 use super::{
     ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told, try_forge,
@@ -77,7 +77,7 @@ fn a_guest_has_digests_compared_without_end() {
 fn a_guest_sends_messages_that_need_no_answer() {
     let presence = Message::Presence { pause: None, players: vec![] };
     assert_refused(Channel::Control, &presence, limits::MESSAGES, 0);
-    let pong = Message::Pong { nonce: 7, now: protocol::time::GameTime::from_micros(0) };
+    let pong = Message::Pong { nonce: 7, now: seesaw_protocol::time::GameTime::from_micros(0) };
     assert_refused(Channel::Live, &pong, limits::MESSAGES, 0);
     assert!(usize::try_from(limits::MESSAGES.burst).expect("small") < limits::INPUT_QUEUE);
 }
@@ -134,7 +134,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
         let pushes =
             clients.sent(0).iter().filter(|sent| matches!(sent.message, Message::Push { .. }));
         bytes += pushes
-            .map(|sent| protocol::peer::encode(&sent.message).expect("it was sent").len())
+            .map(|sent| seesaw_protocol::peer::encode(&sent.message).expect("it was sent").len())
             .sum::<usize>();
     }
     let burst = usize::try_from(limits::ANSWER_BYTES.burst).expect("small");

@@ -5,20 +5,20 @@ use std::time::Duration;
 use game::{Connection, Control, Event, Input, Opening, Phase, RefusalReason, Writer, limits};
 use practice::clients::{LiveDelivery, config, key, player};
 use practice::{Clients, entries};
-use proof::chain::Element;
-use proof::ideal;
-use proof::key::{Secret, SignedBy};
-use protocol::commitment::Commitment;
-use protocol::delta::{
+use seesaw_proof::chain::Element;
+use seesaw_proof::ideal;
+use seesaw_proof::key::{Secret, SignedBy};
+use seesaw_protocol::commitment::Commitment;
+use seesaw_protocol::delta::{
     Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Seal, StampedProfile,
 };
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use protocol::membership::Member;
-use protocol::peer::{self, Channel, Message, Refusal};
-use protocol::settings::Settings;
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use protocol::time::GameTime;
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::membership::Member;
+use seesaw_protocol::peer::{self, Channel, Message, Refusal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::time::GameTime;
 
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,

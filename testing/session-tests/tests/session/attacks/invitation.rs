@@ -7,12 +7,12 @@ use std::time::Duration;
 use game::{Config, Connection, Control, Ending, Event, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
-use protocol::delta::Section;
-use protocol::invitation::{Invitation, InviteCode};
-use protocol::limits::PLAYERS;
-use protocol::peer::{Channel, Message, Refusal};
-use protocol::settings::Settings;
-use protocol::stage::Term;
+use seesaw_protocol::delta::Section;
+use seesaw_protocol::invitation::{Invitation, InviteCode};
+use seesaw_protocol::limits::PLAYERS;
+use seesaw_protocol::peer::{Channel, Message, Refusal};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::Term;
 
 use super::{hello, impostor, refusals, replica, state, term, try_forge};
 use crate::SECOND;

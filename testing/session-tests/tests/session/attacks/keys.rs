@@ -5,10 +5,10 @@ use std::time::Duration;
 use game::{Connection, Control, Event, GameState, Input, LinkId, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{Sent, config, key, player};
-use proof::key::{Signature, SignedBy};
-use protocol::invitation::InviteProof;
-use protocol::limits::MESSAGE_BYTES;
-use protocol::peer::{Channel, Hello, Message, Refusal};
+use seesaw_proof::key::{Signature, SignedBy};
+use seesaw_protocol::invitation::InviteProof;
+use seesaw_protocol::limits::MESSAGE_BYTES;
+use seesaw_protocol::peer::{Channel, Hello, Message, Refusal};
 
 use super::hello;
 use crate::SECOND;
@@ -222,7 +222,7 @@ fn to_change_what_was_proved() {
     let proof = sent(&stage.clients, stage.attacker, link).1.expect("signed");
     let link = stage.clients.link(0, stage.attacker).expect("open");
     for message in [Message::Hello(changed), proof] {
-        let bytes = protocol::peer::encode(&message).expect("small");
+        let bytes = seesaw_protocol::peer::encode(&message).expect("small");
         stage.clients.handle(0, Input::Received { link, channel: Channel::Control, bytes });
     }
     // The host's own signature, and the verification. The attacker's page hears nothing of it yet: it
@@ -267,7 +267,7 @@ fn to_fill_the_memory_behind_an_unverified_proof() {
     let hello = stage.own_hello();
     stage.say(&Message::Hello(hello));
     let link = stage.clients.link(0, stage.attacker).expect("open");
-    let proof = protocol::peer::encode(&false_proof()).expect("small");
+    let proof = seesaw_protocol::peer::encode(&false_proof()).expect("small");
     let mut kept = 0;
     for bytes in core::iter::once(proof).chain(core::iter::repeat(vec![0; MESSAGE_BYTES])) {
         kept += bytes.len();

@@ -1,4 +1,4 @@
-//! The handshake with real signatures. Other tests use the model of [`proof::ideal`].
+//! The handshake with real signatures. Other tests use the model of [`seesaw_proof::ideal`].
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
 use game::{Config, Connection, Event, Opening, RefusalReason};
 use practice::clients::config;
 use practice::{Clients, Signatures};
-use proof::key::{Check, PublicKey, Signature, Statement};
+use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
 
 const ED25519: Signatures = Signatures { sign, verify };
 

@@ -5,10 +5,10 @@ use std::time::Duration;
 use game::{Control, Direction, Input, Phase, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
-use protocol::commitment::SealHash;
-use protocol::delta::{Delta, RoundDelta, Seal};
-use protocol::peer::{Channel, Message};
-use protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::commitment::SealHash;
+use seesaw_protocol::delta::{Delta, RoundDelta, Seal};
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::{ROUND, count, playing, presses, replica, state};
 use crate::SECOND;

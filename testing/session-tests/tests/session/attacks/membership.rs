@@ -3,9 +3,9 @@
 use game::{Control, Event, Opening, RefusalReason};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::Delta;
-use protocol::membership::{Member, Removal};
-use protocol::peer::{Channel, Hello, Message};
+use seesaw_protocol::delta::Delta;
+use seesaw_protocol::membership::{Member, Removal};
+use seesaw_protocol::peer::{Channel, Hello, Message};
 
 use super::{bring, hello, playing, refusals, returning_guest, state, term};
 use crate::{SECOND, removed_by};

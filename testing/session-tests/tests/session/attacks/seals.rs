@@ -6,13 +6,13 @@ use std::time::Duration;
 use game::{Control, Direction, Event, Phase, Writer, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
-use proof::key::Secret;
-use protocol::delta::{Delta, RoundDelta};
-use protocol::id::Replica;
-use protocol::peer::{Channel, Message};
-use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::GameTime;
+use seesaw_proof::key::Secret;
+use seesaw_protocol::delta::{Delta, RoundDelta};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::settings::Settings;
+use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::time::GameTime;
 
 use super::{
     ROUND, bring, count, counts, impostor, playing, presses, replica, returning_guest, state,

@@ -3,9 +3,9 @@
 use game::{Connection, Direction, Input, Opening, Phase, SocketId, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, player};
-use protocol::id::{Address, GameId};
-use protocol::limits::PROTOCOL_VERSION;
-use protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 
 use super::{playing, presses};
 use crate::SECOND;

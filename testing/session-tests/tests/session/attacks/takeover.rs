@@ -3,10 +3,10 @@
 use game::{Connection, Control, Ending, Event, Input, Opening, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::{Delta, Digest, Section};
-use protocol::id::Replica;
-use protocol::peer::{self, Channel, Message, Refusal};
-use protocol::stage::{StageRecord, Term};
+use seesaw_protocol::delta::{Delta, Digest, Section};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{self, Channel, Message, Refusal};
+use seesaw_protocol::stage::{StageRecord, Term};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
 use crate::{SECOND, removed_by};

@@ -5,11 +5,11 @@ use std::time::Duration;
 use game::{Connection, Control, Event, Opening, RefusalReason, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::Digest;
-use protocol::gesture::{Gesture, Reaction};
-use protocol::id::Replica;
-use protocol::peer::{Channel, Hello, Message, Vote};
-use protocol::stage::{Claim, StageRecord, Term};
+use seesaw_protocol::delta::Digest;
+use seesaw_protocol::gesture::{Gesture, Reaction};
+use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer::{Channel, Hello, Message, Vote};
+use seesaw_protocol::stage::{Claim, StageRecord, Term};
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
 use crate::SECOND;

@@ -1,8 +1,8 @@
 //! Carries the requests of a kept room, and checks what its server holds.
 
-use crdt::Lattice;
-use protocol::invitation::Invitation;
-use room::shared::{Kept, Store};
+use delta_crdt::Lattice;
+use seesaw_protocol::invitation::Invitation;
+use seesaw_room::shared::{Kept, Store};
 
 use super::World;
 use crate::event::{Leg, Trip};
@@ -15,7 +15,9 @@ impl<T: Modelled> World<T> {
     pub(super) fn send_requests(&mut self, tab: TabId) {
         let Scene { env, tabs, .. } = &mut self.scene;
         let life = tabs[tab].lives();
-        while let Some(request) = tabs[tab].session_mut().and_then(room::Session::poll_request) {
+        while let Some(request) =
+            tabs[tab].session_mut().and_then(seesaw_room::Session::poll_request)
+        {
             Stores::send(env, (tab, life), request);
         }
     }

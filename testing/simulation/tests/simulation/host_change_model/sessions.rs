@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use game::{LeadershipRole, Session};
-use protocol::id::PlayerId;
-use protocol::stage::Term;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::Term;
 use simulation::{Change, Moment, TabView, run_observed};
 
 use super::reach::Allowed;
