@@ -285,6 +285,7 @@ mod tests {
             let now = Instant::default();
             let transport = has_transport.then(|| Transport::new(&config, WebRtc::Available));
             let mut page = Page::new(Session::shared(config.clone(), "test", now), transport);
+
             page.act(now, |session| session.merge(now, &Max::new(5))).unwrap();
             let (sockets, saved) = run_without_server(&mut page, now + 60 * SECOND);
             assert_eq!(page.session().connection(), Connection::ReachingServer);

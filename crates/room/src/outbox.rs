@@ -232,8 +232,10 @@ mod tests {
         }
         outbox.send(OTHER, Message::Bye);
         assert_eq!(outbox.take_messages(), [(OTHER, Message::Bye)]);
+
         outbox.apply_signature(term(2).statement(), signed_by(2));
         assert_eq!(outbox.take_messages(), []);
+
         outbox.apply_signature(term(1).statement(), signed_by(1));
         let expected = [claim(1, true), Message::HandOver, claim(2, true)];
         assert_eq!(outbox.take_messages(), expected.map(|message| (LINK, message)));
@@ -255,8 +257,10 @@ mod tests {
         };
         let mut outbox = Outbox::default();
         outbox.send(LINK, Message::Hello(hello.clone()));
+
         outbox.apply_signature(term(1).statement(), signed_by(1));
         assert_eq!(outbox.take_messages(), []);
+
         outbox.apply_signature(Member::statement(hello.replica().player), signed_by(2));
         let hello = Hello { request: Some(signed_by(2)), ..hello };
         assert_eq!(outbox.take_messages(), [(LINK, Message::Hello(hello))]);
@@ -279,8 +283,9 @@ mod tests {
     fn the_events_that_wait_are_bounded() {
         let mut outbox = Outbox::default();
         for _ in 0..2 {
-            (0..=limits::EVENTS)
-                .for_each(|_| outbox.event(Event::HostChanged { host: term(1).host.player }));
+            for _ in 0..=limits::EVENTS {
+                outbox.event(Event::HostChanged { host: term(1).host.player });
+            }
             assert_eq!(core::iter::from_fn(|| outbox.poll()).count(), limits::EVENTS);
         }
     }

@@ -127,15 +127,20 @@ mod tests {
 
     #[test]
     fn a_long_time_between_two_calls_is_a_sleep() {
-        let call = |time, wake, is_resumed| {
-            let input = if is_resumed { Input::Resumed } else { Input::Tick };
+        let long = limits::SLEEP_THRESHOLD + MICRO;
+        for (time, wake, input, may_have_missed_messages, has_slept, was_away) in [
+            (limits::SLEEP_THRESHOLD, Some(START), Input::Tick, false, false, false),
+            (long, Some(START), Input::Tick, true, true, true),
+            (long, None, Input::Tick, true, false, false),
+            (MICRO, None, Input::Resumed, true, false, true),
+        ] {
             let waking = PageLifecycle::new(START).record_call(START + time, wake, Some(&input));
-            [waking.may_have_missed_messages, waking.has_slept, waking.was_away]
-        };
-        assert_eq!(call(limits::SLEEP_THRESHOLD, Some(START), false), [false; 3]);
-        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, Some(START), false), [true; 3]);
-        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, None, false), [true, false, false]);
-        assert_eq!(call(MICRO, None, true), [true, false, true]);
+
+            let case = alloc::format!("after {time:?}, with the wake-up {wake:?}");
+            assert_eq!(waking.may_have_missed_messages, may_have_missed_messages, "{case}");
+            assert_eq!(waking.has_slept, has_slept, "{case}");
+            assert_eq!(waking.was_away, was_away, "{case}");
+        }
     }
 
     #[test]
@@ -143,7 +148,8 @@ mod tests {
         let mut page = PageLifecycle::new(START);
         page.record_call(START, None, Some(&Input::Resumed));
         let end = START + limits::WAKING;
-        assert!(page.is_waking(end - MICRO) && !page.is_waking(end));
+        assert!(page.is_waking(end - MICRO));
+        assert!(!page.is_waking(end));
     }
 
     #[test]

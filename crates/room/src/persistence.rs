@@ -160,15 +160,20 @@ mod tests {
             followed: Vec::from([PlayerId::from_random(4)]),
             data: Vec::from([1, 2, 3]),
         };
+
         let bytes = saved(FORMAT).encode();
         assert_eq!(Saved::decode(&bytes, room, player), Some(saved(FORMAT)));
         assert_eq!(Saved::decode(&bytes, RoomId::from_random(3), player), None);
         assert_eq!(Saved::decode(&bytes, room, PlayerId::from_random(3)), None);
+
         let other = saved(FORMAT + 1).encode();
         assert_eq!(Saved::decode(&other, room, player), None);
+
         let is_old = |bytes: &[u8], player| Saved::is_of_unknown_format(bytes, room, player);
-        assert!(is_old(&other, player) && !is_old(&bytes, player));
-        assert!(!is_old(&other, PlayerId::from_random(3)) && !is_old(&[], player));
+        assert!(is_old(&other, player));
+        assert!(!is_old(&bytes, player));
+        assert!(!is_old(&other, PlayerId::from_random(3)));
+        assert!(!is_old(&[], player));
     }
 
     #[test]

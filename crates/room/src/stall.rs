@@ -68,6 +68,7 @@ mod tests {
     #[test]
     fn a_page_is_stalled_from_a_late_tick_until_it_listens() {
         let mut stall_detector = StallDetector::default();
+
         // The time, the wake-up before it, whether the page listens; the stalled time, and the next wake-up.
         for (now, wake, is_timer_or_message, stalled, next) in [
             (90, 100, false, 0, 60_000),
@@ -78,11 +79,9 @@ mod tests {
             (11_050, 1_000, true, 10_000, 60_000),
             (22_051, 12_000, true, 0, 60_000),
         ] {
-            assert_eq!(
-                stall_detector.record(at(now), Some(at(wake)), is_timer_or_message).as_millis(),
-                stalled,
-                "at {now}"
-            );
+            let span = stall_detector.record(at(now), Some(at(wake)), is_timer_or_message);
+
+            assert_eq!(span.as_millis(), stalled, "at {now}");
             assert_eq!(stall_detector.next_wake(Some(at(60_000))), Some(at(next)), "at {now}");
         }
     }

@@ -116,7 +116,9 @@ impl Subject for Session<Plain> {
     fn start(config: Config, now: Instant) -> Self {
         Self::new(config, ApplicationId::SEESAW, now, |saved| {
             let mut plain = Plain::default();
-            saved.inspect(|saved| _ = plain.state.merge(&saved.state));
+            if let Some(saved) = saved {
+                plain.state.merge(&saved.state);
+            }
             plain
         })
     }

@@ -79,11 +79,16 @@ mod tests {
     fn a_bucket_gives_its_burst_and_then_its_rate() {
         let at = |ms: u64| Instant::from_micros(ms * 1_000);
         let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, at(0));
-        assert!(bucket.holds(at(0), 3) && !bucket.holds(at(0), 4));
-        assert!(bucket.take(at(0), 1) && bucket.take(at(0), 2));
+        assert!(bucket.holds(at(0), 3));
+        assert!(!bucket.holds(at(0), 4));
+
+        assert!(bucket.take(at(0), 1));
+        assert!(bucket.take(at(0), 2));
+
         assert!(!bucket.take(at(499), 1));
         assert!(bucket.take(at(500), 1));
         assert!(!bucket.take(at(999), 1));
+
         assert!(bucket.take(at(60_000), 3), "it never holds more than its burst");
         assert!(!bucket.take(at(60_000), 1));
         assert!(!bucket.take(at(0), 1), "a clock that goes back fills nothing");
@@ -103,8 +108,11 @@ mod tests {
             let start = Instant::default();
             let span = Duration::from_secs(secs);
             let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, start);
+
             bucket.overfill(start + span, span);
-            assert!(bucket.take(start + 2 * span, tokens) && !bucket.holds(start + 2 * span, 1));
+
+            assert!(bucket.take(start + 2 * span, tokens));
+            assert!(!bucket.holds(start + 2 * span, 1));
         }
     }
 }

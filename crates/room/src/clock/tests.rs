@@ -49,6 +49,7 @@ fn pongs_that_were_overtaken_do_not_displace_the_samples() {
 fn an_old_sample_is_dropped_so_that_the_estimate_follows_drift() {
     let mut clock = Clock::default();
     assert_eq!(clock.sample(local(0), shared(5_100), local(1)), Ok(()));
+
     for second in 1..=16 {
         assert_eq!(
             clock.sample(
@@ -59,6 +60,7 @@ fn an_old_sample_is_dropped_so_that_the_estimate_follows_drift() {
             Ok(())
         );
     }
+
     assert_eq!(clock.shared(local(20_000)), shared(25_100));
 }
 
@@ -85,11 +87,11 @@ fn clocks_that_are_rounded_to_a_frame_do_not_contradict_themselves() {
 #[test]
 fn the_latest_time_does_not_go_back_with_the_clock() {
     let mut clock = Clock::set(local(0), shared(20_000));
+
     assert_eq!(clock.sample(local(1_000), shared(5_001), local(1_002)), Ok(()));
-    assert_eq!(
-        (clock.shared(local(1_002)), clock.latest(local(1_002))),
-        (shared(5_002), shared(21_002))
-    );
+    assert_eq!(clock.shared(local(1_002)), shared(5_002));
+    assert_eq!(clock.latest(local(1_002)), shared(21_002));
+
     clock.resample();
     assert_eq!(clock.sample(local(2_000), shared(26_001), local(2_002)), Ok(()), "another host");
     assert_eq!(clock.latest(local(2_002)), shared(26_002));
@@ -126,11 +128,18 @@ fn after(readings: &[u64]) -> (usize, u64) {
 
 #[test]
 fn a_host_cannot_move_a_guests_clock_by_a_minute() {
-    assert_eq!(after(&[6_001, 67_001, 68_001]), (2, 105_000), "forwards");
-    assert_eq!(after(&[66_001, 7_001, 8_001]), (2, 165_000), "backwards");
+    let (refused, at) = after(&[6_001, 67_001, 68_001]);
+    assert_eq!(refused, 2, "forwards");
+    assert_eq!(at, 105_000, "forwards");
+
+    let (refused, at) = after(&[66_001, 7_001, 8_001]);
+    assert_eq!(refused, 2, "backwards");
+    assert_eq!(at, 165_000, "backwards");
+
     let step = u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
     let (refused, at) = after(&[6_001, 7_000 + step, 8_000 + step]);
-    assert_eq!((refused, at), (0, 105_000 + step - 1), "a short sleep is believed");
+    assert_eq!(refused, 0, "a short sleep is believed");
+    assert_eq!(at, 105_000 + step - 1, "a short sleep is believed");
 }
 
 #[test]
@@ -138,7 +147,8 @@ fn a_host_cannot_move_a_guests_clock_in_small_steps() {
     let steps: Vec<u64> = (1..60).map(|second| second * 2_000 + 5_001).collect();
     let (refused, at) = after(&steps);
     let max = 106_000 + 2 * u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
-    assert!(refused > 50 && at <= max, "{refused} refused, at {at}");
+    assert!(refused > 50, "{refused} refused, at {at}");
+    assert!(at <= max, "{refused} refused, at {at}");
 }
 
 /// The host may have answered the first ping before it heard of its own term.
@@ -155,7 +165,11 @@ fn a_guest_believes_a_new_host_that_has_only_just_found_its_time() {
 fn a_guest_follows_a_host_whose_machine_stands_still_again_and_again() {
     let readings: Vec<u64> =
         (1..90).map(|second| second * 1_000 + 5_001 - second / 30 * 1_200).collect();
-    assert_eq!(after(&readings), (0, 102_600));
+
+    let (refused, at) = after(&readings);
+
+    assert_eq!(refused, 0);
+    assert_eq!(at, 102_600);
 }
 
 /// Each sample is within half of its round trip of the truth.
@@ -205,13 +219,15 @@ fn read_burst(mut clock: Clock, ms: u64) -> Clock {
 #[test]
 fn a_new_host_may_find_its_time_and_is_not_blamed_for_the_steps_of_the_former_host() {
     let mut clock = read_burst(Clock::default(), 0);
+
     clock.resample();
     for time in [5_000, 90_000] {
         assert_eq!(clock.sample(local(0), shared(time), local(0)), Ok(()));
     }
+
     clock.resample();
     let mut clock = read_burst(clock, 100_000);
     let now = local(100_000);
-    let steps = [108_000, 111_000].map(|time| clock.sample(now, shared(time), now));
-    assert_eq!(steps, [Ok(()), Err(ClockJump)]);
+    assert_eq!(clock.sample(now, shared(108_000), now), Ok(()));
+    assert_eq!(clock.sample(now, shared(111_000), now), Err(ClockJump));
 }

@@ -313,17 +313,21 @@ mod tests {
         let mut restart = |sdp: &str| {
             offerer.restart(offerer.address(), socket, Instant::default());
             let proof = offerer.record_own_description(sdp);
+
             assert!(!answerer.accept_description("another", proof.as_deref()));
             assert!(!answerer.accept_description(sdp, None));
             assert!(answerer.accept_description(sdp, proof.as_deref()));
             assert!(!answerer.accept_description(sdp, proof.as_deref()), "the same again");
+
             let answer = answerer.record_own_description("answer");
             assert!(!offerer.accept_description(sdp, proof.as_deref()), "its own offer");
             assert!(offerer.accept_description("answer", answer.as_deref()));
             (proof, answer)
         };
+
         let (offer, answer) = restart("first");
         restart("second");
+
         assert!(!answerer.accept_description("first", offer.as_deref()));
         assert!(!offerer.accept_description("answer", answer.as_deref()));
     }
@@ -333,11 +337,15 @@ mod tests {
         let [mut offerer, mut answerer] = ends();
         let socket = SocketId(2);
         let since = Instant::default();
+
         offerer.restart(offerer.address(), socket, since);
         assert!(!offerer.was_restarted_for(since + limits::PING_TIMEOUT));
+
         answerer.negotiation_mut().record_description_sent();
         answerer.answer_restart(socket);
-        assert_eq!([offerer.socket(), answerer.socket()], [socket; 2]);
+        assert_eq!(offerer.socket(), socket);
+        assert_eq!(answerer.socket(), socket);
+
         let path = Candidate {
             candidate: "a path".into(),
             sdp_mid: None,

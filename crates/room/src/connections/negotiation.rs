@@ -102,14 +102,17 @@ mod tests {
             username_fragment: None,
         };
         let mut negotiation = Negotiation::new(false);
+
         assert_eq!(negotiation.handle_own_candidate(candidate("own")), None);
         assert_eq!(negotiation.record_description_sent(), [candidate("own")]);
         assert_eq!(negotiation.handle_own_candidate(candidate("late")), Some(candidate("late")));
+
         assert!(matches!(
             negotiation.handle_remote_candidate(candidate("theirs")),
             RemoteCandidate::Buffered
         ));
         assert_eq!(negotiation.record_answer(), [candidate("theirs")]);
+
         for _ in 1..limits::CANDIDATES {
             assert!(matches!(
                 negotiation.handle_remote_candidate(candidate("")),

@@ -15,10 +15,9 @@ fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Out
         Envelope { src: Some(address(from).to_peer_id()), payload, ..Envelope::bare(kind) };
     let state = &owners.state;
     let mut out = Outbox::default();
-    (
-        owners.connections.handle_signal(owners.now, SocketId(1), envelope, state, &mut out),
-        out.take_all(),
-    )
+    let event =
+        owners.connections.handle_signal(owners.now, SocketId(1), envelope, state, &mut out);
+    (event, out.take_all())
 }
 
 #[test]
@@ -28,7 +27,9 @@ fn the_oldest_attempt_of_a_stranger_makes_space_for_a_dial() {
     connections.attempt(Side::Answerer, address(1), now);
     let strangers: Vec<_> =
         (3..limits::LINKS).map(|_| connections.attempt(Side::Answerer, address(9), now)).collect();
+
     assert!(connections.dial(now, address(1), &state, &mut Outbox::default()).is_some());
+
     assert_eq!(
         connections.poll_closed(),
         Some((strangers[0], Failure::NotOpened { answered: true }, CloseCause::TooManyLinks))
@@ -40,10 +41,12 @@ fn the_oldest_attempt_of_a_stranger_makes_space_for_a_dial() {
 fn a_link_is_reported_once_with_how_far_it_had_come() {
     let mut owners = Owners::new(0, 2);
     let dial = owners.connections.attempt(Side::Offerer, address(5), owners.now);
+
     signal(&mut owners, Kind::Expire, 5);
     for _ in 0..2 {
         owners.connections.lose(LinkId(1), CloseCause::Down);
     }
+
     let closed: Vec<_> = core::iter::from_fn(|| owners.connections.poll_closed()).collect();
     assert_eq!(
         closed,
@@ -67,8 +70,13 @@ fn an_answer_to_no_offer_and_a_candidate_of_no_link_are_ignored() {
     let mut owners = Owners::new(0, 1);
     let link = Link::new(Side::Answerer, address(5), SocketId(1), "dc".into(), owners.now);
     owners.connections.links.insert(LinkId(9), link);
-    assert_eq!(signal(&mut owners, Kind::Answer, 5), (None, Vec::new()));
-    assert_eq!(signal(&mut owners, Kind::Candidate, 6), (None, Vec::new()));
+
+    for (kind, from) in [(Kind::Answer, 5), (Kind::Candidate, 6)] {
+        let (event, outputs) = signal(&mut owners, kind, from);
+
+        assert_eq!(event, None, "{kind:?}");
+        assert_eq!(outputs, [], "{kind:?}");
+    }
 }
 
 #[test]
@@ -95,9 +103,11 @@ fn ice_is_restarted_once_for_a_silence() {
     let since = owners.now;
     let mut out = Outbox::default();
     let due = since + limits::ICE_RESTART_AFTER;
+
     for now in [since, due, due] {
         owners.connections.advance_links(now, &|_| Some((player(1), since)), &mut out);
     }
+
     assert_eq!(out.next_wake(), Some(due));
     assert_eq!(out.take_all(), [Output::Command(Command::MakeOffer { link: LinkId(1) })]);
 }
@@ -106,21 +116,25 @@ fn ice_is_restarted_once_for_a_silence() {
 fn the_pauses_begin_again_only_for_a_socket_that_has_stayed_open() {
     let mut now = Instant::default();
     let mut signalling = Signalling::new(ROOM, player(0), "token".into(), 7, now);
+
     signalling.handle_closed(now, SocketId(1));
     signalling.retry(now);
     signalling.advance(now);
     assert_eq!(signalling.failures(), 1, "the second socket is not open yet");
+
     signalling.start_hosting(now);
     for socket in 3..7 {
         signalling.handle_closed(now, SocketId(socket));
         signalling.retry(now);
         signalling.advance(now);
     }
+
     for socket in [2, 7] {
         signalling.handle_message(now, SocketId(socket), Envelope::bare(Kind::Open));
     }
     now = now + SIGNAL_HEARTBEAT;
     signalling.advance(now);
+
     signalling.handle_closed(now, SocketId(7));
     assert!(signalling.advance(now) <= Some(now + limits::BACKOFF.0));
 }

@@ -100,14 +100,16 @@ mod tests {
                 (link, claim(term(4, 1))),
                 owners.now
             ));
+
             owners.now = owners.now + limits::OUTBID_PAUSE;
             if is_outbid_again {
                 contests.record(player(1), owners.now);
             }
+
             let context = owners.election_context();
             let out = &mut Outbox::default();
-            let due = [(); 2].map(|()| contests.advance(&context, out).len());
-            assert_eq!(due, [usize::from(!is_outbid_again), 0]);
+            assert_eq!(contests.advance(&context, out).len(), usize::from(!is_outbid_again));
+            assert_eq!(contests.advance(&context, out).len(), 0);
         }
     }
 }

@@ -115,13 +115,12 @@ mod tests {
         let [one, other] = [1, 2].map(PlayerId::from_random);
         let mut pause_of = |player| {
             let mut out = Outbox::default();
-            assert!(
-                standby.reserve_dial(player, now, &mut out)
-                    && !standby.reserve_dial(player, now, &mut out)
-            );
+            assert!(standby.reserve_dial(player, now, &mut out));
+            assert!(!standby.reserve_dial(player, now, &mut out));
             let before = core::mem::replace(&mut now, out.next_wake().unwrap());
             now.saturating_since(before).as_secs()
         };
+
         assert_eq!([(); 7].map(|()| pause_of(one)), [2, 4, 8, 16, 32, 60, 60]);
         assert_eq!(pause_of(other), 2);
     }

@@ -57,6 +57,7 @@ fn the_first_rule_that_matches_judges_a_claim() {
         (Case { is_over: true, ..own }, [O, S, S, I, D, N]),
         (Case { is_over: true, ..deferred }, [I, S, S, I, I, N]),
     ];
+
     for (row, (case, verdicts)) in table.into_iter().enumerate() {
         assert_eq!(
             positions.map(|position| judge(Case { position, ..case })),
@@ -70,14 +71,18 @@ fn the_first_rule_that_matches_judges_a_claim() {
 fn a_claim_is_one_of_members_if_its_sender_and_its_holder_are() {
     let mut owners = Owners::new(1, 3);
     owners.connect(9, &hello(9, None), true);
-    let are_members = |(sender, holder)| {
+    let are_members = |sender, holder| {
         let sender = owners.peers.get(owners.link(sender)).unwrap();
         owners
             .election_context()
             .case(sender, Some(claim(term(2, holder))), Via::Claim, Position::Host)
             .are_members
     };
-    assert_eq!([(0, 2), (9, 2), (0, 9)].map(are_members), [true, false, false]);
+
+    let [member, other_member, stranger] = [0, 2, 9];
+    assert!(are_members(member, other_member));
+    assert!(!are_members(stranger, other_member));
+    assert!(!are_members(member, stranger));
 }
 
 #[test]
@@ -102,7 +107,9 @@ fn after_loss(me: u64) -> (Election, Owners, Vec<Event>) {
     let link = owners.link(0);
     let met =
         step(&mut election, &owners, Input::Met { link, is_chosen_link: true, is_known: true });
-    assert_eq!((met, election.role()), (Vec::from([Event::BecameGuest(link)]), Role::Guest(link)));
+    assert_eq!(met, [Event::BecameGuest(link)]);
+    assert_eq!(election.role(), Role::Guest(link));
+
     let lost = Lost { link, failure: Failure::BrokenOff, peer: owners.peers.remove(link) };
     let events = step(&mut election, &owners, Input::Lost(lost));
     (election, owners, events)
@@ -125,10 +132,13 @@ fn the_first_in_line_claims_the_place_of_a_lost_host() {
 #[test]
 fn a_later_one_follows_that_claim() {
     let (mut election, owners, events) = after_loss(2);
-    assert_eq!((events, election.role()), (Vec::new(), Role::Neither));
+    assert_eq!(events, []);
+    assert_eq!(election.role(), Role::Neither);
+
     let link = owners.link(1);
     let claim = claim(term(2, 1));
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Claim));
+
     assert_eq!(
         events,
         [Event::Learned(claim), Event::HostChanged(player(1)), Event::BecameGuest(link)]
@@ -155,7 +165,9 @@ fn a_host_that_steps_down_tells_everybody_and_searches_if_it_has_no_link_to_the_
     owners.peers.remove(owners.link(2));
     let link = owners.link(1);
     let claim = claim(term(5, 2));
+
     let events = step(&mut election, &owners, Input::Claim(link, Some(claim), Via::Hello));
+
     assert_eq!(
         events[1..],
         [Event::HostChanged(player(2)), Event::SteppedDown, Event::SendClaim(link)]
@@ -169,10 +181,8 @@ fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
     let former = FormerHost::new(replica(0), None, now);
     let reloaded = Replica { incarnation: 1, ..replica(0) };
     for (it, time) in [(replica(0), limits::SHORT_ABSENCE), (reloaded, limits::HAND_BACK_TIME)] {
-        assert!(
-            former.is_back_in_time(it, now + time - MICRO)
-                && !former.is_back_in_time(it, now + time)
-        );
+        assert!(former.is_back_in_time(it, now + time - MICRO));
+        assert!(!former.is_back_in_time(it, now + time));
     }
 }
 

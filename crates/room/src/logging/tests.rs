@@ -52,11 +52,13 @@ fn each_flood_is_cut_short_and_the_log_says_so() {
     let mut log = Log::new("topic");
     for hour in 0..2 {
         let start = Instant::default() + Duration::from_secs(3_600 * hour);
+
         let lines = logged(|| {
             for millis in 0..=30_000 {
                 log.warn(start + Duration::from_millis(millis), format_args!("event"));
             }
         });
+
         assert_eq!(lines[60], "too many events in topic: some are not logged");
         assert_eq!(lines.len(), 60 + 1 + 10);
     }
@@ -65,6 +67,7 @@ fn each_flood_is_cut_short_and_the_log_says_so() {
 #[test]
 fn an_evening_of_the_shortest_rounds_loses_no_line() {
     let mut log = Log::new("topic");
+
     let lines = logged(|| {
         // A countdown, a round and a pause take at least 11 seconds, and log three lines.
         for line in 0..3_000 {
@@ -74,6 +77,7 @@ fn an_evening_of_the_shortest_rounds_loses_no_line() {
             );
         }
     });
+
     assert_eq!(lines, ["event"; 3_000]);
 }
 

@@ -238,7 +238,11 @@ mod tests {
     #[test]
     fn repeated_goodbyes_take_no_more_memory() {
         let Owners { mut membership, state, .. } = Owners::new(0, 2);
-        (0..2).for_each(|_| membership.record_goodbye(player(1), &state));
+
+        for _ in 0..2 {
+            membership.record_goodbye(player(1), &state);
+        }
+
         assert_eq!(membership.presence.goodbyes, [player(1)]);
     }
 }

@@ -21,11 +21,14 @@ fn a_newcomer_needs_the_invite_code_and_an_open_room_and_a_member_neither() {
             entry.map(|entry| entry.map(|delta| delta.members[0].seat))
         })
     };
+
     assert_eq!(
         seats(false),
         [Ok(None), Err(RefusalReason::Removed), Err(RefusalReason::Uninvited), Ok(Some(3))]
     );
-    assert_eq!([seats(true)[0], seats(true)[3]], [Ok(None), Err(RefusalReason::Closed)]);
+    let [member, _, _, invited_newcomer] = seats(true);
+    assert_eq!(member, Ok(None));
+    assert_eq!(invited_newcomer, Err(RefusalReason::Closed));
 }
 
 #[test]
@@ -33,19 +36,21 @@ fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
     for comes_back in [false, true] {
         let mut owners = Owners::new(0, 2);
         let mut out = Outbox::default();
+
         owners.peers.remove(owners.link(1));
         let (membership, context) = owners.membership();
-        assert!(
-            membership.refresh_presence(&context, &mut out).is_some()
-                && membership.refresh_presence(&context, &mut out).is_none()
-        );
+        assert!(membership.refresh_presence(&context, &mut out).is_some());
+        assert!(membership.refresh_presence(&context, &mut out).is_none());
+
         if comes_back {
             owners.connect(1, &hello(1, None), true);
         }
         let (membership, context) = owners.membership();
         assert_eq!(membership.refresh_presence(&context, &mut out).is_some(), comes_back);
+
         membership.advance(context.now + limits::RELOAD_TIME - MICRO, context.state, &mut out);
         assert_eq!(out.take_all(), []);
+
         membership.advance(context.now + limits::RELOAD_TIME, context.state, &mut out);
         assert_eq!(matches!(out.take_all()[..], [Output::Event(Event::Left { .. })]), !comes_back);
     }
@@ -56,6 +61,7 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
     let signed = removal(1);
     let statement =
         seesaw_protocol::membership::Removal::statement(player(1), signed.removals[0].term);
+
     for role in [Role::Host, Role::Neither] {
         let mut owners = Owners { role, ..Owners::new(0, 2) };
         let (membership, context) = owners.membership();
@@ -63,6 +69,7 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
             membership.apply_signature(statement, signed.removals[0].signed_by, &context),
             None
         );
+
         membership.order_removal(player(1), &context, &mut Outbox::default());
         let written = membership.apply_signature(statement, signed.removals[0].signed_by, &context);
         assert_eq!(written.as_ref(), role.is_host().then_some(&signed));
@@ -73,21 +80,29 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
 fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
     let now = Instant::default();
     let mut awaited = Awaited::default();
-    (0..400).for_each(|index| awaited.record_loss(player(index / 2)));
+
+    for index in 0..400 {
+        awaited.record_loss(player(index / 2));
+    }
     awaited.wait_for_lost(now);
+
     let (players, until) = awaited.awaited(now).unwrap();
     assert!(players.iter().copied().eq((0..).map(player).take(PLAYERS)));
-    assert_eq!((until, awaited.awaited(until)), (now + limits::NEW_HOST_PATIENCE, None));
+    assert_eq!(until, now + limits::NEW_HOST_PATIENCE);
+    assert_eq!(awaited.awaited(until), None);
 }
 
 #[test]
 fn every_goodbye_is_remembered() {
     let mut owners = Owners::new(0, 3);
     let (membership, context) = owners.membership();
+
     for index in [1, 2] {
         membership.record_goodbye(player(index), context.state);
     }
-    assert!(membership.presence.has_left(player(1)) && membership.presence.has_left(player(2)));
+
+    assert!(membership.presence.has_left(player(1)));
+    assert!(membership.presence.has_left(player(2)));
 }
 
 #[test]
@@ -118,10 +133,13 @@ fn a_player_without_a_host_shows_no_round_trips() {
 fn a_new_host_is_recorded_however_many_forgotten_hosts_came_before() {
     let mut owners = Owners::new(1, 3);
     let (membership, context) = owners.membership();
+
     for host in [0].into_iter().chain(10..10 + 2 * limits::MEMBERS as u64).chain([2]) {
         membership.record_host(player(host), context.state);
     }
-    assert!(membership.has_followed(player(0)) && membership.has_followed(player(2)));
+
+    assert!(membership.has_followed(player(0)));
+    assert!(membership.has_followed(player(2)));
     assert!(membership.followed().len() <= limits::MEMBERS);
 }
 
@@ -131,9 +149,11 @@ fn an_order_to_remove_a_player_ends_with_its_signature_or_its_term() {
     let statement = seesaw_protocol::membership::Removal::statement(player(1), term(1, 0));
     let mut owners = Owners::new(0, 2);
     let (membership, context) = owners.membership();
+
     membership.order_removal(player(1), &context, &mut Outbox::default());
-    let written = [(); 2].map(|()| membership.apply_signature(statement, signed_by, &context));
-    assert_eq!(written, [Some(removal(1)), None]);
+    assert_eq!(membership.apply_signature(statement, signed_by, &context), Some(removal(1)));
+    assert_eq!(membership.apply_signature(statement, signed_by, &context), None);
+
     membership.order_removal(player(1), &context, &mut Outbox::default());
     membership.begin_hosting(term(3, 0), &context);
     assert_eq!(membership.apply_signature(statement, signed_by, &context), None);

@@ -289,6 +289,7 @@ mod tests {
     #[test]
     fn a_ping_without_an_answer_is_repeated_sooner() {
         let mut peer = Liveness::new(at(0));
+
         peer.record_ping(7, at(1_000));
         let intervals = [
             limits::PING_RETRY,
@@ -297,6 +298,7 @@ mod tests {
             limits::CLOCK_BURST_INTERVAL,
         ];
         assert_eq!(next(&peer), intervals.map(|interval| at(1_000) + interval));
+
         peer.record_message(at(1_000));
         assert_eq!(peer.record_pong(7, at(1_020)), Some(at(1_000)));
         assert_eq!(peer.round_trip(), Some(Duration::from_millis(20)));
@@ -312,10 +314,13 @@ mod tests {
     #[test]
     fn silence_counts_from_the_first_ping_since_the_peer_was_heard() {
         let mut peer = Liveness::new(at(0));
-        assert_eq!((peer.deadline(), peer.silence_suspicious_at()), (None, None));
+        assert_eq!(peer.deadline(), None);
+        assert_eq!(peer.silence_suspicious_at(), None);
+
         peer.record_ping(1, at(1_000));
         peer.record_ping(2, at(1_500));
         assert_eq!(peer.deadline(), Some(at(1_000) + limits::PING_TIMEOUT));
+
         peer.restart(at(1_600));
         assert_eq!(peer.deadline(), None);
         assert_eq!(peer.next_ping(at(1_600), PingPace::Clock), at(1_600), "it is due at once");
@@ -324,18 +329,22 @@ mod tests {
 
     #[test]
     fn silence_is_suspicious_later_on_a_slow_path() {
-        let after_ms = |round_trip_ms: u64| {
+        for (round_trip_ms, overdue_ms, suspicious_ms) in
+            [(2, 175, 350), (100, 175, 350), (480, 480, 655)]
+        {
             let mut peer = Liveness::new(at(0));
             for second in 0..40 {
                 peer.record_ping(second, at(u64::from(second) * 1_000));
                 peer.record_pong(second, at(u64::from(second) * 1_000 + round_trip_ms));
             }
+
             peer.record_message(at(40_000));
             peer.record_ping(40, at(40_000));
-            let times = [peer.pong_overdue_at(), peer.silence_suspicious_at()];
-            times.map(|time| time.unwrap().saturating_since(at(40_000)).as_millis())
-        };
-        assert_eq!([2, 100, 480].map(after_ms), [[175, 350], [175, 350], [480, 655]]);
+
+            let after_ms = |time: Instant| time.saturating_since(at(40_000)).as_millis();
+            assert_eq!(peer.pong_overdue_at().map(after_ms), Some(overdue_ms));
+            assert_eq!(peer.silence_suspicious_at().map(after_ms), Some(suspicious_ms));
+        }
     }
 
     /// A peer with this round trip has left one ping unanswered, was heard again, and is silent from 41 s on.
@@ -361,9 +370,12 @@ mod tests {
 
     #[test]
     fn silence_is_confirmed_when_eight_quick_pings_have_no_answer() {
-        let pings = alloc::vec![0, 15, 30, 45, 60, 75, 90, 105, 355, 605];
-        assert_eq!(confirmation(2), (pings.clone(), Some(280)));
-        assert_eq!(confirmation(480), (pings, Some(585)));
+        for (round_trip_ms, expected_ms) in [(2, 280), (480, 585)] {
+            let (pings_ms, confirmed_ms) = confirmation(round_trip_ms);
+
+            assert_eq!(pings_ms, [0, 15, 30, 45, 60, 75, 90, 105, 355, 605]);
+            assert_eq!(confirmed_ms, Some(expected_ms));
+        }
     }
 
     /// It may go on to send messages, as a guest does each second.
@@ -371,14 +383,15 @@ mod tests {
     fn after_a_sleep_a_peer_is_pinged_until_it_answers() {
         let quiet = PingPace::WhenQuiet(limits::GUEST_QUIET);
         let mut peer = Liveness::new(at(0));
+
         peer.restart(at(9_000));
-        assert_eq!(
-            (peer.has_answered_since_wake(), peer.next_ping(at(9_000), quiet)),
-            (false, at(9_000))
-        );
+        assert!(!peer.has_answered_since_wake());
+        assert_eq!(peer.next_ping(at(9_000), quiet), at(9_000));
+
         peer.record_ping(1, at(9_000));
         peer.record_message(at(9_400));
         assert_eq!(peer.next_ping(at(9_400), quiet), at(9_000) + limits::PING_RETRY);
+
         peer.record_ping(2, at(9_500));
         assert_eq!(peer.record_pong(2, at(9_600)), Some(at(9_500)));
         assert!(peer.has_answered_since_wake());
@@ -389,12 +402,14 @@ mod tests {
         let mut host = Liveness::new(at(0));
         let mut now = at(0);
         let mut sent = 0;
+
         while now < at(8_000) {
             host.record_ping(sent, now);
             host.record_message(now);
             now = host.next_ping(now, PingPace::ClockBurst);
             sent += 1;
         }
+
         assert!(sent <= limits::PINGS.burst, "{sent} pings");
         assert_eq!(host.record_pong(0, now), Some(at(0)));
     }

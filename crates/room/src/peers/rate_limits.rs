@@ -164,9 +164,11 @@ mod tests {
         let mut player_limits = PlayerLimits::new(now);
         let burst = usize::try_from(limits::ANSWER_BYTES.burst).unwrap();
         let per_second = usize::try_from(limits::ANSWER_BYTES.per_second).unwrap();
+
         assert!(!player_limits.charge_answer(now, burst + 1));
         assert!(player_limits.charge_answer(now, burst));
         assert!(!player_limits.charge_answer(now, 1));
+
         let later = now + Duration::from_secs(1);
         assert!(!player_limits.charge_answer(later, per_second + 1));
         assert!(player_limits.charge_answer(later, per_second));

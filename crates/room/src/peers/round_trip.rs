@@ -45,7 +45,9 @@ mod tests {
 
     fn timeout_ms(round_trips_ms: &[u64]) -> u128 {
         let mut round_trips = RoundTrips::default();
-        round_trips_ms.iter().for_each(|&ms| round_trips.record(Duration::from_millis(ms)));
+        for &ms in round_trips_ms {
+            round_trips.record(Duration::from_millis(ms));
+        }
         round_trips.timeout().as_millis()
     }
 

@@ -43,15 +43,19 @@ fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     let mut owners = Owners::new(0, 2);
     let signed = Message::Delta(renaming(1));
     let ping = Message::Ping { nonce: 1, round_trip_ms: None };
+
     for message in [&ping, &Message::Hello(hello(1, None))] {
         assert_eq!(read(&mut owners, Channel::Control, message), Err(RefusalReason::OutOfPlace));
     }
+
     assert_eq!(read(&mut owners, Channel::Control, &signed), Ok(None));
     assert_eq!(read(&mut owners, Channel::Control, &Message::Bye), Ok(None));
     assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(ping)));
+
     let (first, behind) =
         owners.peers.end_verification(LINK, true).unwrap().unwrap().into_messages();
-    assert_eq!((first, peer::decode(&behind[0])), (signed, Ok(Message::Bye)));
+    assert_eq!(first, signed);
+    assert_eq!(peer::decode(&behind[0]), Ok(Message::Bye));
 }
 
 #[test]
@@ -85,9 +89,12 @@ fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
         let errors = (0..100).filter(|_| may_err(player)).count();
         assert_eq!(u32::try_from(errors), Ok(limits::FALSE_PROOFS.burst));
     }
+
     let mut others = (0..).map(PlayerId::from_random);
     assert!(others.by_ref().take(2 * limits::MEMBERS - 2).all(&mut may_err));
     assert!(!may_err(absent));
+
     assert!(others.take(1).all(&mut may_err));
-    assert!(may_err(absent) && !may_err(connected));
+    assert!(may_err(absent));
+    assert!(!may_err(connected));
 }

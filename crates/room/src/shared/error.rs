@@ -119,9 +119,12 @@ mod tests {
     fn an_error_that_comes_back_before_the_page_has_looked_is_shown_once_and_stays() {
         let mut errors = ErrorQueue::default();
         errors.report(Error::Storage);
+
         errors.resolve(|_| true);
         errors.report(Error::Storage);
-        assert_eq!([errors.poll(), errors.poll()], [Some(Error::Storage), None]);
+
+        assert_eq!(errors.poll(), Some(Error::Storage));
+        assert_eq!(errors.poll(), None);
         assert_eq!(errors.poll_resolved(), None);
     }
 }

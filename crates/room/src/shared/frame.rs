@@ -90,6 +90,7 @@ mod tests {
     fn the_frames_keep_their_bytes() {
         let ephemeral = Ephemeral { sender: PlayerId::from_random(1), bytes: &[9] };
         let sender = encode(&ephemeral.sender);
+
         for (frame, bytes) in [
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
             (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),

@@ -78,7 +78,9 @@ impl Script {
     /// A host whose guests have subscribed with an empty state.
     fn room_of(players: u64) -> Self {
         let mut script = Self::host(players);
-        (1..players).for_each(|index| script.subscribe(script.link(index), &Board::default()));
+        for index in 1..players {
+            script.subscribe(script.link(index), &Board::default());
+        }
         script.clear();
         script
     }
@@ -141,12 +143,14 @@ fn a_newcomer_gets_a_large_state_in_parts_and_no_faster_than_it_acknowledges() {
     let link = script.link(1);
     let state = note(0, 300_000);
     script.write(&state).unwrap();
+
     script.subscribe(link, &Board::default());
     for acknowledged in 0..15 {
         script.pass(SECOND / 10);
         assert_eq!(script.stream(link).len(), WINDOW_BYTES + acknowledged * PART_BYTES);
         script.frame(link, &Frame::Acknowledge);
     }
+
     assert_eq!(frame::decode(&script.stream(link)), Ok(state));
 }
 
@@ -156,8 +160,10 @@ fn a_peer_with_the_same_state_gets_only_deltas_whose_size_does_not_depend_on_the
         let mut script = Script::host(2);
         let link = script.link(1);
         script.write(&note(0, length)).unwrap();
+
         script.subscribe(link, &note(0, length));
         assert_eq!(script.stream(link), frame::encode(&Board::default()));
+
         script.clear();
         let up = |state: &mut Board, me| {
             Ok(Board { counter: state.counter.increment_delta(me, 1)?, ..Board::default() })
@@ -184,21 +190,26 @@ fn a_host_forwards_news_once_and_not_to_its_sender() {
     let mut script = Script::room_of(3);
     let ben = script.link(1);
     let cat = script.link(2);
+
     script.delta(ben, &count(1, 5));
     script.delta(ben, &count(1, 4));
+
     assert_eq!(script.session.state(), &count(1, 5));
-    assert_eq!((script.stream(ben), script.stream(cat)), (vec![], frame::encode(&count(1, 5))));
+    assert_eq!(script.stream(ben), b"");
+    assert_eq!(script.stream(cat), frame::encode(&count(1, 5)));
 }
 
 #[test]
 fn a_busy_page_joins_its_deltas_and_never_floods() {
     let mut script = Script::room_of(2);
     let link = script.link(1);
+
     for up in 1..=5_000 {
         script.write(&count(0, up)).unwrap();
         script.pass(MICRO * 200);
     }
     script.pass(SECOND / 10);
+
     let frames = script.frames(link);
     assert!((100..130).contains(&frames.len()), "{}", frames.len());
     let last = Frame::Part { is_last: true, bytes: &frame::encode(&count(0, 5_000)) };
@@ -225,16 +236,18 @@ fn of_two_pages_whose_states_are_too_large_together_the_guest_goes() {
     let ben = host.link(1);
     let cat = host.link(2);
     let half = MERGED_BYTES / 2;
+
     host.delta(ben, &note(1, half));
     host.delta(cat, &note(2, half));
-    assert_eq!((host.is_open(ben), host.is_open(cat)), (true, false));
-    assert_eq!(
-        (host.refusals(), host.session.state()),
-        (vec![RefusalReason::Full], &note(1, half))
-    );
+    assert!(host.is_open(ben));
+    assert!(!host.is_open(cat));
+    assert_eq!(host.refusals(), [RefusalReason::Full]);
+    assert_eq!(host.session.state(), &note(1, half));
 
     let mut guest = Script::guest(1, 2);
-    [1, 2].into_iter().for_each(|key| guest.delta(guest.link(0), &note(key, half)));
+    for key in [1, 2] {
+        guest.delta(guest.link(0), &note(key, half));
+    }
     assert_eq!(guest.ending(), Some(Ending::Full));
     assert_eq!(guest.write(&count(1, 1)), Err(Error::Ended));
 }
@@ -246,6 +259,7 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
     };
     let long = frame::encode(&"x".repeat(MESSAGE_BYTES));
     let endless = Frame::Part { is_last: false, bytes: &[0; PART_BYTES] };
+
     for (frame, times) in [
         (Frame::Part { is_last: true, bytes: &[0xff; 3] }, 1),
         (endless, MERGED_BYTES / PART_BYTES + 1),
@@ -260,10 +274,16 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
         let mut script = Script::room_of(3);
         let ben = script.link(1);
         let cat = script.link(2);
-        (0..times).for_each(|_| script.frame(ben, &frame));
-        assert_eq!((script.is_open(ben), script.is_open(cat)), (false, true), "{frame:.9?}");
+
+        for _ in 0..times {
+            script.frame(ben, &frame);
+        }
+
+        assert!(!script.is_open(ben), "{frame:.9?}");
+        assert!(script.is_open(cat), "{frame:.9?}");
         assert_eq!(script.session.state(), &Board::default());
     }
+
     let mut script = Script::room_of(2);
     let link = script.link(1);
     script.input(Input::Received { link, channel: Channel::Control, bytes: vec![DATA, 9] });
@@ -304,9 +324,12 @@ fn the_version_rises_exactly_when_the_state_changes() {
 fn a_page_that_closes_sends_its_last_change_first() {
     let mut script = Script::room_of(2);
     let link = script.link(1);
-    (1..=100).for_each(|up| script.write(&count(0, up)).unwrap());
+    for up in 1..=100 {
+        script.write(&count(0, up)).unwrap();
+    }
     let last = frame::encode(&count(0, 100));
     assert!(!script.stream(link).ends_with(&last), "the pace holds it back");
+
     script.input(Input::Unloading);
     assert!(script.stream(link).ends_with(&last));
 }
@@ -318,12 +341,16 @@ fn a_change_that_the_pace_held_back_leaves_after_one_interval_which_is_longer_in
         let mut script = Script::room_of(players);
         let link = script.link(1);
         script.pass(SECOND);
+
         for up in (0..4).map(|burst| burst * 100) {
-            (1..=100).for_each(|more| script.write(&count(0, up + more)).unwrap());
+            for more in 1..=100 {
+                script.write(&count(0, up + more)).unwrap();
+            }
             script.clear();
             script.pass(interval);
             assert_eq!(script.stream(link), frame::encode(&count(0, up + 100)));
         }
+
         script.clear();
         for up in 1_000..2_000 {
             script.write(&count(0, up)).unwrap();
@@ -355,10 +382,13 @@ fn a_guest_exchanges_no_state_with_anybody_but_its_host() {
     let mut script = Script::guest(1, 3);
     script.write(&count(1, 1)).unwrap();
     let other = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
+
     script.subscribe(other, &Board::default());
     assert_eq!(script.frames(other), []);
+
     script.delta(other, &count(2, 1));
-    assert_eq!((script.is_open(other), script.session.state()), (false, &count(1, 1)));
+    assert!(!script.is_open(other));
+    assert_eq!(script.session.state(), &count(1, 1));
 }
 
 #[test]
@@ -368,9 +398,12 @@ fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
     let cat = script.link(2);
     let bytes = &frame::encode(&"hello");
     let from = |index| Frame::Ephemeral(vec![Ephemeral { sender: player(index), bytes }]);
+
     script.frame(ben, &from(2));
     script.frame(ben, &from(1));
-    assert_eq!((script.frames(ben), script.frames(cat)), (vec![], vec![from(1)]));
+
+    assert_eq!(script.frames(ben), []);
+    assert_eq!(script.frames(cat), [from(1)]);
     assert_eq!(script.session.poll_message(), Some((player(1), "hello".into())));
     assert_eq!(script.session.poll_message(), None);
 }
@@ -389,10 +422,14 @@ fn a_congested_link_gets_the_newest_messages_once_it_is_free() {
     let mut script = Script::room_of(2);
     let link = script.link(1);
     script.input(Input::Congested { link });
+
     let strings = ["1", "2", "3", "4", "5", "6"].map(String::from);
-    strings.iter().for_each(|text| script.session.send(script.now, text).unwrap());
+    for text in &strings {
+        script.session.send(script.now, text).unwrap();
+    }
     let too_long = script.session.send(script.now, &"x".repeat(MESSAGE_BYTES));
     assert_eq!(too_long, Err(Error::MessageTooLarge));
+
     script.input(Input::Drained { link });
     let encoded = strings.map(|text| frame::encode(&text));
     let newest = encoded[2..].iter().map(|bytes| Ephemeral { sender: player(0), bytes });
@@ -406,6 +443,7 @@ fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
     let text = "x".repeat(MESSAGE_BYTES - 2);
     let bytes = &frame::encode(&text);
     assert_eq!(bytes.len(), MESSAGE_BYTES);
+
     script.input(Input::Congested { link });
     script.session.send(script.now, &text).unwrap();
     for index in 2..6 {
@@ -413,6 +451,7 @@ fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
         script.frame(script.link(index), &Frame::Ephemeral(messages.into()));
     }
     script.input(Input::Drained { link });
+
     let lengths = script.frames(link).into_iter().map(|frame| match frame {
         Frame::Ephemeral(messages) => messages.len(),
         _ => 0,

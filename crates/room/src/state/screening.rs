@@ -126,8 +126,14 @@ mod tests {
     fn members_have_possible_seats() {
         let members =
             |seat| Delta { members: [Member { seat, ..member(2) }].into(), ..Delta::default() };
-        assert_eq!(believed(members(limits::SEATS)), (members(limits::SEATS), false));
-        assert_eq!(believed(members(limits::SEATS + 1)), (Delta::default(), true));
+
+        let (delta, is_blamed) = believed(members(limits::SEATS));
+        assert_eq!(delta, members(limits::SEATS));
+        assert!(!is_blamed);
+
+        let (delta, is_blamed) = believed(members(limits::SEATS + 1));
+        assert_eq!(delta, Delta::default());
+        assert!(is_blamed);
     }
 
     #[test]
@@ -136,7 +142,11 @@ mod tests {
             let removal = Removal { player: player(index), term, ..removal(1).removals[0] };
             Delta { removals: [removal].into(), ..Delta::default() }
         };
-        assert_eq!(believed(removed(1, term(5, 0))), (removed(1, term(5, 0)), false));
+
+        let (delta, is_blamed) = believed(removed(1, term(5, 0)));
+        assert_eq!(delta, removed(1, term(5, 0)));
+        assert!(!is_blamed);
+
         for delta in [removed(2, term(5, 0)), removed(1, term(6, 0)), removed(1, term(4, 2))] {
             assert_eq!(believed(delta).0, Delta::default());
         }
@@ -145,9 +155,15 @@ mod tests {
     #[test]
     fn the_term_rises_step_by_step() {
         let host_term = |number| Delta { claim: Some(claim(term(number, 0))), ..Delta::default() };
+
         for number in [4, 5, 6] {
-            assert_eq!(believed(host_term(number)), (host_term(number), false));
+            let (delta, is_blamed) = believed(host_term(number));
+            assert_eq!(delta, host_term(number));
+            assert!(!is_blamed);
         }
-        assert_eq!(believed(host_term(u32::MAX)), (Delta::default(), true));
+
+        let (delta, is_blamed) = believed(host_term(u32::MAX));
+        assert_eq!(delta, Delta::default());
+        assert!(is_blamed);
     }
 }

@@ -15,12 +15,15 @@ fn of_quiz(hello: Hello) -> Hello {
 #[test]
 fn a_host_refuses_the_page_of_another_application_before_it_proves_anything() {
     let mut script = Script::host(1);
+
     let link = script.connect(Side::Answerer, &of_quiz(hello(1, None)));
+
     assert!(matches!(
         script.sent(link)[..],
         [Message::Hello(_), Message::Refused(Refusal::OtherGame)]
     ));
-    assert!(!script.state().remembers(player(1)) && script.is_host());
+    assert!(!script.state().remembers(player(1)));
+    assert!(script.is_host());
 }
 
 #[test]
@@ -40,10 +43,12 @@ fn a_newcomer_hosts_an_empty_room_only_if_its_application_allows_that() {
     {
         let mut script = Script::new(config(1, Opening::Join), true);
         script.conditions().newcomer_may_host = newcomer_may_host;
+
         while let Some(link) = { script.room().connections.iter().map(|it| it.0).next() } {
             script.input(Input::LinkDown { link });
         }
         script.pass(SECOND);
+
         assert_eq!(script.session.connection(), connection);
     }
 }

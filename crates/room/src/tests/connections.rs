@@ -58,7 +58,9 @@ fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
                 seesaw_protocol::peer::Hello { incarnation: 1, ..hello(0, Some(term(1, 0))) };
             script.connect(Side::Answerer, &reloaded);
         }
+
         script.pass(limits::CLAIM_PATIENCE / 2);
+
         assert_eq!(script.dialled[usize::from(!is_linked)..], [host_address(0)]);
         assert_eq!(script.dialled.contains(&address(0)), !is_linked);
     }
@@ -90,9 +92,13 @@ fn too_many_candidates_end_an_attempt_but_not_a_link_that_works() {
     let mut script = Script::host(2);
     let working = script.link(1);
     let attempt = script.attempt(Side::Answerer, address(1));
+
     for link in [working, attempt] {
         script.clear();
-        (0..=limits::CANDIDATES).for_each(|_| signal_candidate(&mut script, link));
+        for _ in 0..=limits::CANDIDATES {
+            signal_candidate(&mut script, link);
+        }
+
         assert_eq!(count!(script.commands, Command::TakeCandidate { .. }), limits::CANDIDATES);
         assert_eq!(script.is_open(link), link == working);
     }
@@ -102,9 +108,11 @@ fn too_many_candidates_end_an_attempt_but_not_a_link_that_works() {
 fn a_candidate_of_this_side_follows_its_description() {
     let mut script = Script::host(1);
     let link = script.attempt(Side::Offerer, address(1));
+
     script.input(Input::Gathered { link, candidate: candidate() });
     let description = Description { kind: "offer".into(), sdp: "a description".into() };
     script.input(Input::Described { link, description });
+
     let kind = |command: &Command| match command {
         Command::Signal { envelope, .. } => Some(envelope.kind),
         _ => None,
@@ -120,11 +128,13 @@ fn a_message_counts_although_its_link_is_lost_while_it_is_verified() {
     let mut script = Script::host(2);
     let link = script.link(1);
     assert_eq!(script.room().peers.get(link).map(crate::Peer::replica), Some(replica(1)));
+
     script.verifies = false;
     script.receive(link, Message::Delta(renaming(1)));
     script.lose(1);
     assert!(script.room().statistics(script.now, script.state(), &|_| false).links.is_empty());
     assert!(script.room().peers.get(link).is_some());
+
     script.input(Input::Verified { link, are_valid: true });
     assert_eq!(script.state().profile(player(1)), Some(&crate::testing::profile("Bo")));
     assert!(script.room().peers.get(link).is_none());
@@ -145,11 +155,14 @@ fn each_ping_has_a_number_of_its_own_and_reports_the_last_round_trip() {
         script.room().statistics(script.now, script.state(), &|_| false).clock_samples,
         limits::CLOCK_BURST
     );
+
     let host = script.link(0);
     script.silent.push(host);
     script.receive(host, Message::Ping { nonce: 0, round_trip_ms: Some(40) });
     script.clear();
+
     script.pass(limits::CLOCK_INTERVAL + limits::CLOCK_RETRY);
+
     let ping = |message| match message {
         Message::Ping { nonce, round_trip_ms } => Some((nonce, round_trip_ms)),
         _ => None,

@@ -29,9 +29,12 @@ fn above_and_below() -> [(u64, bool); 2] {
 #[track_caller]
 fn assert_outlasts(script: &mut Script, [kept, closed]: [LinkId; 2]) {
     hear(script, closed);
-    assert!(script.is_open(kept) && script.is_open(closed));
+    assert!(script.is_open(kept));
+    assert!(script.is_open(closed));
+
     hear(script, kept);
-    assert!(script.is_open(kept) && !script.is_open(closed));
+    assert!(script.is_open(kept));
+    assert!(!script.is_open(closed));
 }
 
 #[test]
@@ -104,6 +107,7 @@ fn a_peer_is_told_why_it_is_refused() {
     let link = script.connect(Side::Answerer, &newer);
     let refusal = Refusal::Version { ours: PROTOCOL_VERSION };
     assert!(script.sent(link).contains(&Message::Refused(refusal)));
+
     let (plain, room) = script.session.parts_mut();
     let connected = (0..).map(PlayerId::from_random).take(PLAYERS).collect();
     room.membership.restore(&plain.state, None, connected, Vec::new());
@@ -116,8 +120,11 @@ fn a_refusal_may_come_before_the_handshake_is_over() {
     let mut script = Script::host(1);
     let link = script.attempt(Side::Offerer, address(1));
     script.input(Input::LinkUp { link });
+
     script.receive(link, Message::Refused(Refusal::OtherGame));
-    assert_eq!((script.is_open(link), script.refusals()), (false, Vec::<RefusalReason>::new()));
+
+    assert!(!script.is_open(link));
+    assert_eq!(script.refusals(), []);
 }
 
 #[test]
@@ -158,7 +165,9 @@ fn a_lone_host_believes_a_refusal_only_from_a_member_that_hosts() {
             let mut script = Script::host(2);
             script.lose(1);
             let link = script.connect(Side::Offerer, &hello(index, Some(term(0, host))));
+
             script.receive(link, Message::Refused(refusal));
+
             assert_eq!(script.ending(), is_believed.then_some(ending), "{index} follows {host}");
         }
     }

@@ -20,8 +20,10 @@ fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
     for (link, at) in links.into_iter().zip([long_ago, long_ago, long_ago + MICRO]) {
         script.room_mut().peers.record_ping(link, at);
     }
+
     script.elect(election::Input::AskedToHost);
     assert_eq!(links.map(|link| script.is_open(link)), [true, false, true]);
+
     script.input(Input::Tick);
     assert!(script.sent(links[2]).contains(&Message::Claim(claim(term(2, 1)))));
     assert!(script.session.application().inherited.contains(&links[2]));
@@ -126,6 +128,7 @@ fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_me
         SignerWasRemoved,
     }
     use Case::{AsGuest, AsSecondMessage, Believed, OfAnotherPlayer, SignerWasRemoved};
+
     for case in [Believed, AsGuest, AsSecondMessage, OfAnotherPlayer, SignerWasRemoved] {
         let mut script = Script::guest(1, 4);
         if case != AsGuest {
@@ -138,8 +141,10 @@ fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_me
         if case == AsSecondMessage {
             script.receive(link, Message::Ping { nonce: 0, round_trip_ms: None });
         }
+
         let removed = if case == OfAnotherPlayer { 3 } else { 1 };
         script.receive(link, Message::Delta(removal(removed)));
+
         assert_eq!(script.ending(), (case == Believed).then_some(Ending::Removed), "{case:?}");
     }
 }
@@ -192,7 +197,9 @@ fn a_page_that_is_loaded_again_goes_on_with_the_clock_and_the_last_presence() {
     script.report_presence(&[0, 1]);
     let saved_at = script.now + SECOND / 2;
     script.pass(SECOND / 2);
+
     let reloaded = reload(&script, 1);
+
     assert_eq!(reloaded.room().leadership().presence, [0, 1].map(player));
     assert_eq!(
         reloaded.room().view().clock.shared(reloaded.now),

@@ -85,6 +85,7 @@ fn late_presses_are_logged_once_and_not_for_each_press() {
 fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
     let mut script = Script::host(2);
     let stranger = Hello { game: RoomId::from_random(99), ..hello(5, None) };
+
     let lines = logged(|| {
         for _ in 0..500 {
             let link = script.attempt(Side::Answerer, crate::testing::address(5));
@@ -93,6 +94,7 @@ fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
         }
         script.receive(script.link(1), Message::Bye);
     });
+
     assert_eq!(lines.len(), 62);
     assert_eq!(lines[0], "link 2 did not open: this page refused it (another game)");
     assert_eq!(

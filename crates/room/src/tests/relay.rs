@@ -101,20 +101,25 @@ fn a_message_of_the_host_counts_as_much_as_a_beacon() {
 #[test]
 fn a_host_sends_beacons_on_three_sockets_to_a_relayed_successor_that_has_a_witness() {
     assert_eq!(beacon_sockets(&host(3, true)), [3, 4, 2].repeat(4));
-    assert_eq!([host(3, false), host(2, true)].map(|it| beacon_sockets(&it).len()), [0, 0]);
+    assert_eq!(beacon_sockets(&host(3, false)).len(), 0);
+    assert_eq!(beacon_sockets(&host(2, true)).len(), 0);
 }
 
 #[test]
 fn a_socket_for_beacons_is_opened_again_after_a_pause_and_closed_with_the_others() {
     for kind in [Kind::IdTaken, Kind::Error] {
         let mut host = host(3, true);
+
         host.signal(SocketId(3), kind);
         assert!(host.room().connections.has_first_host_address());
+
         host.pass(limits::BACKOFF.1 - SECOND - limits::BEACON_INTERVAL);
         assert_eq!(count!(host.commands, Command::OpenSocket { .. }), 0);
+
         host.clear();
         host.pass(limits::BEACON_INTERVAL);
         assert_eq!(beacon_sockets(&host), [5, 4, 2]);
+
         host.input(Input::Unloading);
         assert_eq!(count!(host.commands, Command::CloseSocket { .. }), 4);
     }
@@ -132,14 +137,17 @@ fn a_relayed_successor_takes_over_only_when_the_beacons_have_stopped_too() {
     let (_, beacon) = signals(&host(3, true), address(9)).remove(0);
     for script in [Script::guest(1, 3), Script::guest(1, 3).urgent()] {
         let (mut script, witness) = successor_of_silent_host(script);
+
         script.input(beacon.clone());
         script.pass(limits::BEACON_TIMEOUT - Duration::from_millis(1));
         echo(&mut script);
         script.receive(witness, Message::Suspect(term(1, 0)));
         assert!(!script.is_host());
+
         script.pass(Duration::from_millis(1));
         echo(&mut script);
         assert_eq!(count!(script.sent(witness), Message::Suspect(_)), 1);
+
         script.receive(witness, Message::Suspect(term(1, 0)));
         assert!(script.is_host());
     }
@@ -171,10 +179,13 @@ fn a_guest_whose_offers_were_lost_with_its_socket_dials_again_and_does_not_claim
     script.receive(script.link(0), Message::Claim(claim(term(2, 3))));
     script.pass(limits::NEXT_HOST_ADDRESS_AFTER);
     script.clear();
+
     script.signal(SocketId(1), Kind::Open);
     assert!(script.is_open(script.link(0)));
+
     script.pass(limits::DISCOVERY_RETRY);
-    assert!(script.dialled.contains(&address(3)) && !script.is_host());
+    assert!(script.dialled.contains(&address(3)));
+    assert!(!script.is_host());
 }
 
 #[test]
@@ -184,6 +195,7 @@ fn a_relayed_witness_counts_only_after_many_lost_pings_of_the_successor() {
     let witness = script.connect_guest(2);
     script.input(Input::path_changed(witness, true));
     script.silent.push(host);
+
     for takes_over in [false, true] {
         script.pass(limits::WATCH_QUIET + limits::SUSPICION);
         assert_eq!(count!(script.sent(witness), Message::Suspect(_)) > 0, takes_over);
@@ -198,11 +210,14 @@ fn without_urgency_a_relayed_guest_confirms_a_silence_and_follows_the_successor(
     let host = script.link(0);
     let successor = script.connect_guest(1);
     stall(&mut script, host);
+
     script.receive(successor, Message::Suspect(term(1, 0)));
     script.pass(limits::RELAYED_SUSPICION - Duration::from_millis(1));
     assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 0);
+
     script.pass(Duration::from_millis(1));
     assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 1);
+
     script.receive(successor, Message::Claim(claim(term(2, 1))));
     assert_eq!(script.known_host(), Some(player(1)));
 }

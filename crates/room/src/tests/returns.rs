@@ -79,8 +79,10 @@ fn a_host_that_wakes_up_tests_its_socket_at_once_and_forgets_the_silence_before(
         let mut script = Script::incumbent(2);
         script.pass(SIGNAL_HEARTBEAT);
         script.clear();
+
         script.now = script.now + sleep;
         script.input(input);
+
         assert!(
             count!(script.commands, Command::Signal { socket: SocketId(2), .. }) > 0,
             "{sleep:?}"

@@ -24,7 +24,9 @@ fn a_profile_is_signed_and_stamped_again_only_if_it_differs() {
             if has_lost_state {
                 script.session.parts_mut().0.state = RoomState::default();
             }
+
             script.act(|plain, room| room.set_profile(plain, profile(name)));
+
             assert_eq!(count!(script.commands, Command::Sign { .. }), changes.into());
             assert_eq!(
                 script.room().membership.profile_delta().profiles[0].1.stamp,
@@ -38,12 +40,15 @@ fn a_profile_is_signed_and_stamped_again_only_if_it_differs() {
 fn a_signature_is_verified_unless_the_state_holds_the_same_one() {
     let entering = |member| Message::Delta(Delta { members: [member].into(), ..Delta::default() });
     let mut request = member(2).request;
-    request.iter_mut().for_each(|it| it.signature = Signature::from([0; 64]));
+    if let Some(request) = &mut request {
+        request.signature = Signature::from([0; 64]);
+    }
     let cases = [
         (Message::Claim(claim(term(1, 0))), 0),
         (entering(member(2)), 0),
         (entering(Member { request, ..member(2) }), 1),
     ];
+
     for (message, verifications) in cases {
         let mut script = Script::guest(1, 3);
         script.receive(script.link(0), message);

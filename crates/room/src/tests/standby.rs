@@ -19,8 +19,10 @@ fn a_failed_dial_is_repeated_after_a_pause_and_a_lost_link_at_once() {
     let mut script = Script::guest(2, 3);
     script.input(Input::LinkDown { link: first_dial(&script) });
     assert_eq!(script.dialled, []);
+
     script.pass(limits::STANDBY_RETRY.0);
     assert_eq!(script.dialled, [address(1)]);
+
     let dial = first_dial(&script);
     let standby = script.connect_guest(1);
     script.receive(standby, Message::Ping { nonce: 0, round_trip_ms: None });
@@ -54,7 +56,9 @@ fn a_host_that_has_lied_can_not_name_another_successor_while_it_is_urgent() {
             let host = script.link(0);
             script.act(|plain, room| room.refuse(plain, host, RefusalReason::FalseProof));
         }
+
         script.report_presence(&[0, 2, 1, 3]);
+
         assert_eq!(script.dialled.contains(&address(2)), case != [true; 3], "{case:?}");
     }
 }
@@ -93,10 +97,12 @@ fn the_successor_asks_the_other_guests_at_a_pace_whether_they_hear_the_host() {
     script.silent.push(host);
     script.pass(SECOND);
     script.clear();
+
     for _ in 0..4 {
         script.pass(limits::WATCH_RETRY / 2);
         script.input(Input::Tick);
     }
+
     assert_eq!([host, other].map(|link| count!(script.sent(link), Message::Suspect(_))), [0, 2]);
 }
 
@@ -112,12 +118,15 @@ fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
     let host = script.link(0);
     let successor = script.connect_guest(1);
     script.silent.push(host);
+
     for (link, about) in [(successor, term(0, 0)), (host, term(1, 0))] {
         script.receive(link, Message::Suspect(about));
         assert!(!is_asked(&mut script));
     }
+
     script.receive(successor, Message::Suspect(term(1, 0)));
     assert!(is_asked(&mut script));
+
     script.receive(host, Message::Ping { nonce: 0, round_trip_ms: None });
     assert!(!is_asked(&mut script));
 }

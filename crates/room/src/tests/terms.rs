@@ -79,9 +79,11 @@ fn a_host_whose_socket_has_died_unnoticed_steps_down_before_its_rival_loses_the_
     let mut script = Script::incumbent(3);
     contest(&mut script, 4);
     assert!(script.is_host(), "a host with the address stays");
+
     contest(&mut script, 8);
     assert_eq!(script.room().role().host_link(), Some(script.link(2)));
-    assert!(script.state().host_term().unwrap().number < 30 && script.refusals().is_empty());
+    assert!(script.state().host_term().unwrap().number < 30);
+    assert!(script.refusals().is_empty());
 }
 
 #[test]
@@ -102,12 +104,15 @@ fn a_host_dials_one_absent_member_at_a_time_that_is_said_to_host() {
     script.lose(3);
     script.lose(4);
     script.attempt(Side::Answerer, address(8));
+
     // Player 2 is connected, and player 9 is a stranger.
     for holder in [2, 9, 3, 4] {
         script.receive(script.link(1), Message::Claim(claim(term(2, holder))));
     }
+
     assert_eq!(script.dialled, [address(3)]);
-    assert!(script.is_host() && script.refusals().is_empty());
+    assert!(script.is_host());
+    assert!(script.refusals().is_empty());
 }
 
 #[test]
@@ -131,5 +136,6 @@ fn a_guest_follows_the_term_in_a_delta_of_its_host() {
 
     let mut script = Script::guest(2, 3);
     script.receive(script.link(0), Message::Delta(delta(2)));
-    assert!(script.is_host() && script.known_host() == Some(player(2)));
+    assert!(script.is_host());
+    assert_eq!(script.known_host(), Some(player(2)));
 }

@@ -173,7 +173,8 @@ mod tests {
     fn no_nonce_is_used_twice() {
         let (mut offerer, _) = ends();
         offerer.sent = u32::MAX - 1;
-        assert!(offerer.seal(b"last").is_some() && offerer.seal(b"more").is_none());
+        assert!(offerer.seal(b"last").is_some());
+        assert!(offerer.seal(b"more").is_none());
     }
 
     #[test]

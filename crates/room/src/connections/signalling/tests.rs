@@ -39,28 +39,42 @@ fn changes(signalling: &mut Signalling) -> (Vec<(SocketId, Option<u8>)>, Vec<Soc
 #[test]
 fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
     let mut signalling = signalling(7);
-    assert_eq!(changes(&mut signalling), (Vec::from([(OWN, None)]), Vec::new()));
-    assert!(
-        !signalling.is_open() && !signalling.has_reached_server() && signalling.has_socket(OWN)
-    );
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, [(OWN, None)]);
+    assert_eq!(closed, []);
+    assert!(!signalling.is_open());
+    assert!(!signalling.has_reached_server());
+    assert!(signalling.has_socket(OWN));
+
     let mut now = START;
     let mut socket = OWN;
     let (first, longest) = limits::BACKOFF;
     for failures in 1..8 {
         signalling.handle_closed(now, socket);
-        assert_eq!((signalling.own_socket(), signalling.failures()), (None, failures));
+        assert_eq!(signalling.own_socket(), None);
+        assert_eq!(signalling.failures(), failures);
+
         let at = signalling.advance(now).expect("it tries again");
         let pause = (first * 2_u32.pow(failures - 1)).min(longest);
         assert!((pause / 2..=pause).contains(&at.saturating_since(now)), "failure {failures}");
+
         signalling.advance(at - MICRO);
-        assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()));
+        let (opened, closed) = changes(&mut signalling);
+        assert_eq!(opened, []);
+        assert_eq!(closed, []);
+
         signalling.advance(at);
         now = at;
         socket = signalling.own_socket().expect("it was opened");
-        assert_eq!(changes(&mut signalling), (Vec::from([(socket, None)]), Vec::new()));
+        let (opened, closed) = changes(&mut signalling);
+        assert_eq!(opened, [(socket, None)]);
+        assert_eq!(closed, []);
     }
+
     receive(&mut signalling, now, socket, Kind::Open);
-    assert!(signalling.is_open() && signalling.has_reached_server());
+    assert!(signalling.is_open());
+    assert!(signalling.has_reached_server());
+
     signalling.advance(now + SIGNAL_HEARTBEAT);
     assert_eq!(signalling.failures(), 0);
 }
@@ -69,6 +83,7 @@ fn a_closed_socket_is_opened_again_after_a_pause_that_doubles() {
 fn a_server_that_accepts_each_socket_and_closes_it_is_asked_less_and_less_often() {
     let mut signalling = signalling(7);
     signalling.start_hosting(START);
+
     let mut now = START;
     let mut sockets = 0;
     while now < START + Duration::from_secs(60) {
@@ -80,6 +95,7 @@ fn a_server_that_accepts_each_socket_and_closes_it_is_asked_less_and_less_often(
         now = signalling.advance(now).expect("it tries again");
         signalling.advance(now);
     }
+
     assert!((30..70).contains(&sockets), "{sockets} sockets in a minute");
 }
 
@@ -88,6 +104,7 @@ fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
     let mut signalling = signalling(7);
     receive(&mut signalling, START, OWN, Kind::Open);
     signalling.start_hosting(START);
+
     let mut now = START;
     let mut socket = SocketId(2);
     for failures in 1..8 {
@@ -95,9 +112,11 @@ fn a_host_whose_addresses_are_refused_asks_less_and_less_often() {
         // The player's own socket is well.
         signalling.reset_silence();
         receive(&mut signalling, now, socket, Kind::Error);
+
         let at = signalling.host.as_ref().and_then(HostSockets::retry_at).expect("it tries again");
         let pause = (limits::BACKOFF.0 * 2_u32.pow(failures - 1)).min(limits::BACKOFF.1);
         assert!((pause / 2..=pause).contains(&at.saturating_since(now)), "failure {failures}");
+
         changes(&mut signalling);
         signalling.advance(at);
         now = at;
@@ -122,36 +141,50 @@ fn each_socket_says_at_times_that_it_is_alive() {
     let mut signalling = signalling(7);
     signalling.start_hosting(START + MICRO);
     signalling.take_commands();
-    let beats = |signalling: &mut Signalling, now| {
-        let wake = signalling.advance(now);
-        // Each comes with a message to oneself.
-        (signalling.take_commands().len() / 2, wake)
-    };
     let beat = START + SIGNAL_HEARTBEAT;
-    assert_eq!(beats(&mut signalling, beat - MICRO), (0, Some(beat)));
-    assert_eq!(beats(&mut signalling, beat), (1, Some(beat + MICRO)));
-    assert_eq!(beats(&mut signalling, beat + MICRO), (1, Some(beat + SIGNAL_HEARTBEAT)));
+
+    for (now, heartbeats, next_wake) in [
+        (beat - MICRO, 0, beat),
+        (beat, 1, beat + MICRO),
+        (beat + MICRO, 1, beat + SIGNAL_HEARTBEAT),
+    ] {
+        let wake = signalling.advance(now);
+
+        // Each heartbeat comes with a message to oneself.
+        assert_eq!(signalling.take_commands().len() / 2, heartbeats, "at {now:?}");
+        assert_eq!(wake, Some(next_wake), "at {now:?}");
+    }
 }
 
 #[test]
 fn a_socket_on_which_nothing_comes_back_is_opened_again() {
     let mut signalling = signalling(7);
     receive(&mut signalling, START, OWN, Kind::Open);
+
     let mut now = START;
     for _ in 0..3 {
         now = now + SIGNAL_HEARTBEAT;
         signalling.advance(now);
         receive(&mut signalling, now, OWN, Kind::Candidate);
     }
-    assert_eq!(changes(&mut signalling), (Vec::from([(OWN, None)]), Vec::new()));
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, [(OWN, None)]);
+    assert_eq!(closed, []);
+
     signalling.advance(now + SIGNAL_HEARTBEAT);
     signalling.reset_silence();
     signalling.advance(now + 2 * SIGNAL_HEARTBEAT);
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()), "the machine slept");
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, [], "the machine slept");
+    assert_eq!(closed, [], "the machine slept");
+
     let lost_at = now + 3 * SIGNAL_HEARTBEAT;
     let reopen_at = signalling.advance(lost_at).expect("it tries again");
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([OWN])));
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, []);
+    assert_eq!(closed, [OWN]);
     assert!(reopen_at <= lost_at + limits::BACKOFF.0);
+
     signalling.advance(reopen_at);
     assert_eq!(changes(&mut signalling).0.len(), 1);
 }
@@ -160,18 +193,28 @@ fn a_socket_on_which_nothing_comes_back_is_opened_again() {
 fn an_address_that_is_taken_or_refused_is_asked_for_again() {
     let mut signalling = signalling(7);
     signalling.take_commands();
+
     assert_eq!(receive(&mut signalling, START, OWN, Kind::IdTaken), ServerEvent::AddressTaken);
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([OWN])));
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, []);
+    assert_eq!(closed, [OWN]);
     assert_eq!(signalling.advance(START), Some(START + limits::TAKEN_RETRY));
+
     signalling.retry(START);
     let second = signalling.own_socket().expect("the player did not want to wait");
     changes(&mut signalling);
     assert_eq!(receive(&mut signalling, START, second, Kind::Error), ServerEvent::Nothing);
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([second])));
-    assert!(signalling.own_socket().is_none() && signalling.failures() == 1);
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, []);
+    assert_eq!(closed, [second]);
+    assert_eq!(signalling.own_socket(), None);
+    assert_eq!(signalling.failures(), 1);
+
     signalling.close();
     assert_eq!(signalling.advance(START + limits::BACKOFF.1), None, "it stays closed");
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::new()));
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, []);
+    assert_eq!(closed, []);
 }
 
 #[test]
@@ -179,38 +222,42 @@ fn a_host_takes_the_first_address_that_is_free_and_goes_on_trying_for_a_lower_on
     let mut signalling = signalling(7);
     signalling.start_hosting(START);
     signalling.take_commands();
+
     // Two addresses are taken, and the third one is free.
     let mut socket = SocketId(2);
     for index in 0..2 {
         let notice = receive(&mut signalling, START, socket, Kind::IdTaken);
         assert_eq!(notice, ServerEvent::HostAddressTaken(index));
         let next = SocketId(socket.0 + 1);
-        assert_eq!(
-            changes(&mut signalling),
-            (Vec::from([(next, Some(index + 1))]), Vec::from([socket]))
-        );
+        let (opened, closed) = changes(&mut signalling);
+        assert_eq!(opened, [(next, Some(index + 1))]);
+        assert_eq!(closed, [socket]);
         socket = next;
     }
     receive(&mut signalling, START, socket, Kind::Open);
+
     let retry = START + limits::HOST_ADDRESS_RETRY;
     signalling.advance(retry - MICRO);
     assert_eq!(changes(&mut signalling).0, []);
     signalling.advance(retry);
     assert_eq!(changes(&mut signalling).0, [(SocketId(5), Some(0))]);
+
     // The first one is still taken. The second one is free now, so the third one is given up.
     receive(&mut signalling, retry, SocketId(5), Kind::IdTaken);
     receive(&mut signalling, retry, SocketId(6), Kind::Open);
     let (opened, closed) = changes(&mut signalling);
-    assert_eq!(
-        (opened, closed),
-        (Vec::from([(SocketId(6), Some(1))]), Vec::from([SocketId(5), socket]))
-    );
+    assert_eq!(opened, [(SocketId(6), Some(1))]);
+    assert_eq!(closed, [SocketId(5), socket]);
+
     // A taken address is the last one that is better than the one that is held.
     signalling.advance(retry + limits::HOST_ADDRESS_RETRY);
     receive(&mut signalling, retry, SocketId(7), Kind::IdTaken);
     assert_eq!(changes(&mut signalling).0, [(SocketId(7), Some(0))]);
+
     signalling.stop_hosting();
-    assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([SocketId(6)])));
+    let (opened, closed) = changes(&mut signalling);
+    assert_eq!(opened, []);
+    assert_eq!(closed, [SocketId(6)]);
 }
 
 #[test]
@@ -218,12 +265,15 @@ fn a_host_address_that_was_taken_away_is_asked_for_again_after_a_pause() {
     let mut signalling = signalling(7);
     signalling.start_hosting(START);
     receive(&mut signalling, START, SocketId(2), Kind::Open);
+
     receive(&mut signalling, START, SocketId(2), Kind::IdTaken);
     assert!(!signalling.has_host_socket());
+
     signalling.take_commands();
     let retry = START + limits::HOST_ADDRESS_RETRY;
     signalling.advance(retry - MICRO);
     assert_eq!(changes(&mut signalling).0, []);
+
     signalling.advance(retry);
     assert_eq!(changes(&mut signalling).0, [(SocketId(3), Some(0))]);
 }

@@ -56,6 +56,7 @@ fn a_host_that_has_answered_is_dialled_once_more_before_a_claim() {
         search.end_dial(LinkId(7), DialEnd::Gone(Failure::NotOpened { answered }));
         search
     };
+
     let mut search = failed(Discovery::of_living_host(me, START), true);
     let last = timeout + limits::DISCOVERY_RETRY + TIMEOUT;
     let claims =
@@ -64,6 +65,7 @@ fn a_host_that_has_answered_is_dialled_once_more_before_a_claim() {
 
     let mut unanswered = failed(Discovery::of_living_host(me, START), false);
     assert!(unanswered.advance_succession(timeout, me, NOBODY));
+
     let mut lost = failed(Discovery::after_loss(Vec::from([me]), START), true);
     assert!(lost.advance_succession(timeout, me, NOBODY), "the others wait for this claim");
 }
@@ -74,11 +76,13 @@ fn a_sweep_begins_where_the_host_most_likely_is() {
     assert_eq!(search.next_step(START - MICRO, true), None);
     assert_eq!(search.next_step(START, false), None, "the server is not reached");
     assert_eq!(search.next_step(START, true), Some(DiscoveryStep::DialFirst));
+
     dial(&mut search, DiscoveryStep::DialFirst, LinkId(1));
     let further = START + limits::NEXT_HOST_ADDRESS_AFTER;
     assert_eq!(search.next_wake(START), Some(further));
     assert_eq!(search.next_step(further - MICRO, true), None);
     assert_eq!(search.next_step(further, true), Some(DiscoveryStep::DialFurther));
+
     dial(&mut search, DiscoveryStep::DialFurther, LinkId(2));
     for dial in [LinkId(1), LinkId(2)] {
         assert_eq!(search.next_step(further, true), None);
@@ -111,15 +115,18 @@ fn a_member_claims_the_place_of_a_host_whom_nobody_reaches_and_a_newcomer_does_n
         [false, true].map(|answered| DialEnd::Gone(Failure::NotOpened { answered }));
     let of_member =
         |succession: &[_], end, is_open| conclusion(succession, end, Searcher::Member, is_open);
+
     assert_eq!(of_member(&[], failed, true), Conclusion::Claim);
     assert_eq!(of_member(&[], DialEnd::MetRemoved, true), Conclusion::Claim);
     assert_eq!(of_member(&[player(1)], failed, true), Conclusion::TryAgain, "its turn comes");
     assert_eq!(of_member(&[], failed, false), Conclusion::TryAgain, "there is no server");
     assert_eq!(of_member(&[], answered, true), Conclusion::TryAgain);
     assert_eq!(of_member(&[], DialEnd::MetGuest, true), Conclusion::TryAgain);
+
     let of_newcomer = |end| conclusion(&[], end, Searcher::Newcomer, true);
     assert_eq!(of_newcomer(failed), Conclusion::TryAgain, "the host may come back");
     assert_eq!(of_newcomer(DialEnd::MetGuest), Conclusion::TryAgain);
+
     assert_eq!(of_member(&[], DialEnd::Gone(Failure::OfferLost), true), Conclusion::TryAgain);
     assert_eq!(of_newcomer(DialEnd::Gone(Failure::OfferLost)), Conclusion::TryAgain);
 }
@@ -137,6 +144,7 @@ fn a_newcomer_gives_up_only_after_several_sweeps_in_a_row_that_were_answered_in_
             search.conclude(START, Searcher::Newcomer, true) == Conclusion::End(Ending::NoRoute)
         })
     };
+
     assert_eq!(gives_up_after(&[answered; 9]), Some(1));
     assert_eq!(gives_up_after(&[DialEnd::Gone(Failure::BrokenOff); 9]), Some(3));
     assert_eq!(gives_up_after(&[answered, absent, answered, absent, answered]), None);
@@ -153,14 +161,17 @@ fn a_refusal_counts_for_those_who_can_not_go_on_without_its_sender() {
     };
     let newcomer = Searcher::Newcomer;
     let member = Searcher::Member;
+
     for ending in [earlier, later, Ending::Uninvited] {
         assert_eq!(after(&[], ending, newcomer), Conclusion::End(ending));
         let others = [player(1), player(2)];
         assert_eq!(after(&others, ending, member), Conclusion::TryAgain, "one of them claims");
     }
+
     assert_eq!(after(&[], later, member), Conclusion::End(later));
     assert_eq!(after(&[], earlier, member), Conclusion::Claim);
     assert_eq!(after(&[], Ending::Uninvited, member), Conclusion::Claim);
+
     let founder = |ending| after(&[], ending, Searcher::Founder);
     assert_eq!(founder(earlier), Conclusion::Claim);
     assert_eq!(founder(Ending::Uninvited), Conclusion::End(Ending::Uninvited));
@@ -171,7 +182,8 @@ fn a_member_gives_up_only_for_a_later_version() {
     let search = Discovery::new(START);
     let is_refusal_final =
         |theirs| search.is_refusal_final(Ending::Version { theirs }, Searcher::Member);
-    assert!(is_refusal_final(PROTOCOL_VERSION + 1) && !is_refusal_final(PROTOCOL_VERSION));
+    assert!(is_refusal_final(PROTOCOL_VERSION + 1));
+    assert!(!is_refusal_final(PROTOCOL_VERSION));
 }
 
 #[test]
@@ -180,9 +192,13 @@ fn the_second_try_does_not_wait_for_a_dial_without_an_answer() {
     let start = Instant::default();
     let mut search = Discovery::of_living_host(me, start);
     search.begin_dials(DiscoveryStep::DialFurther, start);
-    [1, 2].into_iter().for_each(|id| search.record_dial(LinkId(id)));
+    for id in [1, 2] {
+        search.record_dial(LinkId(id));
+    }
+
     search.end_dial(LinkId(2), DialEnd::Gone(Failure::BrokenOff));
     let now = start + limits::LINK_TIMEOUT;
+
     assert!(!search.advance_succession(now, me, &|_| false));
     assert_eq!(search.next_step(now, true), Some(DiscoveryStep::DialFirst));
 }

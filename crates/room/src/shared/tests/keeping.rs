@@ -135,16 +135,20 @@ impl Tab {
 fn a_friend_finds_the_state_on_a_server_that_can_not_read_it() {
     let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
+
     ana.edit(|words| _ = words.push("marmalade".into()));
     assert_eq!(ana.session.kept(), Kept::Nowhere);
+
     ana.pass(Duration::ZERO, server);
     assert_eq!(ana.session.kept(), Kept::OnServer);
     let has_word =
         |it: &MemoryStore| it.pieces.values().any(|it| it.windows(9).any(|it| it == b"marmalade"));
-    assert_eq!((has_word(&ana.device), has_word(server)), (true, false));
+    assert!(has_word(&ana.device));
+    assert!(!has_word(server));
 
     let ben = Tab::new(2, server);
-    assert_eq!((ben.words(), ben.session.origin()), (vec!["marmalade"], Origin::Found));
+    assert_eq!(ben.words(), ["marmalade"]);
+    assert_eq!(ben.session.origin(), Origin::Found);
     assert_eq!(ben.reopen_offline().words(), ["marmalade"]);
 }
 
@@ -152,10 +156,13 @@ fn a_friend_finds_the_state_on_a_server_that_can_not_read_it() {
 fn changes_made_offline_wait_on_the_device_for_a_later_visit() {
     let server = &mut MemoryStore { is_down: true, ..MemoryStore::default() };
     let mut ana = Tab::new(1, server);
+
     ana.add("tea", server);
     ana.pass(10 * IDLE_INTERVAL, server);
-    assert_eq!((ana.session.kept(), ana.errors()), (Kept::OnDevice, vec![]));
+    assert_eq!(ana.session.kept(), Kept::OnDevice);
+    assert_eq!(ana.errors(), []);
     assert!(server.requests < 20, "{}", server.requests);
+
     server.is_down = false;
     assert_eq!(Tab::<Words>::open(2, ana.device, server).session.kept(), Kept::OnServer);
     assert_eq!(Tab::new(3, server).words(), ["tea"]);
@@ -165,13 +172,19 @@ fn changes_made_offline_wait_on_the_device_for_a_later_visit() {
 fn a_visit_that_changes_nothing_writes_nothing() {
     let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
-    ["tea", "jam", "oil"].into_iter().for_each(|word| ana.add(word, server));
+    for word in ["tea", "jam", "oil"] {
+        ana.add(word, server);
+    }
     ana.edit(|words| words.retain(|word| word.get() != "jam"));
     ana.pass(SECOND, server);
-    let before = (server.written, ana.device.written);
+    let written_to_server = server.written;
+    let written_to_device = ana.device.written;
+
     let mut ana = Tab::<Words>::open(2, ana.device, server);
     ana.pass(2 * IDLE_INTERVAL, server);
-    assert_eq!((server.written, ana.device.written), before);
+
+    assert_eq!(server.written, written_to_server);
+    assert_eq!(ana.device.written, written_to_device);
 }
 
 #[test]
@@ -182,12 +195,14 @@ fn a_server_that_has_lost_its_store_or_has_an_old_one_is_filled_again() {
         ana.add("tea", server);
         let backup = server.clone();
         ana.add("jam", server);
+
         for (number, old) in [(2, backup), (3, MemoryStore::default())] {
             *server = old;
             if !is_open {
                 ana = Tab::open(number, ana.device, server);
             }
             ana.pass(IDLE_INTERVAL + SECOND, server);
+
             assert_eq!(Tab::new(9, server).words(), ["tea", "jam"]);
         }
     }
@@ -198,11 +213,13 @@ fn a_refusal_is_reported_once_and_loses_nothing() {
     for refusal in [Refusal::Off, Refusal::StoreFull, Refusal::RoomFull] {
         let server = &mut MemoryStore { refusal: Some(refusal), ..MemoryStore::default() };
         let mut ana = Tab::new(1, server);
+
         ana.add("tea", server);
         ana.pass(5 * IDLE_INTERVAL, server);
         assert_eq!(ana.errors(), [Error::NotKept(refusal)]);
         assert_eq!(ana.session.kept(), Kept::OnDevice);
         assert!(server.requests < 30, "{}", server.requests);
+
         server.refusal = None;
         ana.pass(IDLE_INTERVAL, server);
         assert_eq!(Tab::new(2, server).words(), ["tea"]);
@@ -215,13 +232,16 @@ fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
         let server = &mut MemoryStore::default();
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
+
         if is_cleared {
             ana.device.pieces.clear();
         } else {
             ana.device.is_down = true;
         }
         ana.add("jam", server);
-        assert_eq!((ana.errors(), ana.session.kept()), (vec![Error::Storage], Kept::OnServer));
+        assert_eq!(ana.errors(), [Error::Storage]);
+        assert_eq!(ana.session.kept(), Kept::OnServer);
+
         ana.device.is_down = false;
         ana.pass(IDLE_INTERVAL, server);
         assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
@@ -236,8 +256,11 @@ fn a_forged_piece_is_ignored_and_reported() {
     server.pieces.insert([1; 16], forged.clone());
     *forged.last_mut().unwrap() ^= 1;
     server.pieces.extend([([2; 16], forged), ([3; 16], vec![])]);
+
     let mut ben = Tab::new(2, server);
-    assert_eq!((ben.errors(), ben.words()), (vec![Error::Forged], vec!["tea"]));
+
+    assert_eq!(ben.errors(), [Error::Forged]);
+    assert_eq!(ben.words(), ["tea"]);
 }
 
 #[test]
@@ -245,10 +268,15 @@ fn a_piece_of_a_later_format_is_reported_and_survives_compaction() {
     let server = &mut MemoryStore::default();
     let device = MemoryStore { pieces: [([1; 16], vec![2; 40])].into(), ..MemoryStore::default() };
     let mut ana = Tab::open(1, device, server);
-    (0..2 * LOOSE_PIECES).for_each(|_| ana.add("tea", server));
+
+    for _ in 0..2 * LOOSE_PIECES {
+        ana.add("tea", server);
+    }
+
     assert_eq!(ana.errors(), [Error::Unreadable]);
     let pieces = ana.device.pieces;
-    assert!(pieces.len() <= LOOSE_PIECES + 1 && pieces.contains_key(&[1; 16]));
+    assert!(pieces.len() <= LOOSE_PIECES + 1);
+    assert!(pieces.contains_key(&[1; 16]));
 }
 
 #[test]
@@ -256,11 +284,15 @@ fn saving_costs_about_as_much_as_the_changes_and_removed_data_leaves_the_stores(
     let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     ana.add(&"x".repeat(500_000), server);
-    (0..300).for_each(|number| ana.add(&number.to_string(), server));
+
+    for number in 0..300 {
+        ana.add(&number.to_string(), server);
+    }
     for store in [&ana.device, &*server] {
         assert!(store.written - 500_000 < 300 * 300, "{}", store.written);
         assert!(store.pieces.len() <= LOOSE_PIECES);
     }
+
     ana.edit(Words::clear);
     ana.pass(SECOND, server);
     assert!(ana.device.bytes().max(server.bytes()) < SLACK_BYTES / 10);
@@ -275,8 +307,10 @@ fn a_page_that_closes_hands_over_its_last_change() {
         ana.pass(Duration::ZERO, server);
     }
     assert_eq!(ana.session.kept(), Kept::Nowhere, "the pace holds it back");
+
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
+
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
     assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
 }

@@ -9,16 +9,16 @@ use crate::limits::BROKEN_OFF_SWEEPS;
 fn a_page_whose_host_can_not_be_reached_goes_on_and_joins_later() {
     let mut script = Script::new(config(1, Opening::Join), true);
     let host = hello(0, Some(term(1, 0)));
+
     for _ in 0..20 * BROKEN_OFF_SWEEPS {
         if script.room().connections.iter().next().is_some() {
             script.answer_dials(&host);
         }
         script.pass(SECOND / 2);
     }
-    assert_eq!(
-        (script.session.connection(), script.write(&note(1, 3))),
-        (Connection::FindingHost, Ok(()))
-    );
+    assert_eq!(script.session.connection(), Connection::FindingHost);
+    assert_eq!(script.write(&note(1, 3)), Ok(()));
+
     let link = script.connect(Side::Offerer, &host);
     assert_eq!(script.room().role().host_link(), Some(link));
 }

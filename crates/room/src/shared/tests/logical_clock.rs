@@ -44,6 +44,7 @@ fn the_clock_does_not_fall_when_a_page_follows_a_younger_host() {
     let mut script = Script::room_of(2);
     script.timed_delta(script.link(1), script.read() + HOUR, &count(1, 1));
     let monday = script.read();
+
     let saved = script.unload();
     let mut script =
         Script::new(Config { saved, incarnation: 1, ..config(0, Opening::Join) }, true);
@@ -57,6 +58,7 @@ fn the_clock_does_not_fall_when_a_page_follows_a_younger_host() {
     for nonce in nonces {
         script.receive(link, Message::Pong { nonce, now: crate::limits::FIRST_TIME });
     }
+
     let room_time = script.room().view().clock.shared(script.now);
     assert!(room_time + HOUR / 2 < RoomTime::default() + monday, "the room's clock has fallen");
     assert!(script.read() > monday + SECOND / 2);
@@ -69,9 +71,11 @@ fn the_clock_runs_on_from_the_reading_of_a_merged_change_and_the_host_passes_it_
     let cat = script.link(2);
     let ahead = script.read() + HOUR;
     script.announce_readings(cat);
+
     script.timed_delta(ben, ahead, &Board::default());
     assert!(script.read() > ahead);
     assert!(script.last_reading_sent(cat) >= Some(ahead), "although nothing has changed");
+
     script.pass(SECOND);
     assert_eq!(script.read(), ahead + SECOND);
 }

@@ -27,11 +27,14 @@ fn a_host_understands_the_frames_of_a_released_guest() {
     let mut script = Script::host(2);
     let link = script.link(1);
     script.write(&note(1, 3)).unwrap();
+
     for bytes in lines(FRAMES) {
         let channel = frame::decode::<Frame<'_>>(&bytes[1..]).unwrap().channel();
         script.input(Input::Received { link, channel, bytes });
     }
-    assert_eq!((script.refusals(), script.session.state()), (vec![], &note_and_count()));
+
+    assert_eq!(script.refusals(), []);
+    assert_eq!(script.session.state(), &note_and_count());
     assert_eq!(script.session.poll_message(), Some((player(1), "hello".into())));
     assert_eq!(script.stream(link), frame::encode(&Board::default()), "the hashes are equal");
 }
@@ -54,7 +57,9 @@ fn a_released_session_opens_with_its_state_and_its_members() {
     let saved = lines(SESSION).pop();
     let mut script =
         Script::new(Config { saved, incarnation: 1, ..config(1, Opening::Join) }, true);
-    assert_eq!((script.session.poll_error(), script.session.state()), (None, &note_and_count()));
+
+    assert_eq!(script.session.poll_error(), None);
+    assert_eq!(script.session.state(), &note_and_count());
     assert!([0, 1].iter().all(|&it| script.session.application().directory.is_member(player(it))));
 }
 
@@ -69,7 +74,10 @@ fn released_pieces_open_from_the_device_and_from_the_server() {
             }
             memory
         });
+
         let mut tab: Tab = Tab::open(2, device, &mut server);
-        assert_eq!((tab.session.poll_error(), tab.words()), (None, vec!["tea", "oil"]));
+
+        assert_eq!(tab.session.poll_error(), None);
+        assert_eq!(tab.words(), ["tea", "oil"]);
     }
 }

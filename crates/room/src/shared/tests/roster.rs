@@ -23,8 +23,11 @@ fn a_host_forwards_a_new_name_to_the_other_guests_only() {
     let mut script = Script::room_of(3);
     let ben = script.link(1);
     let cat = script.link(2);
+
     script.receive(ben, Message::Delta(renaming(1)));
-    assert_eq!((script.sent(ben), script.sent(cat)), (vec![], vec![Message::Delta(renaming(1))]));
+
+    assert_eq!(script.sent(ben), []);
+    assert_eq!(script.sent(cat), [Message::Delta(renaming(1))]);
 }
 
 #[test]

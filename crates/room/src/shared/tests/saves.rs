@@ -27,10 +27,13 @@ fn reloaded(saved: Option<Vec<u8>>) -> Config {
 #[test]
 fn a_saved_state_that_can_not_be_read_is_an_error() {
     let saved = saved_note().unwrap();
-    assert!(is_readable::<Board>(&saved, ROOM) && !is_readable::<Wider>(&saved, ROOM));
+    assert!(is_readable::<Board>(&saved, ROOM));
+    assert!(!is_readable::<Wider>(&saved, ROOM));
+
     let now = Instant::default();
     let mut wider = Session::<Shared<Wider>>::shared(reloaded(Some(saved.clone())), "test", now);
-    assert_eq!((wider.poll_error(), wider.poll_error()), (Some(Error::Unreadable), None));
+    assert_eq!(wider.poll_error(), Some(Error::Unreadable));
+    assert_eq!(wider.poll_error(), None);
 
     let later_format = [&[16], &saved[1..]].concat();
     for bytes in [&saved[..saved.len() - 1], &saved[..5], &later_format] {
@@ -49,7 +52,9 @@ fn a_first_visit_a_reload_and_a_session_of_another_room_are_no_error() {
         (Config { invitation: elsewhere, ..reloaded(saved_note()) }, Board::default()),
     ] {
         let mut page = Page::shared(config, "test", Instant::default());
-        assert_eq!((page.poll_error(), page.state()), (None, &state));
+
+        assert_eq!(page.poll_error(), None);
+        assert_eq!(page.state(), &state);
     }
 }
 
@@ -57,14 +62,17 @@ fn a_first_visit_a_reload_and_a_session_of_another_room_are_no_error() {
 fn a_state_whose_key_is_gone_is_merged_under_a_new_key_and_is_in_every_save() {
     let config = Config { saved: saved_note(), ..config(5, Opening::Create) };
     let mut script = Script::new(config, true);
-    assert_eq!((script.session.poll_error(), script.session.state()), (None, &note(0, 3)));
+    assert_eq!(script.session.poll_error(), None);
+    assert_eq!(script.session.state(), &note(0, 3));
     assert!(!script.room().role().is_host(), "the room may have a host already");
+
     script.input(Input::Unloading);
     let saves = Vec::from_iter(script.commands.iter().filter_map(|command| match command {
         Command::Save(bytes) => Some(bytes.ends_with(&frame::encode(&note(0, 3)))),
         _ => None,
     }));
-    assert!(!saves.is_empty() && !saves.contains(&false), "{saves:?}");
+    assert!(!saves.is_empty(), "{saves:?}");
+    assert!(!saves.contains(&false), "{saves:?}");
 }
 
 #[test]

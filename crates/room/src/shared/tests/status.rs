@@ -44,13 +44,17 @@ fn a_friends_change_is_not_on_a_server_that_is_down() {
     let mut server = MemoryStore::default();
     script.run_requests(|it| server.answer(it));
     assert_eq!(script.session.kept(), Kept::OnServer);
+
     let link = script.connect_guest(2);
     script.delta(link, &note(1, 3));
     assert_eq!(script.session.kept(), Kept::Nowhere);
+
     script.run_requests(|_| None);
     assert_eq!(script.session.kept(), Kept::OnDevice);
+
     script.run_requests(|it| server.answer(it));
-    assert_eq!((script.session.kept(), server.pieces.len()), (Kept::OnServer, 1));
+    assert_eq!(script.session.kept(), Kept::OnServer);
+    assert_eq!(server.pieces.len(), 1);
 }
 
 #[test]
@@ -72,16 +76,20 @@ fn an_error_is_withdrawn_once_the_server_has_all_and_not_before() {
     for refusal in [Refusal::Off, Refusal::StoreFull] {
         let server = &mut MemoryStore::default();
         let mut ana = Tab::new(1, server);
+
         server.refusal = Some(refusal);
         if refusal == Refusal::StoreFull {
             ana.add("tea", server);
         }
         ana.pass(2 * IDLE_INTERVAL, server);
         let error = Error::NotKept(refusal);
-        assert_eq!((ana.errors(), ana.session.poll_recovery()), (vec![error], None));
+        assert_eq!(ana.errors(), [error]);
+        assert_eq!(ana.session.poll_recovery(), None);
+
         server.refusal = None;
         ana.pass(IDLE_INTERVAL, server);
-        assert_eq!([(); 2].map(|()| ana.session.poll_recovery()), [Some(error), None]);
+        assert_eq!(ana.session.poll_recovery(), Some(error));
+        assert_eq!(ana.session.poll_recovery(), None);
     }
 }
 
@@ -94,10 +102,13 @@ fn a_page_reads_and_writes_within_a_second_of_the_servers_return_even_if_one_mor
     ana.add("tea", down);
     ana.pass(80 * SECOND, down);
     Tab::new(2, server).add("jam", server);
+
     ana.session.look_at(ana.now, Store::Server);
     ana.pass(SECOND / 2, down);
     ana.pass(SECOND / 2, server);
-    assert_eq!((ana.session.kept(), ana.words().len()), (Kept::OnServer, 2));
+
+    assert_eq!(ana.session.kept(), Kept::OnServer);
+    assert_eq!(ana.words().len(), 2);
 }
 
 #[test]
@@ -106,10 +117,13 @@ fn a_page_that_is_hidden_writes_at_once_and_goes_on() {
     let mut ana = Tab::new(1, server);
     ana.edit(|words| _ = words.push("tea".into()));
     ana.edit(|words| _ = words.push("jam".into()));
+
     ana.session.store_at_once(ana.now);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
     assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
+
     ana.add("oil", server);
-    assert_eq!((ana.session.kept(), ana.errors()), (Kept::OnServer, vec![]));
+    assert_eq!(ana.session.kept(), Kept::OnServer);
+    assert_eq!(ana.errors(), []);
 }

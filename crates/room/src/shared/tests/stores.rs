@@ -88,6 +88,7 @@ fn the_saved_session_has_the_state_unless_the_device_has_confirmed_it() {
         store.is_down = true;
         store
     };
+
     assert!(is_in_save(Visit::loading(1, down()), 0));
     assert!(is_in_save(visit(), 0));
     assert!(is_in_save(Visit { device: down(), ..visit() }, 1));
@@ -101,10 +102,12 @@ fn the_error_of_a_device_is_withdrawn_once_the_device_has_the_change() {
     ana.server.is_down = true;
     ana.write(&note(0, 3), 1);
     assert_eq!(ana.script.session.poll_error(), Some(Error::Storage));
+
     ana.device.is_down = false;
     ana.device.refusal = Some(Refusal::Failed);
     ana.pass(2);
     assert_eq!(ana.script.session.poll_recovery(), None, "it reads, but does not write");
+
     ana.device.refusal = None;
     ana.pass(9);
     assert_eq!(ana.script.session.poll_recovery(), Some(Error::Storage));
@@ -114,7 +117,11 @@ fn the_error_of_a_device_is_withdrawn_once_the_device_has_the_change() {
 #[test]
 fn a_busy_page_writes_twice_a_second_and_an_idle_page_reads_once_a_minute() {
     let mut ana = visit();
-    (0..3).for_each(|key| ana.script.write(&note(key, 3)).unwrap());
+
+    for key in 0..3 {
+        ana.script.write(&note(key, 3)).unwrap();
+    }
+
     assert_eq!(ana.pass(70), [(0, WRITE), (500, WRITE), (60_500, READ)]);
 }
 
@@ -140,16 +147,20 @@ fn a_page_that_is_hidden_does_not_download_the_room_again() {
 #[test]
 fn the_wait_after_a_failure_doubles_until_the_server_works_again() {
     let mut ana = visit();
+
     for key in 0..2 {
         ana.server.is_down = true;
         assert_eq!(ana.write(&note(key, 3), 4), [(0, WRITE), (1_000, READ), (3_000, READ)]);
+
         ana.server.is_down = false;
         assert_eq!(ana.pass(4), [(3_000, READ), (3_000, WRITE)]);
     }
+
     for _ in 0..2 {
         ana.server.is_down = true;
         let failed = ana.pass(62);
         assert_eq!(failed[1].0 - failed[0].0, 1_000, "an idle page starts again too");
+
         ana.server.is_down = false;
         ana.pass(10);
     }
@@ -161,10 +172,13 @@ fn a_friends_change_goes_to_the_server_only_if_the_friend_has_not_stored_it() {
     let mut ben = Visit::new(2, MemoryStore::default());
     ben.write(&note(0, 3), 1);
     ana.server = ben.server;
+
     ana.hear(2, &note(0, 3));
     let first = ana.script.session.poll_request().unwrap();
-    assert!(first.store == Store::Device && first.request.add.is_some());
+    assert_eq!(first.store, Store::Device);
+    assert!(first.request.add.is_some());
     assert_eq!(ana.pass(9), [(5_000, READ)]);
+
     ana.write(&note(1, 3), 0);
     ana.hear(3, &note(2, 3));
     assert_eq!(ana.pass(9), [(0, WRITE), (5_000, READ), (5_000, WRITE)]);
@@ -178,9 +192,11 @@ fn a_page_joins_all_pieces_if_the_room_is_full_and_for_no_other_refusal() {
             ana.server.refusal = refusal;
             ana.write(&note(key, 3), 2);
         }
+
         ana.server.refusal = None;
         ana.pass(9);
         ana.write(&note(3, 3), 1);
+
         assert_eq!(ana.server.pieces.len(), pieces);
         assert_eq!(Visit::new(2, ana.server).script.session.state().notes.len(), 4);
     }
@@ -206,10 +222,15 @@ fn a_page_that_finds_its_pieces_joined_by_a_friend_writes_nothing() {
     let mut ana = Tab::new(1, server);
     ana.add("tea", server);
     let mut ben = Tab::new(2, server);
-    (0..LOOSE_PIECES).for_each(|_| ben.add("jam", server));
+    for _ in 0..LOOSE_PIECES {
+        ben.add("jam", server);
+    }
     let before = server.pieces.clone();
+
     ana.pass(2 * IDLE_INTERVAL, server);
-    assert_eq!((ana.words(), &server.pieces), (ben.words(), &before));
+
+    assert_eq!(ana.words(), ben.words());
+    assert_eq!(server.pieces, before);
 }
 
 #[test]
@@ -237,6 +258,7 @@ fn an_answer_with_more_pieces_than_a_room_can_have_confirms_nothing() {
 #[test]
 fn the_rows_of_one_person_stay_together_across_reloads() {
     let mut server = MemoryStore::default();
+
     for (person, word) in [(1, "a"), (2, "b")] {
         let apart = &mut MemoryStore::default();
         for load in 0..4 {
@@ -252,6 +274,7 @@ fn the_rows_of_one_person_stay_together_across_reloads() {
         }
         server.pieces.append(&mut apart.pieces);
     }
+
     let words = Tab::new(3, &mut server).words().concat();
     assert!(words == "aaaabbbb" || words == "bbbbaaaa", "{words}");
 }
@@ -283,6 +306,7 @@ fn a_page_whose_change_was_stored_by_a_friend_reads_before_it_stores_a_friends_c
 #[test]
 fn a_problem_with_the_server_is_logged_once_while_it_lasts() {
     let mut visit = Visit::loading(1, MemoryStore::default());
+
     let lines = logged(|| {
         visit.server.is_down = true;
         visit.pass(120);
@@ -290,6 +314,7 @@ fn a_problem_with_the_server_is_logged_once_while_it_lasts() {
         visit.server.refusal = Some(Refusal::Off);
         visit.pass(600);
     });
+
     let about_the_room: Vec<_> = lines.iter().filter(|line| line.contains("the room")).collect();
     assert_eq!(
         about_the_room,

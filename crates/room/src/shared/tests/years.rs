@@ -70,9 +70,11 @@ fn the_513th_tab_is_let_in_and_those_who_were_away_longest_are_forgotten() {
     script.visits(2..3);
     let mut script = script.reload(0);
     script.pass(SECOND * 60);
+
     script.visits(300..600);
     assert!([0, 1, 2, 299, 599].iter().all(|&it| script.name_of(it).is_some()));
-    assert!(!script.remembers(3) && script.name_of(3).is_none());
+    assert!(!script.remembers(3));
+    assert!(script.name_of(3).is_none());
 
     // A forgotten member returns, with a key that it has kept and without a session.
     script.connect(Side::Answerer, &Hello { incarnation: 9_000, ..visitor(3) });
@@ -86,7 +88,11 @@ fn members_stay_in_their_order_of_arrival_when_the_seat_numbers_are_used_up() {
     let mut late = entries([9]);
     late.members[0].seat = SEATS - 3;
     script.merge(&late);
-    (10..20).for_each(|index| _ = script.connect(Side::Answerer, &visitor(index)));
+
+    for index in 10..20 {
+        script.connect(Side::Answerer, &visitor(index));
+    }
+
     let expected: Vec<_> = [0, 1].into_iter().chain(10..20).map(player).collect();
     assert_eq!(script.room().view().presence().players(), expected);
     assert_eq!(script.session.application().state().next_seat(), 13);
@@ -100,12 +106,15 @@ fn a_guest_that_remembers_only_others_learns_who_is_connected_now() {
         let present = |&it| Present { player: player(it), round_trip_ms: None, ready: false };
         Message::Presence { pause: None, players: players.iter().map(present).collect() }
     };
+
     for first in (100..700).step_by(100) {
         script.receive_entries(host, entries(first..first + 100));
         script.receive(host, report(&Vec::from_iter([0, 1].into_iter().chain(first..first + 100))));
     }
+
     script.receive_entries(host, entries(1_000..1_500));
     script.receive(host, report(&[0, 1, 1_498, 1_499]));
+
     assert!([0, 1, 699, 1_498, 1_499].iter().all(|&it| script.name_of(it).is_some()));
     assert_eq!(script.session.application().state().remembered(), MEMBERS - 1);
     assert_eq!(script.refusals(), []);
@@ -150,8 +159,11 @@ fn a_removed_member_is_not_forgotten_with_the_others() {
     script.merge(&removal(2));
     script.lose(2);
     script.visits(3..600);
+
     let link = script.connect(Side::Answerer, &hello(2, None));
-    assert!(!script.is_open(link) && !script.remembers(3));
+
+    assert!(!script.is_open(link));
+    assert!(!script.remembers(3));
 }
 
 #[test]
@@ -207,11 +219,14 @@ fn a_standby_link_keeps_no_endless_list_of_forgotten_members() {
     let mut directory = Directory::default();
     let link = script.connect_guest(2);
     let mut roster = Roster::new(&directory);
+
     roster.queue_players(&Vec::from_iter((9..).map(player).take(2 * MEMBERS + 1)));
     roster.flush(&directory, script.session.parts_mut().1, link);
+
     script.lose(0);
     directory.merge(&entries([9]), player(1));
     let room = script.session.parts_mut().1;
     roster.flush(&directory, room, link);
+
     assert_eq!(room.outbox().take_messages(), []);
 }

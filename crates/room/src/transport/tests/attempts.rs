@@ -17,12 +17,15 @@ fn fails_and_tries_soon(page: &mut Page) -> bool {
 fn failed_attempts_are_forgotten_when_the_network_of_either_end_changes() {
     for is_own_network in [true, false] {
         let (mut page, mut peer) = Page::linked();
-        assert_eq!([(); 2].map(|()| fails_and_tries_soon(&mut page)), [true, false]);
+        assert!(fails_and_tries_soon(&mut page));
+        assert!(!fails_and_tries_soon(&mut page));
+
         if is_own_network {
             page.register(SOCKET);
         } else {
             peer.note(&mut page, &Note::Retry);
         }
+
         assert!(fails_and_tries_soon(&mut page));
     }
 }

@@ -41,6 +41,7 @@ fn a_link_without_a_relay_names_its_candidates_unless_it_had_opened() {
         if has_opened {
             page.input(Input::LinkUp { link: LINK });
         }
+
         let line = "link 1 found no WebRTC path, and has no relay. \
             ICE candidates of this page: none; of the other page: local, STUN";
         let expected: &[&str] = if has_opened { &[] } else { &[line] };
@@ -51,8 +52,10 @@ fn a_link_without_a_relay_names_its_candidates_unless_it_had_opened() {
 #[test]
 fn each_change_of_path_is_logged() {
     let (mut page, _) = Page::linked();
+
     let at_opening = logged(|| page.input(Input::LinkUp { link: LINK }));
     assert!(at_opening.is_empty(), "the link still counts as relayed: {at_opening:?}");
+
     let lines = logged(|| {
         for bytes in [b"one", b"two"] {
             page.input(Input::Received { link: LINK, channel: Channel::Live, bytes: bytes.into() });
@@ -76,6 +79,7 @@ fn only_a_socket_that_drops_binary_messages_is_reported() {
         if carries_binary {
             page.frame(SOCKET, &Frame::Probe);
         }
+
         let lines = logged(|| {
             for _ in 0..3 {
                 page.pass(5 * SECOND);
@@ -85,6 +89,7 @@ fn only_a_socket_that_drops_binary_messages_is_reported() {
                 });
             }
         });
+
         assert_eq!(lines.len(), usize::from(!carries_binary), "{lines:?}");
     }
 }

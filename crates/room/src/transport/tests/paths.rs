@@ -5,13 +5,17 @@ use super::*;
 #[test]
 fn an_answer_on_either_path_ends_the_wait_and_tells_the_session_the_path() {
     let (mut page, mut peer) = Page::linked();
+
     page.ping();
     peer.send(&mut page, Content::Control, b"an answer");
     page.input(Input::LinkUp { link: LINK });
-    assert_eq!((page.is_relayed, page.transport.next_wake()), (true, None));
+    assert!(page.is_relayed);
+    assert_eq!(page.transport.next_wake(), None);
+
     page.ping();
     page.input(Input::Received { link: LINK, channel: Channel::Live, bytes: b"a pong".into() });
-    assert_eq!((page.is_relayed, page.transport.next_wake()), (false, None));
+    assert!(!page.is_relayed);
+    assert_eq!(page.transport.next_wake(), None);
 }
 
 #[test]
@@ -24,8 +28,10 @@ fn a_new_direct_path_is_neither_doubted_nor_congested_because_the_former_path_wa
     page.input(Input::LinkDown { link: LINK });
     page.pass(2 * limits::ATTEMPT_INTERVAL);
     page.clear();
+
     page.input(Input::LinkUp { link: page.connection() });
     page.ping();
+
     assert_eq!(page.frames, []);
     assert_eq!(page.inputs, []);
 }
@@ -35,7 +41,11 @@ fn a_direct_path_is_congested_until_it_has_drained() {
     let (mut page, _) = Page::linked();
     page.input(Input::LinkUp { link: LINK });
     let inputs = [Input::Congested { link: LINK }, Input::Drained { link: LINK }];
-    inputs.iter().for_each(|input| page.input(input.clone()));
+
+    for input in &inputs {
+        page.input(input.clone());
+    }
+
     assert_eq!(page.inputs, inputs);
 }
 
