@@ -99,7 +99,8 @@ mod tests {
     async fn the_address_of_a_container_is_not_offered() {
         let server = Server::bind(Config { port: 0, ..Config::default() }).unwrap();
         let (heading, urls) = for_others(&server, true).unwrap();
-        assert!(heading.contains("--public-url") && urls.is_empty(), "{heading} {urls:?}");
+        assert!(heading.contains("--public-url"), "{heading} {urls:?}");
+        assert!(urls.is_empty(), "{heading} {urls:?}");
     }
 
     #[tokio::test]
@@ -108,7 +109,8 @@ mod tests {
         let line = "server --domain games.example --port 0 --http-port 0 --state".split(' ');
         let cli = Cli::parse_from(line.chain(state.path().to_str()));
         let (heading, _) = for_others(&Server::bind(Config::from(&cli)).unwrap(), false).unwrap();
-        assert!(heading.contains("port 80") && !heading.contains("Players can open"), "{heading}");
+        assert!(heading.contains("port 80"), "{heading}");
+        assert!(!heading.contains("Players can open"), "{heading}");
     }
 
     #[tokio::test]

@@ -386,8 +386,10 @@ mod tests {
         let config = parsed(&[]);
         assert_eq!(config.port, PORT);
         assert_eq!(config.realm, broker::Config::default());
-        assert!(!config.allow_discovery && !config.lan);
-        assert_eq!((config.tls, config.metrics), (None, None));
+        assert!(!config.allow_discovery);
+        assert!(!config.lan);
+        assert_eq!(config.tls, None);
+        assert_eq!(config.metrics, None);
         assert_eq!(config.proxies, TrustedProxies::default());
         assert_eq!(config.origins, AllowedOrigins::default());
     }
@@ -399,7 +401,8 @@ mod tests {
         assert_eq!(log(&["seesaw-server", "--log="]).expect("it is as good as none"), usual);
         let error =
             log(&["seesaw-server", "--log=server=loud"]).expect_err("it is no level").to_string();
-        assert!(error.contains("--log") && error.matches("expected").count() == 1, "{error}");
+        assert!(error.contains("--log"), "{error}");
+        assert_eq!(error.matches("expected").count(), 1, "{error}");
     }
 
     #[test]
@@ -408,7 +411,8 @@ mod tests {
         assert_eq!(config.port, 0);
         assert_eq!(config.public_url, "https://a.example/".parse().ok());
         assert_eq!(config.realm.alive_timeout, Duration::from_secs(60));
-        assert!(is_refused(&["--alive-timeout=5"]) && is_refused(&["--drain-delay=5"]));
+        assert!(is_refused(&["--alive-timeout=5"]));
+        assert!(is_refused(&["--drain-delay=5"]));
         assert_eq!(parsed(&["--drain-delay=5s"]).drain_delay, Duration::from_secs(5));
         assert!(is_refused(&["--public-url=a.example"]));
         assert!(is_refused(&["--tls-cert=a.pem"]), "a certificate needs its key");
@@ -423,10 +427,13 @@ mod tests {
         let config = parsed(&words.split_whitespace().collect::<Vec<_>>());
         assert_eq!(config.realm.expire_timeout, Duration::from_secs(4));
         assert_eq!(config.realm.alive_timeout, Duration::from_secs(90));
-        assert_eq!((config.realm.max_clients, &*config.realm.key), (77, "my-key"));
-        assert_eq!((config.port, config.path.as_str()), (9_000, "/my/"));
+        assert_eq!(config.realm.max_clients, 77);
+        assert_eq!(&*config.realm.key, "my-key");
+        assert_eq!(config.port, 9_000);
+        assert_eq!(config.path.as_str(), "/my/");
         assert_eq!(config.listen, Some(IpAddr::from([127, 0, 0, 1])));
-        assert!(config.allow_discovery && config.proxies != TrustedProxies::default());
+        assert!(config.allow_discovery);
+        assert_ne!(config.proxies, TrustedProxies::default());
         let files = CertificateFiles { certificate: "cert.pem".into(), key: "key.pem".into() };
         assert_eq!(config.tls, Some(CertificateSource::Files(files)));
         let origins = ["https://a.example", "https://b.example"];
@@ -452,15 +459,18 @@ mod tests {
     fn nodes_are_joined_by_nats_servers_and_the_realms_name() {
         let config = parsed(&["--nats=nats://a:4222,nats://b", "--nats-realm=games"]);
         let nats = config.nats.expect("servers are named");
-        assert_eq!((nats.servers.len(), &*nats.realm), (2, "games"));
+        assert_eq!(nats.servers.len(), 2);
+        assert_eq!(&*nats.realm, "games");
         assert!(is_refused(&["--nats=nats://a", "--nats-realm=a.b"]));
-        assert!(is_refused(&["--nats-realm=*"]) && is_refused(&["--nats="]));
+        assert!(is_refused(&["--nats-realm=*"]));
+        assert!(is_refused(&["--nats="]));
     }
 
     #[test]
     fn a_domain_is_served_on_the_usual_ports_unless_others_are_named() {
         let config = parsed(&["--domain", "games.example"]);
-        assert_eq!((config.port, config.acme.map(|acme| acme.http_port)), (443, Some(80)));
+        assert_eq!(config.port, 443);
+        assert_eq!(config.acme.map(|acme| acme.http_port), Some(80));
         assert_eq!(parsed(&["--domain=games.example", "--port=8443"]).port, 8_443);
         assert!(is_refused(&["--acme-directory=http://127.0.0.1:1/dir"]));
     }
@@ -599,7 +609,8 @@ mod tests {
             ("RUST_LOG", "inof", "no level"),
         ] {
             let error = read(&[], &[(name, value)]).expect_err(name).to_string();
-            assert!(error.contains(cause) && error.contains(name), "{error}");
+            assert!(error.contains(cause), "{error}");
+            assert!(error.contains(name), "{error}");
         }
         let help = read(&["--help"], &[]).expect_err("it is no server").to_string();
         assert!(help.contains("SEESAW_PORT"), "{help}");
@@ -637,7 +648,8 @@ mod tests {
         };
         assert_eq!(read("page-*, visits,*.likes"), r#"[("visits")] 2"#);
         assert_eq!(read("*"), r#"[("world")] 1"#, "the game counts too");
-        assert!(is_refused(&["--counters=page/*"]) && is_refused(&["--max-counters=1000001"]));
+        assert!(is_refused(&["--counters=page/*"]));
+        assert!(is_refused(&["--max-counters=1000001"]));
         assert!(meaning("--counters=page-*", &[]).contains("no effect without `--store`"));
         let tallies = parsed(&["--store=a", "--public-tallies=page-*,likes"]);
         assert_eq!(tallies.counter.map(|it| it.names.len()), Some(2), "tallies are counters");

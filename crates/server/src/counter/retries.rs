@@ -36,7 +36,9 @@ mod tests {
         let now = Instant::now();
         let pause = Pause::begin(now, 100_000, 4_096);
         let after = |seconds, space| pause.is_over(now + Duration::from_secs(seconds), space);
-        assert_eq!([after(19, 8_192), after(20, 0), after(0, 2 * MORE_SPACE)], [false, true, true]);
+        assert!(!after(19, 8_192));
+        assert!(after(20, 0));
+        assert!(after(0, 2 * MORE_SPACE));
         assert!(Pause::begin(now, 100, 0).is_over(now, 0), "a small store is cheap to try");
     }
 }

@@ -190,10 +190,8 @@ mod tests {
         );
         drop(store);
         let files = folder.path().read_dir().expect("it exists").count();
-        assert_eq!(
-            (files, read(&path).expect("it is whole without its log")),
-            (1, expected.into())
-        );
+        assert_eq!(files, 1);
+        assert_eq!(read(&path).expect("it is whole without its log"), expected);
     }
 
     #[cfg(unix)]

@@ -385,7 +385,9 @@ mod tests {
             let header = FrameHeader::parse(&mut cursor).expect("a header").expect("whole");
             let start = usize::try_from(cursor.position()).expect("small");
             assert_eq!(header.1, length as u64);
-            assert_eq!((header.0.opcode, header.0.is_final, header.0.mask), (TEXT, true, None));
+            assert_eq!(header.0.opcode, TEXT);
+            assert!(header.0.is_final);
+            assert_eq!(header.0.mask, None);
             assert_eq!(frame.bytes()[start..], text);
         }
         let close = Outgoing::close(Some(&CloseFrame::new(4000, "replaced")));

@@ -91,7 +91,8 @@ mod tests {
     fn a_class_opens_its_rooms_at_once_and_the_largest_exchange_fits() {
         let memory = Arc::default();
         let class: Result<Vec<_>, _> = (0..30).map(|_| reserve(&memory, 1, 1_000_000)).collect();
-        assert!(class.is_ok() && reserve(&memory, 2, REQUEST_BYTES + ROOM_BYTES).is_ok());
+        assert!(class.is_ok());
+        assert!(reserve(&memory, 2, REQUEST_BYTES + ROOM_BYTES).is_ok());
     }
 
     #[test]
@@ -105,6 +106,7 @@ mod tests {
         assert!(reserve(&memory, 1, 10_000).is_ok());
         drop(held);
         let reserved = memory.0.lock().unwrap();
-        assert_eq!((reserved.total, reserved.by_source.len()), (0, 0));
+        assert_eq!(reserved.total, 0);
+        assert_eq!(reserved.by_source.len(), 0);
     }
 }

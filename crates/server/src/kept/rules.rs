@@ -323,7 +323,8 @@ pub(super) mod tests {
         let mut full = room([(1, 5)]);
         full.pieces.extend(room([(2, 5); PIECES - 1]).pieces);
         let refused = plan(request(1, Some((3, 1)), &[]), &full, PLENTY, 0);
-        assert_eq!((refused.refusal, refused.update), (Some(Refusal::RoomFull), None));
+        assert_eq!(refused.refusal, Some(Refusal::RoomFull));
+        assert_eq!(refused.update, None);
         assert_eq!(refused.unknown, full.pieces);
         assert_eq!(plan(request(1, Some((3, 9)), &[1]), &full, PLENTY, 0).refusal, None);
     }
@@ -367,7 +368,8 @@ pub(super) mod tests {
         };
         let mut first = request(1, Some((1, 1)), &[]);
         let mut second = request(2, Some((1, 1)), &[]);
-        assert_eq!([refusal(&mut first), refusal(&mut first)], [None, None]);
+        assert_eq!(refusal(&mut first), None);
+        assert_eq!(refusal(&mut first), None);
         assert_eq!(refusal(&mut second), Some(Refusal::TooManyRooms));
     }
 }

@@ -196,7 +196,8 @@ mod tests {
     #[test]
     fn only_a_low_port_is_said_to_need_an_administrator() {
         let advises_high_port = |port| refused(port, "--port").to_string().contains("above 1023");
-        assert!(!advises_high_port(8080) && !advises_high_port(1024));
+        assert!(!advises_high_port(8080));
+        assert!(!advises_high_port(1024));
         assert_eq!(advises_high_port(81), cfg!(unix));
     }
 

@@ -81,9 +81,11 @@ mod tests {
         assert!(!attendance.hear(now, NODE));
         now += NODE_TIMEOUT;
         attendance.hear(now, OTHER);
-        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![NODE], false));
+        assert_eq!(attendance.take_lost(now), [NODE]);
+        assert!(!attendance.is_cut_off(now));
         now += NODE_TIMEOUT;
-        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![OTHER], true));
+        assert_eq!(attendance.take_lost(now), [OTHER]);
+        assert!(attendance.is_cut_off(now));
         assert_eq!(attendance.take_lost(now), [], "a loss is reported once");
         assert!(!attendance.is_cut_off(now + MISSED_FOR), "the others may be gone for good");
         assert!(attendance.hear(now, NODE));
@@ -94,10 +96,12 @@ mod tests {
     fn the_first_node_and_the_last_after_a_shutdown_are_ready() {
         let mut attendance = Attendance::default();
         let now = Instant::now();
-        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![], false));
+        assert_eq!(attendance.take_lost(now), []);
+        assert!(!attendance.is_cut_off(now));
         attendance.hear(now, NODE);
         attendance.forget(NODE);
         let later = now + NODE_TIMEOUT;
-        assert_eq!((attendance.take_lost(later), attendance.is_cut_off(later)), (vec![], false));
+        assert_eq!(attendance.take_lost(later), []);
+        assert!(!attendance.is_cut_off(later));
     }
 }

@@ -331,7 +331,8 @@ mod tests {
         tokio::time::advance(second).await;
         assert_eq!(next(&outbox).unwrap(), b"\x81\x01b\x81\x01c");
         assert_eq!(next(&outbox), None);
-        assert_eq!((outbox.unwritten.expired(), outbox.unwritten.total()), (2, 0));
+        assert_eq!(outbox.unwritten.expired(), 2);
+        assert_eq!(outbox.unwritten.total(), 0);
     }
 
     #[test]

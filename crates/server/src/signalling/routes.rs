@@ -116,6 +116,7 @@ mod tests {
         let lease = Some(Duration::from_secs(15));
         assert_eq!(read, ConnectParams { lease, ..ConnectParams::new("a b c", "t") });
         let none = connect_params("&&=&%ff=%&lease=-1");
-        assert_eq!((none.id.as_str(), none.lease), ("", None));
+        assert_eq!(none.id.as_str(), "");
+        assert_eq!(none.lease, None);
     }
 }

@@ -175,12 +175,16 @@ mod tests {
         assert_eq!(tokio::join!(value("a", 1), value("a", 1), value("a", 1)), (1, 1, 1));
         assert_eq!(value("a", 2).await, 1);
         write("a", "newer");
-        assert_eq!([value("a", 3).await, value("a", 4).await], [3, 3]);
+        assert_eq!(value("a", 3).await, 3);
+        assert_eq!(value("a", 4).await, 3);
 
         write("b", "");
-        assert_eq!([value("b", 5).await, value("b", 6).await, value("a", 7).await], [5, 6, 3]);
+        assert_eq!(value("b", 5).await, 5);
+        assert_eq!(value("b", 6).await, 6);
+        assert_eq!(value("a", 7).await, 3);
         fs::remove_file(folder.path().join("a")).unwrap();
         memo.state().swept = None;
-        assert_eq!([value("b", 8).await, value("b", 9).await], [8, 8]);
+        assert_eq!(value("b", 8).await, 8);
+        assert_eq!(value("b", 9).await, 8);
     }
 }

@@ -31,7 +31,8 @@ async fn use_up(client: &mut Client) {
     for number in 1..=CODE_GUESSES {
         knock(client, number).await;
         let answer = client.json().await;
-        assert_eq!((&answer["type"], &answer["src"]), (&json!("EXPIRE"), &json!(code(number))));
+        assert_eq!(answer["type"], json!("EXPIRE"));
+        assert_eq!(answer["src"], json!(code(number)));
     }
 }
 

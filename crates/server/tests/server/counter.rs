@@ -54,7 +54,8 @@ async fn what_is_counted_is_read_at_once_and_survives_a_restart() {
     assert_eq!(json(&first)["value"], "0");
     let response = post(&server, "/counters/world/increment?amount=12", &[], "").await;
     let expected = json!({"name": "world", "value": "12", "p": "12", "n": "0"});
-    assert_eq!((response.status, json(&response)), (200, expected));
+    assert_eq!(response.status, 200);
+    assert_eq!(json(&response), expected);
     let response = post(&server, "/counters/world/decrement", &[], "").await;
     assert_eq!(json(&response)["value"], "11");
     let read = server.get("/counters/world", &[]).await;
@@ -63,7 +64,8 @@ async fn what_is_counted_is_read_at_once_and_survives_a_restart() {
 
     let etag = read.header("etag").expect("a value has a tag");
     let known = server.get("/counters/world", &[("If-None-Match", etag)]).await;
-    assert_eq!((known.status, known.body.len()), (304, 0));
+    assert_eq!(known.status, 304);
+    assert_eq!(known.body.len(), 0);
     let old = first.header("etag").expect("a value has a tag");
     assert_eq!(server.get("/counters/world", &[("If-None-Match", old)]).await.status, 200);
 
@@ -92,7 +94,8 @@ async fn a_request_with_a_key_counts_once_also_after_a_restart() {
     let key = [("Idempotency-Key", "8e03978e")];
     for _ in 0..2 {
         let response = post(&server, "/counters/world/increment?amount=5", &key, "").await;
-        assert_eq!((response.status, &json(&response)["value"]), (200, &json!("5")));
+        assert_eq!(response.status, 200);
+        assert_eq!(json(&response)["value"], json!("5"));
     }
     assert_eq!(post(&server, "/counters/world/increment?amount=6", &key, "").await.status, 409);
     assert_eq!(post(&server, "/counters/world/decrement?amount=5", &key, "").await.status, 409);
@@ -178,7 +181,8 @@ async fn pages_of_other_origins_can_not_count() {
     let allowed = [("Origin", "https://a.example")];
     let response = post(&server, "/counters/world/increment", &allowed, "").await;
     let header = response.header("access-control-allow-origin");
-    assert_eq!((response.status, header), (200, Some("https://a.example")));
+    assert_eq!(response.status, 200);
+    assert_eq!(header, Some("https://a.example"));
 }
 
 #[tokio::test]
@@ -229,7 +233,8 @@ async fn one_visitor_behind_a_proxy_can_not_take_every_connection() {
     let _second = Client::open(&url, &one).await.expect("two are allowed");
     assert!(Client::open(&url, &one).await.is_err());
     let refused = server.get("/counters/world/live", &one).await;
-    assert_eq!((refused.status, refused.header("retry-after").is_some()), (429, true));
+    assert_eq!(refused.status, 429);
+    assert!(refused.header("retry-after").is_some());
     assert_eq!(server.tally.refused(Refusal::ConnectionsOfAddress), 2);
     Client::open(&url, &visitor("203.0.113.2")).await.expect("another visitor has none yet");
     first.leave_at_once();

@@ -100,7 +100,8 @@ async fn every_response_is_as_described() {
         api.check("/counters", "get", &server.get(&format!("/counters?{query}"), &[]).await);
     }
     let ownerless = request(server.address, "DELETE", "/counters/world", &[]).await;
-    assert!(ownerless.status == 403 && ownerless.text().contains("--counter-secret"));
+    assert_eq!(ownerless.status, 403);
+    assert!(ownerless.text().contains("--counter-secret"));
     let described = api.0["paths"].as_object().expect("there are paths").len();
     assert_eq!(described, 14, "the streams of updates and `/handoff` have tests of their own");
 }

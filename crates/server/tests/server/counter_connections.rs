@@ -67,7 +67,8 @@ async fn a_connection_outlasts_unusual_and_refused_requests() {
     let response = connection.response().await.expect("it is answered");
     let allowed = response.header("access-control-allow-origin");
     // One with the key, and those that were answered with 200.
-    assert_eq!((value(&response), allowed), ("5".into(), Some("https://a.example")));
+    assert_eq!(value(&response), "5");
+    assert_eq!(allowed, Some("https://a.example"));
 }
 
 #[tokio::test]
@@ -88,7 +89,8 @@ async fn a_source_that_counts_too_much_is_refused() {
         assert_eq!(value(&response), counted.to_string());
     };
     assert!((10..20).contains(&counted), "{counted} requests are within the burst");
-    assert_eq!((refused.status, refused.header("retry-after").is_some()), (429, true));
+    assert_eq!(refused.status, 429);
+    assert!(refused.header("retry-after").is_some());
     assert!(connection.response().await.is_none(), "the connection is closed");
 }
 
@@ -143,7 +145,8 @@ async fn a_busy_connection_says_that_it_ends_and_loses_no_request() {
         let mut connection = Connection::open(server.address).await;
         connection.send(&request(&format!("/counters/{name}/increment"), "")).await;
         let response = connection.response().await.expect("it is answered");
-        assert_eq!((&*value(&response), response.header("connection")), (expected, Some("close")));
+        assert_eq!(value(&response), expected);
+        assert_eq!(response.header("connection"), Some("close"));
         assert!(connection.response().await.is_none(), "the connection is closed");
     }
     let url = format!("ws://{}/counters/world/live", server.address);

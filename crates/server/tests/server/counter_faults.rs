@@ -200,14 +200,18 @@ async fn a_running_server_is_backed_up_and_restored_as_another_node() {
     let (exported, backup) = command(["counter", "export"], &old, "").await;
     assert!(exported, "{backup}");
     let (verified, report) = command(["counter", "verify"], &old, "").await;
-    assert!(verified && report.starts_with("world: 42 "), "{report}");
+    assert!(verified, "{report}");
+    assert!(report.starts_with("world: 42 "), "{report}");
     let before = read(address, "/nodes").await["this"]["incarnation"].clone();
     process.kill().await.expect("it runs");
 
     let (imported, why) = command(["counter", "import"], &new, &backup[..backup.len() / 2]).await;
-    assert!(!imported && why.contains("not a back-up") && !new.exists(), "{why}");
+    assert!(!imported, "{why}");
+    assert!(why.contains("not a back-up"), "{why}");
+    assert!(!new.exists(), "{why}");
     let (imported, report) = command(["counter", "import"], &new, &backup).await;
-    assert!(imported && report.starts_with("world: 42 "), "{report}");
+    assert!(imported, "{report}");
+    assert!(report.starts_with("world: 42 "), "{report}");
     assert!(!command(["counter", "import"], &new, &backup).await.0, "nothing is overwritten");
     let option = format!("--store={}", new.display());
     let (_process, address) = start_at(0, &[&option]).await;
@@ -254,14 +258,17 @@ async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
         let option = format!("--store={}", old.display());
         let refused = within(program(&["--port=0", &option]).output()).await.expect("it starts");
         let why = String::from_utf8(refused.stderr).expect("the message is text");
-        assert!(why.contains("an empty `SEESAW_STORE`") && why.contains("export"), "{why}");
+        assert!(why.contains("an empty `SEESAW_STORE`"), "{why}");
+        assert!(why.contains("export"), "{why}");
         let (exported, output) = command(["counter", "export"], &old, "").await;
         let (backup, warning) = output.split_at(output.find("the store's log").expect("a warning"));
-        assert!(exported && warning.contains(named), "{output}");
+        assert!(exported, "{output}");
+        assert!(warning.contains(named), "{output}");
         let (imported, report) = command(["counter", "import"], &new, backup).await;
         let counted = report.strip_prefix("world: ").and_then(|rest| rest.split(' ').next());
         let counted = counted.and_then(|counted| counted.parse().ok());
-        assert!(imported && counted.is_some_and(|counted| left.contains(&counted)), "{report}");
+        assert!(imported, "{report}");
+        assert!(counted.is_some_and(|counted| left.contains(&counted)), "{report}");
     }
 }
 
@@ -298,7 +305,8 @@ async fn without_space_on_the_disk_nothing_is_acknowledged_until_there_is_space(
     limit_files(&process, "0").await;
     assert_eq!(add("second").await, 503);
     let ready = request(address, "GET", "/readyz", &[]).await;
-    assert!(ready.status == 503 && ready.text().contains("store"), "{}", ready.text());
+    assert_eq!(ready.status, 503, "{}", ready.text());
+    assert!(ready.text().contains("store"), "{}", ready.text());
     assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200, "games go on");
     assert_eq!(value(address).await, 5, "it can still be read");
     limit_files(&process, "unlimited").await;

@@ -44,16 +44,19 @@ async fn counters_are_made_on_demand_survive_a_restart_and_are_listed_in_pages()
 
     let server = TestServer::start(config(folder.path()));
     let (first, next) = list(&server, "prefix=page-&limit=2").await;
-    assert_eq!((first.join(" "), next), ("page-1=1 page-2=2".into(), json!("page-2")));
+    assert_eq!(first.join(" "), "page-1=1 page-2=2");
+    assert_eq!(next, json!("page-2"));
     let (second, next) = list(&server, "prefix=page-&limit=1&after=page-2").await;
-    assert_eq!((second.join(" "), next), ("page-3=3".into(), Value::Null));
+    assert_eq!(second.join(" "), "page-3=3");
+    assert_eq!(next, Value::Null);
     assert_eq!(list(&server, "").await.0.len(), 5);
     assert_eq!(
         list(&server, "names=page-3,world,page-9").await.0,
         ["page-3=3", "world=0", "page-9=0"]
     );
     let unknown = server.get("/counters?names=world,other", &[]).await;
-    assert_eq!((unknown.status, &json(&unknown)["name"]), (404, &json!("other")));
+    assert_eq!(unknown.status, 404);
+    assert_eq!(json(&unknown)["name"], json!("other"));
 }
 
 #[tokio::test]
@@ -74,11 +77,8 @@ async fn new_names_are_limited_by_address_and_in_all() {
     ] {
         let path = format!("/counters/page-{page}/increment");
         let response = post(&server, &path, &[("X-Forwarded-For", address)], "").await;
-        assert!(
-            response.status == status && response.text().contains(cause),
-            "{}",
-            response.text()
-        );
+        assert_eq!(response.status, status, "{}", response.text());
+        assert!(response.text().contains(cause), "{}", response.text());
     }
 }
 
@@ -111,7 +111,8 @@ async fn the_short_paths_mean_the_first_counter() {
     post(&server, "/increment", &[], r#"{"amount":5}"#).await;
     post(&server, "/decrement", &[], "").await;
     let read = json(&server.get("/counter", &[]).await);
-    assert_eq!((&read["name"], &read["value"]), (&json!("visits"), &json!("4")));
+    assert_eq!(read["name"], json!("visits"));
+    assert_eq!(read["value"], json!("4"));
     assert_eq!(json(&server.get("/health", &[]).await), json!({ "status": "ok" }));
 }
 
@@ -135,6 +136,7 @@ async fn a_node_that_was_away_catches_up_over_nats() {
     }
     let other = start(1);
     let expected = all(&one).await;
-    assert_eq!((expected.len(), &*expected[0]), (200, "page-0=8"));
+    assert_eq!(expected.len(), 200);
+    assert_eq!(expected[0], "page-0=8");
     within(async { while all(&other).await != expected {} }).await;
 }

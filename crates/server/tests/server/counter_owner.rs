@@ -90,7 +90,8 @@ async fn the_owner_imports_sets_and_retires_counters() {
     let blog = Blog::start().await;
     let table = "Path;Views\r\n/茶/;1.200\r\n/茶?a=b;34\r\npage-junk;5\r\npage-old;6\r\n";
     let imported = json(&blog.ask("POST /counters", OWNER, table).await);
-    assert_eq!([&imported["set"], &imported["retired"]], [3, 0]);
+    assert_eq!(imported["set"], 3);
+    assert_eq!(imported["retired"], 0);
     for (line, body, status) in [
         ("POST /counters", table, 200),
         ("POST /counters", "page-b,1\npage-c,many", 400),

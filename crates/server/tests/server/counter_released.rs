@@ -62,7 +62,8 @@ async fn a_released_store_opens_with_its_values_its_keys_and_its_hand_off() {
         let repeated = post(&server, "/counters/world/increment?amount=1000", &key, "").await;
         let view = fs::read_to_string(released("open-handoff.json")).expect("it exists");
         let handed = post(&server, "/counters/world/handoff", &[], &view).await;
-        assert_eq!((repeated.status, handed.status), (200, 200));
+        assert_eq!(repeated.status, 200);
+        assert_eq!(handed.status, 200);
         server.stop().await;
         let server = TestServer::start(config(folder.path()));
         assert_eq!(counts(&server).await, [[p + 5, n + 2], others].concat(), "{store}");
@@ -76,7 +77,9 @@ async fn an_export_is_the_released_one_and_changes_no_byte() {
         let path = folder.path().join("counter");
         let before = files(folder.path());
         let backup = fs::read_to_string(released(store).join("export.txt")).expect("it exists");
-        assert_eq!(command(["counter", "export"], &path, "").await, (true, backup.clone()));
+        let (exported, output) = command(["counter", "export"], &path, "").await;
+        assert!(exported, "{output}");
+        assert_eq!(output, backup);
         assert!(files(folder.path()) == before, "{store} has changed");
 
         let new = tempfile::tempdir().expect("a temporary folder");
@@ -104,7 +107,9 @@ async fn released_free_names_and_corrections_open_from_the_store_and_from_its_ex
     let copied = copy.path().join("counter");
     let imported = new.path().join("counter");
     let backup = fs::read_to_string(released("free-names/export.txt")).expect("it exists");
-    assert_eq!(command(["counter", "export"], &copied, "").await, (true, backup.clone()));
+    let (exported, output) = command(["counter", "export"], &copied, "").await;
+    assert!(exported, "{output}");
+    assert_eq!(output, backup);
     assert!(command(["counter", "import"], &imported, &backup).await.0);
     let expected = json!({
         "world": "1", "page-plain": "2", "page-/posts/green tea": "3", "page-/c#/one,two": "4",

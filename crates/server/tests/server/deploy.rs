@@ -93,7 +93,8 @@ fn both_images_build_without_buildkit_and_run_the_server_alike() {
     // The classic builder does not reach the stage that would run this step.
     let classic = of_binary.replace("\nONBUILD COPY --chmod=0755 ", "\n");
     for feature in ["--chmod", "--mount", "--link", "<<", "# syntax"] {
-        assert!(!classic.contains(feature) && !of_source.contains(feature), "{feature}");
+        assert!(!classic.contains(feature), "{feature}");
+        assert!(!of_source.contains(feature), "{feature}");
     }
     let settings = |file: &str| file.split_once("\nUSER ").expect("a user").1.to_owned();
     assert_eq!(settings(&of_binary), settings(&of_source));
@@ -297,7 +298,8 @@ async fn check_site(nginx: &Nginx, path: &str) {
         return;
     }
     let page = get(nginx, path).await;
-    assert_eq!((page.status, page.text()), (200, "the page"));
+    assert_eq!(page.status, 200);
+    assert_eq!(page.text(), "the page");
     assert_eq!(page.header("strict-transport-security"), Some("max-age=63072000"));
     let mut alice = socket(nginx, path, "alice", [127, 0, 0, 2]).await;
     assert_eq!(json(&mut alice).await["type"], "OPEN");

@@ -160,7 +160,8 @@ impl Public {
     /// The server's certificate, which must be valid for the domain below this root.
     async fn certificate(&self, root: &CertificateDer<'static>) -> Vec<u8> {
         let (certificate, response) = get(self.address, DOMAIN, root, "/healthz").await;
-        assert!(response.header("strict-transport-security").is_some() && response.text() == "ok");
+        assert!(response.header("strict-transport-security").is_some());
+        assert_eq!(response.text(), "ok");
         certificate
     }
 
@@ -217,7 +218,8 @@ async fn the_first_start_obtains_a_certificate_and_a_restart_asks_for_none() {
     let first = server.certificate(&root).await;
     let redirect = request(world.http, "GET", "/a?b=c", &[]).await;
     let target = format!("https://{DOMAIN}:{}/a?b=c", server.address.port());
-    assert_eq!((redirect.status, redirect.header("location")), (308, Some(&*target)));
+    assert_eq!(redirect.status, 308);
+    assert_eq!(redirect.header("location"), Some(&*target));
     let unasked = request(world.http, "GET", "/.well-known/acme-challenge/other", &[]).await;
     assert_eq!(unasked.status, 404);
     server.stop().await;
@@ -227,7 +229,8 @@ async fn the_first_start_obtains_a_certificate_and_a_restart_asks_for_none() {
     // An order is in the log before the first request is served.
     crate::program::signal(&server.process, "-TERM").await;
     let log = server.log_until("stopping").await;
-    assert!(log.contains("the stored certificate") && !log.contains("ordering"), "{log}");
+    assert!(log.contains("the stored certificate"), "{log}");
+    assert!(!log.contains("ordering"), "{log}");
 }
 
 #[tokio::test]
@@ -254,7 +257,8 @@ async fn while_the_authority_is_down_the_server_says_so_and_tries_again() {
     let mut server = world.start_server().await;
     server.log_until("the authority can't be reached").await;
     let response = request(world.http, "GET", "/", &[]).await;
-    assert!(response.status == 503 && response.text().contains("no certificate"), "{response:?}");
+    assert_eq!(response.status, 503, "{response:?}");
+    assert!(response.text().contains("no certificate"), "{response:?}");
     let root = world.start_authority(LONG_S).await;
     server.log_until("a new certificate is served").await;
     server.certificate(&root).await;
@@ -265,7 +269,8 @@ async fn a_closed_port_is_reported_with_the_authoritys_reason_and_a_long_pause()
     let Some(mut world) = World::new() else { return };
     world.start_authority(LONG_S).await;
     let log = world.start_server_at(0).await.log_until("port 80 must be open").await;
-    assert!(log.contains("connection refused") && log.contains("60s"), "{log}");
+    assert!(log.contains("connection refused"), "{log}");
+    assert!(log.contains("60s"), "{log}");
 }
 
 #[tokio::test]
@@ -284,10 +289,9 @@ async fn each_refusal_is_named_and_the_server_waits_as_it_is_told() {
         let world = World::without_pebble();
         world.start_refusing_authority(status, retry_after, body).await;
         let log = world.start_server().await.log_until("no certificate was obtained").await;
-        assert!(
-            log.contains(advice) && log.contains(pause) && !log.contains("port 80 must"),
-            "{log}"
-        );
+        assert!(log.contains(advice), "{log}");
+        assert!(log.contains(pause), "{log}");
+        assert!(!log.contains("port 80 must"), "{log}");
     }
 }
 
@@ -298,7 +302,8 @@ async fn an_authority_that_is_not_trusted_is_not_called_unreachable() {
     world.start_refusing_authority(500, "", String::new()).await;
     fs::copy(other.path("crt"), world.path("crt")).expect("the folder is writable");
     let log = world.start_server().await.log_until("no certificate was obtained").await;
-    assert!(log.contains("--acme-roots") && log.contains("invalid peer certificate"), "{log}");
+    assert!(log.contains("--acme-roots"), "{log}");
+    assert!(log.contains("invalid peer certificate"), "{log}");
 }
 
 #[tokio::test]
@@ -312,6 +317,7 @@ async fn a_server_that_could_not_keep_its_certificate_does_not_start() {
         let options = ["--domain", DOMAIN, "--port=0", "--http-port=0", &nobody, &option];
         let output = within(program(&options).output()).await.expect("the program starts");
         let message = String::from_utf8_lossy(&output.stderr);
-        assert!(!output.status.success() && message.contains(reason), "{message}");
+        assert!(!output.status.success(), "{message}");
+        assert!(message.contains(reason), "{message}");
     }
 }

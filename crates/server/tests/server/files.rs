@@ -51,7 +51,8 @@ async fn each_browser_gets_its_preferred_encoding() {
     let mut tags = Vec::new();
     for (accept, encoding, body) in cases {
         let response = server.get(&script(), &[("Accept-Encoding", accept)]).await;
-        assert_eq!((response.status, response.text()), (200, body), "{accept}");
+        assert_eq!(response.status, 200, "{accept}");
+        assert_eq!(response.text(), body, "{accept}");
         assert_eq!(response.header("content-encoding"), encoding);
         assert_eq!(response.header("content-type"), Some("text/javascript; charset=utf-8"));
         assert_eq!(response.header("content-length"), Some(body.len().to_string().as_str()));
@@ -82,7 +83,8 @@ async fn a_file_that_is_only_compressed_is_sent_so() {
     let dist = Some(folder.path().to_owned());
     let server = TestServer::start(Config { dist, ..Config::default() });
     let response = server.get("/a.wasm", &[]).await;
-    assert_eq!((response.text(), response.header("content-encoding")), ("in gzip", Some("gzip")));
+    assert_eq!(response.text(), "in gzip");
+    assert_eq!(response.header("content-encoding"), Some("gzip"));
 }
 
 #[tokio::test]
@@ -99,7 +101,8 @@ async fn a_page_that_the_browser_has_is_not_sent_again() {
     let tag = server.get("/", &[]).await.header("etag").expect("a page has a tag").to_owned();
     for known in [tag.clone(), format!("\"other\", W/{tag}"), "*".to_owned()] {
         let response = server.get("/", &[("If-None-Match", &known)]).await;
-        assert_eq!((response.status, response.body.len()), (304, 0), "{known}");
+        assert_eq!(response.status, 304, "{known}");
+        assert_eq!(response.body.len(), 0, "{known}");
         assert_eq!(response.header("etag"), Some(tag.as_str()));
         assert_eq!(response.header("cache-control"), Some("no-cache"));
     }
@@ -120,7 +123,8 @@ async fn another_site_shows_the_preview_picture_a_second_time() {
     let second = server.get("/preview.png", &[("If-None-Match", etag)]).await;
     for (response, status) in [(&first, 200), (&second, 304)] {
         let policy = response.header("cross-origin-resource-policy");
-        assert_eq!((response.status, policy), (status, Some("cross-origin")));
+        assert_eq!(response.status, status);
+        assert_eq!(policy, Some("cross-origin"));
     }
 }
 
@@ -137,13 +141,15 @@ async fn the_page_refers_to_its_preview_by_the_public_url() {
 
     let plain = server.get("/", &[]).await;
     let page = r#"<meta property="og:image" content="https://seesaw.example/preview.png" />"#;
-    assert_eq!((plain.status, plain.text()), (200, page));
+    assert_eq!(plain.status, 200);
+    assert_eq!(plain.text(), page);
     assert_eq!(plain.header("content-encoding"), None);
 
     let compressed = server.get("/index.html", &[("Accept-Encoding", "br, gzip")]).await;
     let mut decompressed = String::new();
     GzDecoder::new(&*compressed.body).read_to_string(&mut decompressed).expect("the body is gzip");
-    assert_eq!((compressed.header("content-encoding"), &*decompressed), (Some("gzip"), page));
+    assert_eq!(compressed.header("content-encoding"), Some("gzip"));
+    assert_eq!(&*decompressed, page);
 
     let tags =
         [&plain, &compressed].map(|response| response.header("etag").expect("a page has a tag"));
@@ -156,7 +162,8 @@ async fn the_page_refers_to_its_preview_by_the_public_url() {
 async fn a_head_response_is_the_get_response_without_its_body() {
     let (server, _folder) = start();
     let response = request(server.address, "HEAD", "/", &[]).await;
-    assert_eq!((response.status, response.body.len()), (200, 0));
+    assert_eq!(response.status, 200);
+    assert_eq!(response.body.len(), 0);
     assert_eq!(response.header("content-length"), Some(PAGE.len().to_string().as_str()));
     let response = request(server.address, "POST", "/", &[("Content-Length", "0")]).await;
     assert_eq!(response.status, 405);
@@ -199,11 +206,11 @@ async fn only_a_chromium_without_a_permission_for_webassembly_may_evaluate_strin
 #[tokio::test]
 async fn paths_outside_of_the_folder_are_not_found() {
     let (server, _folder) = start();
-    let not_found =
-        |response: Response| (response.status, response.text().contains("no such page"));
     for path in ["/nothing", "/../secret", "/%2e%2e/secret", "/..%2fsecret", "//secret", "/peerjs/"]
     {
-        assert_eq!(not_found(server.get(path, &[]).await), (404, true), "{path}");
+        let response = server.get(path, &[]).await;
+        assert_eq!(response.status, 404, "{path}");
+        assert!(response.text().contains("no such page"), "{path}");
     }
 }
 
@@ -222,7 +229,8 @@ async fn a_person_at_an_unknown_address_gets_a_page_with_a_way_to_the_game() {
     let policy = response.header("content-security-policy").expect("a page has a policy");
     assert!(policy.contains("'sha256-"), "the page's script may run: {policy}");
     let program = server.get("/games/a/b", &[("Accept", "*/*")]).await;
-    assert_eq!((program.status, program.text()), (404, "There is no such page here.\n"));
+    assert_eq!(program.status, 404);
+    assert_eq!(program.text(), "There is no such page here.\n");
 }
 
 #[tokio::test]

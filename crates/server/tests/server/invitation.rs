@@ -74,7 +74,8 @@ async fn the_qr_code_of_a_link_is_an_svg_without_a_size() {
     let (head, _) = response.text().split_once('>').expect("the body begins with an element");
     // 39 bytes need a code of 29 modules (ISO/IEC 18004, version 3), plus 4 on each side.
     assert!(head.contains(" viewBox=\"0 0 37 37\""), "{head}");
-    assert!(!head.contains("width=") && !head.contains("height="), "{head}");
+    assert!(!head.contains("width="), "{head}");
+    assert!(!head.contains("height="), "{head}");
 }
 
 #[tokio::test]

@@ -35,14 +35,17 @@ async fn greeted(options: &[&str]) -> (Vec<u8>, String) {
 
 async fn login(options: &[&str]) -> Value {
     let (sent, log) = greeted(options).await;
-    assert!(log.contains("async_nats") && !log.contains("s3cret") && !log.contains(SEED), "{log}");
+    assert!(log.contains("async_nats"), "{log}");
+    assert!(!log.contains("s3cret"), "{log}");
+    assert!(!log.contains(SEED), "{log}");
     serde_json::from_slice(sent.strip_prefix(b"CONNECT ").expect("a login")).expect("it is JSON")
 }
 
 #[tokio::test]
 async fn a_password_and_a_token_are_sent_and_never_logged() {
     let sent = login(&["--nats=nats://ana:s3cret%2F@ADDRESS"]).await;
-    assert_eq!((&sent["user"], &sent["pass"]), (&"ana".into(), &"s3cret/".into()));
+    assert_eq!(sent["user"], "ana");
+    assert_eq!(sent["pass"], "s3cret/");
     assert_eq!(login(&["--nats=nats://s3cret@ADDRESS"]).await["auth_token"], "s3cret");
     assert_eq!(login(&["--nats=ADDRESS", "--nats-token=s3cret"]).await["auth_token"], "s3cret");
 }
@@ -58,8 +61,10 @@ async fn credentials_and_an_nkey_are_read_as_windows_saves_them() {
     let path = file.path().to_str().expect("text");
     let by_nkey = login(&["--nats=ADDRESS", "--nats-nkey", path]).await;
     let by_jwt = login(&["--nats=ADDRESS", "--nats-creds", path]).await;
-    assert_eq!((&by_nkey["nkey"], &by_jwt["jwt"]), (&PUBLIC_KEY.into(), &"eyJa.b.c".into()));
-    assert!(by_nkey["sig"].is_string() && by_nkey["sig"] == by_jwt["sig"]);
+    assert_eq!(by_nkey["nkey"], PUBLIC_KEY);
+    assert_eq!(by_jwt["jwt"], "eyJa.b.c");
+    assert!(by_nkey["sig"].is_string());
+    assert_eq!(by_nkey["sig"], by_jwt["sig"]);
 }
 
 #[tokio::test]

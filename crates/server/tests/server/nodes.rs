@@ -173,7 +173,8 @@ async fn the_password_in_the_address_reaches_nats() {
     let line = within(BufReader::new(stream).lines().next_line()).await.expect("it is open");
     let options = line.as_deref().and_then(|line| line.strip_prefix("CONNECT "));
     let options: Value = serde_json::from_str(options.expect("a login")).expect("JSON");
-    assert_eq!((&options["user"], &options["pass"]), (&json!("joe"), &json!("r@dio")));
+    assert_eq!(options["user"], json!("joe"));
+    assert_eq!(options["pass"], json!("r@dio"));
 }
 
 #[tokio::test]
@@ -215,7 +216,8 @@ async fn the_loss_of_a_node_costs_only_its_own_sockets() {
     // The same client comes back to another node with its id.
     let mut alice = first.client("alice").await;
     let (_, healed) = introduce(&mut carl, &mut alice, "alice").await;
-    assert!(at.elapsed() < HEALED && healed < HEALED, "{healed:?}");
+    assert!(at.elapsed() < HEALED, "{healed:?}");
+    assert!(healed < HEALED, "{healed:?}");
     // The ids of the others are free for anybody when the node is known to be lost.
     loop {
         let mut otto = second.socket("key=peerjs&id=otto&token=another").await;

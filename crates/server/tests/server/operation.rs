@@ -61,7 +61,8 @@ async fn metrics_are_in_the_text_format_and_on_their_own_port_only() {
     let kind = response.header("content-type").expect("a response has a type");
     assert!(kind.starts_with("application/openmetrics-text; version=1.0.0"), "{kind}");
     let text = response.text();
-    assert!(text.ends_with("# EOF\n") && text.contains("# TYPE seesaw_refused counter"), "{text}");
+    assert!(text.ends_with("# EOF\n"), "{text}");
+    assert!(text.contains("# TYPE seesaw_refused counter"), "{text}");
     assert!(text.contains(r#"seesaw_refused_total{reason="id_taken"} 0"#), "{text}");
     assert_eq!(request(metrics, "GET", "/readyz", &[]).await.status, 200);
     assert_eq!(request(metrics, "GET", "/peerjs/id", &[]).await.status, 404);
@@ -130,7 +131,8 @@ async fn a_stopping_server_is_not_ready_and_serves_until_the_delay_is_over() {
     let stopping = tokio::spawn(server.stop());
     within(async { while request(address, "GET", "/readyz", &[]).await.status == 200 {} }).await;
     let response = request(address, "GET", "/readyz", &[]).await;
-    assert_eq!((response.status, response.text()), (503, "stopping\n"));
+    assert_eq!(response.status, 503);
+    assert_eq!(response.text(), "stopping\n");
     assert_eq!(request(address, "GET", "/healthz", &[]).await.status, 200);
     alice.send(r#"{"type":"ANSWER","dst":"alice"}"#).await;
     assert_eq!(alice.json().await["type"], "ANSWER", "signalling goes on");
@@ -179,7 +181,8 @@ async fn everything_is_below_the_configured_path() {
     let server = TestServer::start(Config { dist, path, ..Config::default() });
     assert_eq!(server.get("/games/", &[]).await.text(), "the page");
     let response = server.get("/games?x=1", &[]).await;
-    assert_eq!((response.status, response.header("location")), (308, Some("/games/?x=1")));
+    assert_eq!(response.status, 308);
+    assert_eq!(response.header("location"), Some("/games/?x=1"));
     assert_eq!(server.get("/games/peerjs/id", &[]).await.text().len(), 36);
     assert_eq!(server.get("/games/qr.svg?text=a", &[]).await.status, 200);
     for path in ["/healthz", "/readyz"] {

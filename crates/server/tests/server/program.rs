@@ -115,7 +115,9 @@ async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
     let port = next().await.rsplit_once(':').expect("an address").1.to_owned();
     assert_eq!([next().await, next().await], ["", "Others on your network can open:"]);
     let url = next().await.trim().to_owned();
-    assert!(url.starts_with("http://") && url.ends_with(&port) && !url.contains("//127."), "{url}");
+    assert!(url.starts_with("http://"), "{url}");
+    assert!(url.ends_with(&port), "{url}");
+    assert!(!url.contains("//127."), "{url}");
     while !next().await.is_empty() {}
 
     let code = QrCode::new(&url).expect("an address is short");
@@ -136,7 +138,8 @@ async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
 async fn a_shell_gets_a_script_that_completes_the_options() {
     let output = within(program(&["--completions", "bash"]).output()).await.expect("it starts");
     let script = String::from_utf8(output.stdout).expect("the script is text");
-    assert!(output.status.success() && script.contains("--domain"), "{script}");
+    assert!(output.status.success(), "{script}");
+    assert!(script.contains("--domain"), "{script}");
 }
 
 #[tokio::test]
@@ -402,7 +405,8 @@ async fn sighup_takes_a_new_certificate_into_use() {
     let trusts = async |file: &str| {
         get_over_tls(address, "/healthz", std::path::Path::new(file)).await.is_ok()
     };
-    assert!(trusts(&first).await && !trusts(&second).await);
+    assert!(trusts(&first).await);
+    assert!(!trusts(&second).await);
     std::fs::copy(&second, &first).expect("the folder is writable");
     std::fs::rename(path("second.key"), path("key")).expect("the folder is writable");
     signal(&child, "-HUP").await;

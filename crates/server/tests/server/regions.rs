@@ -115,7 +115,8 @@ mod slow {
 
         cut.send_replace(true);
         let warning = east.logged("nodes are lost").await;
-        assert!(warning.contains("WARN") && warning.contains(number), "{number}: {warning}");
+        assert!(warning.contains("WARN"), "{number}: {warning}");
+        assert!(warning.contains(number), "{number}: {warning}");
         for address in [east.address, west.address] {
             until_ready(address, 503).await;
             assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200);

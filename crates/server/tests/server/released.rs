@@ -74,7 +74,8 @@ async fn each_route_responds_as_it_did() {
         };
         let response = request(server.address, method, path, &[]).await;
         let found = response.header("content-type").and_then(|kind| kind.split(';').next());
-        assert_eq!((&*response.status.to_string(), found), (*status, Some(*kind)), "{path}");
+        assert_eq!(response.status.to_string(), *status, "{path}");
+        assert_eq!(found, Some(*kind), "{path}");
         for field in fields {
             let body: Value = serde_json::from_slice(&response.body).expect("it is JSON");
             assert!(body.get(field).is_some(), "{path} lacks {field}: {body}");

@@ -37,7 +37,8 @@ async fn a_certificate_that_the_server_signs_is_accepted_by_who_trusts_it() {
     let server = TestServer::start(Config { tls, ..Config::default() });
     let response = get_over_tls(server.address, "/healthz", &files.certificate).await;
     let response = response.expect("the certificate is valid for the address");
-    assert_eq!((response.status, response.text()), (200, "ok"));
+    assert_eq!(response.status, 200);
+    assert_eq!(response.text(), "ok");
     assert_eq!(response.header("strict-transport-security"), None);
 
     let other = tempfile::tempdir().expect("a temporary folder");

@@ -360,7 +360,8 @@ async fn new_ids_are_unique_and_available_to_any_origin() {
     let server = start();
     let first = server.get("/peerjs/id?ts=1", &[("Origin", "https://example.org")]).await;
     let second = server.get("/peerjs/id?ts=1", &[]).await;
-    assert_eq!((first.status, first.text().len()), (200, 36));
+    assert_eq!(first.status, 200);
+    assert_eq!(first.text().len(), 36);
     assert_ne!(first.text(), second.text());
     assert_eq!(first.header("access-control-allow-origin"), Some("https://example.org"));
     assert_eq!(second.header("access-control-allow-origin"), None);
@@ -375,12 +376,14 @@ async fn new_ids_are_unique_and_available_to_any_origin() {
 async fn peer_ids_are_listed_only_if_discovery_is_allowed() {
     let server = start();
     let response = server.get("/peerjs/peers", &[]).await;
-    assert_eq!((response.status, response.text()), (401, "Unauthorized"));
+    assert_eq!(response.status, 401);
+    assert_eq!(response.text(), "Unauthorized");
 
     let server = TestServer::start(Config { allow_discovery: true, ..Config::default() });
     let _clients = (server.client("bob").await, server.client("alice").await);
     let response = server.get("/peerjs/peers", &[]).await;
-    assert_eq!((response.status, response.text()), (200, r#"["alice","bob"]"#));
+    assert_eq!(response.status, 200);
+    assert_eq!(response.text(), r#"["alice","bob"]"#);
 }
 
 #[tokio::test]

@@ -177,7 +177,8 @@ async fn a_file_is_found_whatever_its_name_needs_escaped() {
     let server = folder.serve(Config::default());
     for (_, path) in cases {
         let response = server.get(path, &[]).await;
-        assert_eq!((response.text(), response.header("content-type")), (path, Some("image/png")));
+        assert_eq!(response.text(), path);
+        assert_eq!(response.header("content-type"), Some("image/png"));
     }
     for path in [format!("/{}.png", "x".repeat(300)), "/index.html/a.png".to_owned()] {
         assert_eq!(server.get(&path, &[]).await.status, 404, "{path}");
@@ -199,7 +200,9 @@ async fn a_range_is_a_part_of_the_plain_file_in_the_version_that_the_client_know
         ("lines=0-1", 200, None, "0123456789"),
     ] {
         let got = server.get("/a.txt", &[("Range", range), ("Accept-Encoding", "gzip")]).await;
-        assert_eq!((got.status, got.header("content-range"), got.text()), (status, part, body));
+        assert_eq!(got.status, status);
+        assert_eq!(got.header("content-range"), part);
+        assert_eq!(got.text(), body);
     }
     let whole = server.get("/a.txt", &[]).await;
     assert_eq!(whole.header("accept-ranges"), Some("bytes"));
@@ -224,11 +227,13 @@ async fn a_folders_page_is_served_behind_a_slash_with_its_own_policy() {
     let path = "/site".parse().expect("a path");
     let server = folder.serve(Config { path, ..Config::default() });
     let response = server.get("/site/about/", &[]).await;
-    assert_eq!((response.status, response.text()), (200, about));
+    assert_eq!(response.status, 200);
+    assert_eq!(response.text(), about);
     let policy = response.header("content-security-policy").expect("a page has a policy");
     assert!(policy.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{policy}");
     let bare = server.get("/site/about?a=b", &[BROWSER]).await;
-    assert_eq!((bare.status, bare.header("location")), (307, Some("./about/?a=b")));
+    assert_eq!(bare.status, 307);
+    assert_eq!(bare.header("location"), Some("./about/?a=b"));
     assert_eq!(server.get("/site/pictures/", &[]).await.status, 404, "nothing is listed");
 }
 
@@ -246,7 +251,8 @@ async fn a_route_gets_the_application_and_a_missing_file_does_not() {
         ("/poll/7", ("Accept", "*/*"), &nested),
     ] {
         let response = server.get(path, &[accept]).await;
-        assert_eq!((response.status, response.text()), (200, page), "{path}");
+        assert_eq!(response.status, 200, "{path}");
+        assert_eq!(response.text(), page, "{path}");
         for name in ["content-security-policy", "content-type", "cache-control"] {
             assert_eq!(response.header(name), home.header(name), "{path}");
         }
@@ -264,7 +270,8 @@ async fn a_route_gets_the_application_and_a_missing_file_does_not() {
     }
     folder.write("404.html", "gone");
     let response = server.get("/poll/7", &[BROWSER]).await;
-    assert_eq!((response.status, response.text()), (404, "gone"));
+    assert_eq!(response.status, 404);
+    assert_eq!(response.text(), "gone");
 }
 
 /// A router may also move the page to a route after it has loaded.
@@ -299,10 +306,8 @@ async fn an_option_allows_other_origins_and_devices() {
     };
     let all = "style-src img-src connect-src font-src media-src frame-src form-action";
     assert_eq!(with("https://cdn.example"), all);
-    assert_eq!(
-        [with("wss://cdn.example"), with("https://js.example")],
-        ["connect-src", "script-src"]
-    );
+    assert_eq!(with("wss://cdn.example"), "connect-src");
+    assert_eq!(with("https://js.example"), "script-src");
     let permissions = response.header("permissions-policy").expect("it is set");
     let expected = r#"camera=(self "https://cdn.example"), microphone=(),"#;
     assert!(permissions.starts_with(expected), "{permissions}");
@@ -323,10 +328,8 @@ async fn a_reload_gets_a_changed_file_even_with_the_same_length_and_date() {
     set_modified(&folder.path("new"), 1);
     fs::rename(folder.path("new"), folder.path(name)).expect("the folder is writable");
     for (first, encoding) in first.iter().zip(encodings) {
-        assert_eq!(
-            (decoded(first), first.header("cache-control")),
-            (old.clone(), Some("no-cache"))
-        );
+        assert_eq!(decoded(first), old);
+        assert_eq!(first.header("cache-control"), Some("no-cache"));
         let date = ("If-Modified-Since", "Thu, 01 Jan 1970 00:00:01 GMT");
         let second = get(&[encoding, ("If-None-Match", tag(first)), date]).await;
         assert_eq!(decoded(&second), new);
@@ -351,10 +354,8 @@ async fn webassembly_without_copies_is_compressed_and_a_picture_is_not() {
         [("gzip", Some("gzip")), ("br", Some("br")), ("gzip, br", Some("br")), ("", None)]
     {
         let response = server.get("/app_bg.wasm", &[("Accept-Encoding", accept)]).await;
-        assert_eq!(
-            (response.header("content-encoding"), decoded(&response)),
-            (encoding, module.clone())
-        );
+        assert_eq!(response.header("content-encoding"), encoding);
+        assert_eq!(decoded(&response), module);
         assert_eq!(response.body.len() < 200, encoding.is_some());
         assert_eq!(response.header("content-type"), Some("application/wasm"));
     }

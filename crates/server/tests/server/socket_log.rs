@@ -145,7 +145,8 @@ async fn the_log_says_why_a_request_got_no_websocket() {
     assert_eq!(request(server.address, "GET", &path, &[]).await.status, 400);
     server.assert_logs(REFUSED_WEBSOCKET, "a proxy may not pass WebSockets on").await;
     let posted = request(server.address, "POST", &path, &[]).await;
-    assert_eq!((posted.status, posted.header("allow")), (405, Some("GET,HEAD")));
+    assert_eq!(posted.status, 405);
+    assert_eq!(posted.header("allow"), Some("GET,HEAD"));
     server.assert_logs(REFUSED_WEBSOCKET, "no `Upgrade: websocket`").await;
 
     let other_origin = ("origin", "https://b.example");

@@ -308,7 +308,8 @@ mod tests {
         let (answers, totals) =
             serve(vec![request(7, None, &[]), request(8, None, &[])], 12 * DAY_S);
         let pieces: Vec<_> = answers.into_iter().map(|it| it.unwrap().pieces.len()).collect();
-        assert_eq!((pieces, totals.rooms), (vec![1, 0], 1));
+        assert_eq!(pieces, [1, 0]);
+        assert_eq!(totals.rooms, 1);
         assert_eq!(sweep(run_until(24)), 1);
         assert_eq!(serve(Vec::new(), 0).1, Totals { rooms: 0, bytes: 0 });
         assert!(database.begin_read().unwrap().open_table(PIECES).unwrap().is_empty().unwrap());

@@ -62,7 +62,8 @@ async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
 
     folder.succeeds(&format!("restore {FILE} copy")).await;
     let single = folder.start(&[]).await;
-    assert!(single.read(1).await == pieces && single.read(2).await == pieces[2..]);
+    assert_eq!(single.read(1).await, pieces);
+    assert_eq!(single.read(2).await, pieces[2..]);
     folder.succeeds(&format!("back-up {FILE} --replace copy")).await;
 }
 
@@ -151,7 +152,8 @@ async fn the_stores_and_the_backup_of_version_0_1_5_open_and_restore() {
         |name: &str| fs::read(format!("tests/released/shopping-list/{name}")).expect(name);
     let check = async |node: Node| {
         let answer = post(node.address, ROUTE, &[], &fixture("request")).await;
-        assert!(answer.body == fixture("response") && !decoded(&answer).pieces.is_empty());
+        assert_eq!(answer.body, fixture("response"));
+        assert!(!decoded(&answer).pieces.is_empty());
     };
     let open_and_restore = async |name| {
         let folder = Folder::new();
@@ -215,9 +217,8 @@ mod slow {
                 for (room, min_length) in (0..).zip(confirmed) {
                     let pieces = copy.read(room).await;
                     let length = pieces[0].bytes.len();
-                    assert!(
-                        length >= min_length.get() && pieces == [piece(pieces[0].id[0], length)]
-                    );
+                    assert!(length >= min_length.get());
+                    assert_eq!(pieces, [piece(pieces[0].id[0], length)]);
                 }
             }
         };

@@ -27,7 +27,8 @@ pub(super) async fn pieces_are_added_read_and_replaced(a: &Node, b: &Node) {
     assert_eq!(a.ask(1, &compact).await, expected);
     assert_eq!(b.ask(1, &compact).await, expected, "a request can be repeated");
     let clear = Request { delete: ids(&[2, 3]), ..Request::default() };
-    assert_eq!((a.ask(1, &clear).await, b.read(1).await), (Response::default(), Vec::new()));
+    assert_eq!(a.ask(1, &clear).await, Response::default());
+    assert_eq!(b.read(1).await, []);
     assert_eq!(b.put(1, piece(1, 4), &[]).await, None);
     assert_eq!(a.read(1).await, [piece(1, 4)]);
 }

@@ -168,6 +168,7 @@ mod slow {
         }
         node.until_ready().await;
         let again = fill(&node, rooms, 200_000).await - rooms;
-        assert!(rooms > 60 && again > rooms / 5 * 4, "{rooms} rooms, and then {again}");
+        assert!(rooms > 60, "{rooms} rooms, and then {again}");
+        assert!(again > rooms / 5 * 4, "{rooms} rooms, and then {again}");
     }
 }

@@ -157,7 +157,8 @@ async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
     ] {
         fs::write(folder.path(name), content).expect("it is writable");
         let error = folder.run(&format!("--port=0 --keep-rooms={name}")).await.expect_err(name);
-        assert!(error.contains(name) && error.contains(cause), "{error}");
+        assert!(error.contains(name), "{error}");
+        assert!(error.contains(cause), "{error}");
         let is_same = fs::read(folder.path(name)).expect("it exists") == content;
         assert!(is_same || cause == "damaged", "{name}");
     }
@@ -173,7 +174,8 @@ async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
         let error = folder.run(words).await.expect_err(words);
         assert!(error.contains(cause), "{error}");
     }
-    assert!(!folder.path("missing").exists() && !folder.path("copy").exists());
+    assert!(!folder.path("missing").exists());
+    assert!(!folder.path("copy").exists());
 }
 
 #[tokio::test]

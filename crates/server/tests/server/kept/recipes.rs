@@ -46,7 +46,8 @@ async fn the_commands_for_compose_find_the_stores_of_the_container() {
         let script = below(&machine, &format!("seesaw-server {arguments}"));
         machine.shell(&script, variables).await.expect(&command);
     }
-    assert!(machine.path("counter.txt").exists() && machine.path("backups/seesaw-rooms").exists());
+    assert!(machine.path("counter.txt").exists());
+    assert!(machine.path("backups/seesaw-rooms").exists());
 }
 
 #[tokio::test]
