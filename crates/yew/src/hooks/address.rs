@@ -190,7 +190,8 @@ mod tests {
             }
             let cut = [format!("#/{}", &text[1..]), format!("#/a?room={}", &text[1..])];
             for fragment in ["#top", &text[1..], &format!("#{text}0"), &cut[0], &cut[1]] {
-                assert!(find_key(fragment).is_none() && has_damaged_key(fragment), "{fragment}");
+                assert!(find_key(fragment).is_none(), "{fragment}");
+                assert!(has_damaged_key(fragment), "{fragment}");
                 assert_eq!(with_key(fragment, key), format!("#{key}"));
             }
         }
@@ -221,7 +222,8 @@ mod tests {
         for (route, start) in
             [("", "#"), ("#/", "#/?room="), ("#/poll/7?a=b", "#/poll/7?a=b&room=")]
         {
-            assert!(find_key(route).is_none() && !has_damaged_key(route), "{route}");
+            assert!(find_key(route).is_none(), "{route}");
+            assert!(!has_damaged_key(route), "{route}");
             assert_eq!(with_key(route, key), format!("{start}{key}"));
             assert_eq!(find_key(&with_key(route, key)), Some(key));
         }

@@ -273,7 +273,8 @@ mod tests {
         assert_ne!(key.invitation("list").game, key.invitation("chat").game);
         let list = key.server_keys("list").unwrap();
         let chat = key.server_keys("chat").unwrap();
-        assert!(list.access_token != chat.access_token && list.cipher != chat.cipher);
+        assert_ne!(list.access_token, chat.access_token);
+        assert_ne!(list.cipher, chat.cipher);
         assert_ne!(list.access_token, list.cipher.0);
     }
 
@@ -335,10 +336,8 @@ mod tests {
             format!("{strong} {} {starts:?}", strong.invitation("list")),
             "u00000000000010000000000002s 0gfhz387s53hny0c70zzbjx0 [[238, 97], [32, 243], [98, 193]]"
         );
-        assert!(
-            strong.invitation("list") != long.invitation("list")
-                && long.link_secret("list").is_none()
-        );
+        assert_ne!(strong.invitation("list"), long.invitation("list"));
+        assert!(long.link_secret("list").is_none());
     }
 
     /// People keep their links, and browsers and servers keep the rooms.
@@ -347,10 +346,8 @@ mod tests {
         let long: RoomKey = "0123456789abc0defghjkmnpqr".parse().unwrap();
         let ServerKeys { access_token, cipher } = long.server_keys("list").unwrap();
         assert_eq!(long.invitation("list").to_string(), "aq7ksmxadt0snme5w8y8gyac");
-        assert_eq!(
-            (&access_token[..4], &cipher.0[..4]),
-            (&[154, 54, 30, 152][..], &[128, 70, 198, 166][..])
-        );
+        assert_eq!(access_token[..4], [154, 54, 30, 152]);
+        assert_eq!(cipher.0[..4], [128, 70, 198, 166]);
         let short: RoomKey = "0123456789abcdefghjkmnpq".parse().unwrap();
         assert_eq!(short.invitation("list").to_string(), short.to_string());
         assert_eq!(short.storage_id("list").to_string(), "bnd1d0wphkkj");

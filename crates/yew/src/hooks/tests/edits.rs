@@ -38,11 +38,13 @@ async fn a_change_may_read_the_room_and_its_error_goes_to_the_provider() {
     let page = Mounted::notes().await;
     let room = page.room();
     let write = page.room().callback_with(move |_, me, length| {
-        assert!(room.me() == me && !room.now().is_zero());
+        assert_eq!(room.me(), me);
+        assert!(!room.now().is_zero());
         note(0, &"x".repeat(length))
     });
     [limits::STATE_BYTES, 2].into_iter().for_each(|length| write.emit(length));
-    assert_eq!((page.texts(), page.errors()), (vec!["xx".into()], vec![Error::StateTooLarge]));
+    assert_eq!(page.texts(), ["xx"]);
+    assert_eq!(page.errors(), [Error::StateTooLarge]);
     page.unmount().await;
 }
 
@@ -52,7 +54,8 @@ async fn an_edit_may_read_the_room_rename_its_member_and_send_messages() {
     let room = page.room();
     room.set_name("Ana").unwrap();
     let edit = |list: &mut Shopping| {
-        assert!(!room.now().is_zero() && room.invitation() == room.key().invitation("list"));
+        assert!(!room.now().is_zero());
+        assert_eq!(room.invitation(), room.key().invitation("list"));
         room.set_name("Bo").unwrap();
         send.emit("short".into());
         send.emit("x".repeat(limits::MESSAGE_BYTES));
@@ -60,7 +63,8 @@ async fn an_edit_may_read_the_room_rename_its_member_and_send_messages() {
     };
     room.edit(edit).unwrap();
     until("the new name", || page.view(|it| it.members[0].name == "Bo")).await;
-    assert_eq!((page.texts(), page.errors()), (vec!["Ana".into()], vec![Error::MessageTooLarge]));
+    assert_eq!(page.texts(), ["Ana"]);
+    assert_eq!(page.errors(), [Error::MessageTooLarge]);
     page.unmount().await;
 }
 
@@ -90,7 +94,8 @@ async fn an_edit_that_fails_changes_nothing_and_returns_its_own_error() {
     assert_eq!(replace_all("x".repeat(limits::STATE_BYTES), Ok(7)), too_large);
     assert_eq!(page.texts(), ["tea"]);
     assert_eq!(replace_all("jam".into(), Ok(7)), Ok(7));
-    assert_eq!((page.texts(), page.errors()), (vec!["jam".into()], vec![]));
+    assert_eq!(page.texts(), ["jam"]);
+    assert_eq!(page.errors(), []);
     page.unmount().await;
 }
 
@@ -106,7 +111,8 @@ async fn an_edit_of_a_row_that_is_gone_fails_and_changes_nothing() {
     };
     assert_eq!(room.edit(edit), Err(Error::Gone));
     room.edit_callback(move |list, ()| edit(list)).emit(());
-    assert_eq!((page.texts(), page.errors()), (vec![], vec![Error::Gone]));
+    assert!(page.texts().is_empty());
+    assert_eq!(page.errors(), [Error::Gone]);
     assert_eq!(room.0.state().items[id].get(), "");
     page.unmount().await;
 }

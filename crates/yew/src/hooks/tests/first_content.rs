@@ -22,14 +22,16 @@ async fn the_first_content_neither_doubles_nor_returns_and_is_no_step_of_undo() 
     for keep in [false, true] {
         let key = RoomKey::random();
         let page = enter(key, keep).await;
-        assert_eq!((page.room().undo(), page.texts()), (Ok(false), vec!["tea".into()]));
+        assert_eq!(page.room().undo(), Ok(false));
+        assert_eq!(page.texts(), ["tea"]);
         page.unmount().await;
         let page = enter(key, keep).await;
         assert_eq!(page.texts(), ["tea"]);
         page.room().edit(|list| list.items.clear()).unwrap();
         page.unmount().await;
         let page = enter(key, keep).await;
-        assert_eq!((page.texts(), page.errors()), (vec![], vec![]));
+        assert!(page.texts().is_empty());
+        assert_eq!(page.errors(), []);
         page.unmount().await;
     }
 }
@@ -40,10 +42,8 @@ async fn a_link_to_a_new_room_creates_it_in_the_first_tab_that_opens_the_link() 
         let key = RoomKey::random();
         new_keys::become_another_tab();
         let first = enter(key, keep).await;
-        assert_eq!(
-            (first.view(|it| it.origin), first.texts()),
-            (Origin::Created, vec!["tea".into()])
-        );
+        assert_eq!(first.view(|it| it.origin), Origin::Created);
+        assert_eq!(first.texts(), ["tea"]);
         new_keys::become_another_tab();
         let second = enter(key, keep).await;
         assert_ne!(second.view(|it| it.origin), Origin::Created);

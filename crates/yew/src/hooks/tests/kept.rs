@@ -40,8 +40,10 @@ async fn the_next_visit_has_the_same_member_and_name_and_even_the_last_edit() {
     close(page).await;
     let page = enter::<Shopping>("list", key).await;
     assert_eq!(page.texts(), ["tea", "jam", "milk"]);
-    let seen = page.view(|it| (it.members[0].id, it.members[0].name.clone(), it.origin));
-    assert_eq!((seen, page.errors()), ((member, "Bo".into(), Origin::Found), vec![]));
+    assert_eq!(page.view(|it| it.members[0].id), member);
+    assert_eq!(page.view(|it| it.members[0].name.clone()), "Bo");
+    assert_eq!(page.view(|it| it.origin), Origin::Found);
+    assert_eq!(page.errors(), []);
     close(page).await;
 }
 
@@ -89,7 +91,8 @@ async fn the_rooms_of_an_application_are_listed_until_they_are_forgotten() {
 
     // The others still have the room, so its first content must not be added again.
     let page = enter::<Shopping>("listed", first).await;
-    assert_eq!((page.texts(), page.view(|it| it.origin)), (vec![], Origin::Searching));
+    assert!(page.texts().is_empty());
+    assert_eq!(page.view(|it| it.origin), Origin::Searching);
     close(page).await;
 }
 
@@ -104,7 +107,8 @@ async fn a_room_that_is_forgotten_during_a_write_ends_and_does_not_come_back() {
     page.unmount().await;
     assert_eq!(kept_rooms("forgotten").await, Ok(vec![]));
     let page = enter::<Shopping>("forgotten", key).await;
-    assert_eq!((page.texts(), page.errors()), (vec![], vec![]));
+    assert!(page.texts().is_empty());
+    assert_eq!(page.errors(), []);
     close(page).await;
 }
 
@@ -159,12 +163,17 @@ async fn an_undo_and_a_redo_are_stored_but_their_steps_are_not() {
     let page = with_tea("list", key).await;
     let room = page.room();
     room.edit(|list| list.items.clear()).unwrap();
-    assert_eq!([room.undo(), room.undo(), room.undo()], [Ok(true), Ok(true), Ok(false)]);
-    assert_eq!((room.can_undo(), room.can_redo(), room.redo()), (false, true, Ok(true)));
+    assert_eq!(room.undo(), Ok(true));
+    assert_eq!(room.undo(), Ok(true));
+    assert_eq!(room.undo(), Ok(false));
+    assert!(!room.can_undo());
+    assert!(room.can_redo());
+    assert_eq!(room.redo(), Ok(true));
     close(page).await;
     assert_eq!(room.undo(), Err(Error::Ended));
     let page = enter::<Shopping>("list", key).await;
-    assert_eq!((page.texts(), page.room().can_undo()), (vec!["tea".into()], false));
+    assert_eq!(page.texts(), ["tea"]);
+    assert!(!page.room().can_undo());
     close(page).await;
 }
 
@@ -181,6 +190,8 @@ async fn a_bare_address_reopens_the_last_room_and_makes_a_strong_key_only_on_req
         assert_eq!(web::window().location().hash().unwrap(), format!("#{}", page.room().key()));
         close(page).await;
     }
-    assert_eq!((&keys[0], &keys[2]), (&keys[1], &keys[3]));
-    assert_eq!((keys[0].len(), keys[2].len()), (28, 26));
+    assert_eq!(keys[0], keys[1]);
+    assert_eq!(keys[2], keys[3]);
+    assert_eq!(keys[0].len(), 28);
+    assert_eq!(keys[2].len(), 26);
 }

@@ -35,15 +35,18 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
         }
     })
     .await;
-    assert_eq!((page.text().await, renderings.get()), (" Ana true".into(), 1));
+    assert_eq!(page.text().await, " Ana true");
+    assert_eq!(renderings.get(), 1);
     for text in ["a", "b", "c"] {
         page.write(0, text);
         yew::scheduler::flush().await;
     }
-    assert_eq!((page.text().await, renderings.get()), ("c Ana true".into(), 2));
+    assert_eq!(page.text().await, "c Ana true");
+    assert_eq!(renderings.get(), 2);
     page.write(1, "another note");
     page.room().set_name("Bo").unwrap();
-    assert_eq!((page.text().await, renderings.get()), ("c Bo true".into(), 2));
+    assert_eq!(page.text().await, "c Bo true");
+    assert_eq!(renderings.get(), 2);
     page.unmount().await;
 }
 

@@ -22,7 +22,8 @@ async fn a_new_key_as_a_property_makes_its_room_at_once_and_leaves_the_address_a
     set_address("#top");
     let key = RoomKey::random();
     let page = enter("list", Some(key)).await;
-    assert!(has_created(&page) && page.room().key() == key);
+    assert!(has_created(&page));
+    assert_eq!(page.room().key(), key);
     page.unmount().await;
 
     let invitation = new_invitation();
@@ -30,7 +31,8 @@ async fn a_new_key_as_a_property_makes_its_room_at_once_and_leaves_the_address_a
         html! { <RoomProvider<Notes> application="notes" {invitation}>{ probe }</RoomProvider<Notes>> }
     })
     .await;
-    assert!(has_created(&page) && page.room().invitation() == invitation);
+    assert!(has_created(&page));
+    assert_eq!(page.room().invitation(), invitation);
     assert_eq!(web::window().location().hash().unwrap(), "#top");
     page.unmount().await;
 }
@@ -40,7 +42,8 @@ async fn one_address_leads_to_two_rooms_of_two_applications() {
     set_address("#");
     let list = enter("list", None).await;
     let chat = enter("chat", None).await;
-    assert!(has_created(&list) && has_created(&chat));
+    assert!(has_created(&list));
+    assert!(has_created(&chat));
     assert_eq!(list.room().key(), chat.room().key());
     assert_ne!(list.room().invitation().game, chat.room().invitation().game);
     list.add("tea");
@@ -73,7 +76,8 @@ async fn a_damaged_address_leads_to_no_room_until_it_is_repaired() {
     set_address(&format!("#{}", &key.to_string()[1..]));
     let page = enter("list", None).await;
     let ended = Connection::Ended(Ending::Uninvited);
-    assert_eq!(page.view(|it| (it.connection, it.origin)), (ended, Origin::Missing));
+    assert_eq!(page.view(|it| it.connection), ended);
+    assert_eq!(page.view(|it| it.origin), Origin::Missing);
     web::window().location().set_hash(&key.to_string()).unwrap();
     until("the room of the repaired address", || page.room().key() == key).await;
     page.add("tea");

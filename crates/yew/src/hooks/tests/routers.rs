@@ -40,7 +40,8 @@ async fn click_and_reload(outer: Wrap, inner: Wrap) -> String {
     let key = page.room().key();
     let has_key = || address().contains(&key.to_string());
     until("the key in the first address", has_key).await;
-    assert_eq!((page.text().await, page.view(|it| it.origin)), ("Home".into(), Origin::Created));
+    assert_eq!(page.text().await, "Home");
+    assert_eq!(page.view(|it| it.origin), Origin::Created);
     page.write(0, "kept");
     page.root
         .query_selector("a")
@@ -54,7 +55,8 @@ async fn click_and_reload(outer: Wrap, inner: Wrap) -> String {
 
     let page = load().await;
     assert_eq!(page.text().await, "Poll { id: 7 }");
-    assert_eq!((page.room().key(), page.texts()), (key, vec!["kept".into()]));
+    assert_eq!(page.room().key(), key);
+    assert_eq!(page.texts(), ["kept"]);
     web::window().history().unwrap().back().unwrap();
     until("the first route", || page.root.text_content().unwrap() == "Home" && has_key()).await;
     assert_eq!(page.room().key(), key);

@@ -27,7 +27,8 @@ async fn a_provider_that_returns_has_its_member_and_its_state_but_a_new_replica(
     assert_eq!(page.texts(), ["kept"]);
     assert!(page.view(|it| it.members[0].name == "Bo" && it.members[0].is_host));
     assert_eq!(page.room().name_of(before.player).as_deref(), Some("Bo"));
-    assert_eq!((page.room().me().player, page.room().me().incarnation), (before.player, 1));
+    assert_eq!(page.room().me().player, before.player);
+    assert_eq!(page.room().me().incarnation, 1);
     page.unmount().await;
 }
 
@@ -87,7 +88,8 @@ async fn a_state_whose_key_pair_is_lost_is_merged_under_a_new_key() {
     assert_ne!(page.room().me().player, before);
     page.write(1, "new");
     let page = reload(page).await;
-    assert_eq!((page.texts(), page.errors()), (vec!["kept".into(), "new".into()], vec![]));
+    assert_eq!(page.texts(), ["kept", "new"]);
+    assert_eq!(page.errors(), []);
     page.unmount().await;
 }
 
