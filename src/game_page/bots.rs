@@ -41,7 +41,8 @@ mod tests {
             }
             let first = &bots[..11];
             for (at, bot) in first.iter().enumerate() {
-                assert!(bot.colour != mine && !first[..at].iter().any(|b| b.colour == bot.colour));
+                assert_ne!(bot.colour, mine);
+                assert!(!first[..at].iter().any(|b| b.colour == bot.colour));
             }
         }
     }

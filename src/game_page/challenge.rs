@@ -87,7 +87,8 @@ mod tests {
     #[test]
     fn a_challenge_is_one_round_of_its_own_length_against_its_ghost() {
         let Opposition { opponents, settings } = challenge(ghost(3), Colour::from(4));
-        assert_eq!((settings.rounds(), settings.round_length().as_secs()), (1, 20));
+        assert_eq!(settings.rounds(), 1);
+        assert_eq!(settings.round_length().as_secs(), 20);
         let [Opponent::Recorded(same)] = &opponents[..] else { panic!("{opponents:?}") };
         assert_eq!(*same, ghost(3));
     }

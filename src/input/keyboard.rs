@@ -353,7 +353,8 @@ mod tests {
         let _ = held.down(right(), true);
         let _ = held.down(KeyDown { code: "KeyD".into(), ..right() }, true);
         held.up("ArrowRight", Some(Direction::Right));
-        assert!(held.holds(Direction::Right) && !held.holds(Direction::Left));
+        assert!(held.holds(Direction::Right));
+        assert!(!held.holds(Direction::Left));
         held.up("KeyD", Some(Direction::Right));
         assert!(!held.holds(Direction::Right));
     }
@@ -402,7 +403,8 @@ mod tests {
             assert_eq!(held.down(key(direction), true).press, Some(direction));
         }
         held.up("ArrowLeft", Some(Direction::Left));
-        assert!(held.holds(Direction::Right) && !held.holds(Direction::Left));
+        assert!(held.holds(Direction::Right));
+        assert!(!held.holds(Direction::Left));
     }
 
     #[test]

@@ -144,7 +144,8 @@ mod tests {
                 [true, false].map(|repeat| state.handle_key_down(" ".into(), repeat)),
                 [None; 2]
             );
-            assert_eq!([state.handle_key_up(), state.handle_key_up()], [Some(side), None]);
+            assert_eq!(state.handle_key_up(), Some(side));
+            assert_eq!(state.handle_key_up(), None);
         }
     }
 }

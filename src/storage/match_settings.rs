@@ -48,7 +48,8 @@ mod tests {
         for (settings, text) in
             [(chosen.with_teams(true), "5 10 0 0 1 0"), (varied, "3 15 8 1 0 1")]
         {
-            assert_eq!((encode(settings).as_str(), decode(text)), (text, Some(settings)));
+            assert_eq!(encode(settings).as_str(), text);
+            assert_eq!(decode(text), Some(settings));
         }
         for damaged in ["", "5 10", "0 10 0 0 0 0", "5 10 0 9 0 0", "5 ten 0 0 0 0"] {
             assert_eq!(decode(damaged), None, "{damaged}");

@@ -279,13 +279,18 @@ mod tests {
             Memory::Person.save("seesaw.name", last_name);
             assign_old_scores(&person::suggestion().name);
         }
-        let all = |it: Scores| (it.best(20), it.best_round(20), it.recent(20));
-        assert_eq!(all(of("Ben")), (None, None, vec![]));
+        assert_eq!(of("Ben").best(20), None);
+        assert_eq!(of("Ben").best_round(20), None);
+        assert!(of("Ben").recent(20).is_empty());
         of("Ben").forget();
-        assert_eq!(all(of("Ana")), (Some(9), Some("ghost".into()), vec![7, 9]));
+        assert_eq!(of("Ana").best(20), Some(9));
+        assert_eq!(of("Ana").best_round(20), Some("ghost".into()));
+        assert_eq!(of("Ana").recent(20), [7, 9]);
         assert_eq!(of("Ana").record(20, 10), Some(Best { balanced: 10, new: true }));
         of("Ana").forget();
-        assert_eq!(all(of("Ana")), (None, None, vec![]));
+        assert_eq!(of("Ana").best(20), None);
+        assert_eq!(of("Ana").best_round(20), None);
+        assert!(of("Ana").recent(20).is_empty());
         Memory::Person.forget("seesaw.name");
     }
 }

@@ -92,6 +92,7 @@ mod tests {
     fn the_rules_on_a_site_without_a_server_offer_the_duel_and_no_link() {
         let words = &Words::english();
         let [start, ..] = Keys::Arrows.rules(words, true);
-        assert!(start.contains(words.two_players()) && !start.contains("link"), "{start}");
+        assert!(start.contains(words.two_players()), "{start}");
+        assert!(!start.contains("link"), "{start}");
     }
 }

@@ -184,7 +184,8 @@ pub(crate) mod tests {
         spanish.load(shorter.to_owned());
         assert!(!spanish.is_loaded());
         set_language(spanish);
-        assert_eq!((current_language().code, current_language().words().join()), ("en", "Join"));
+        assert_eq!(current_language().code, "en");
+        assert_eq!(current_language().words().join(), "Join");
     }
 
     #[test]

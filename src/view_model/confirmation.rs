@@ -69,7 +69,9 @@ mod tests {
     #[test]
     fn back_asks_only_if_other_people_are_affected() {
         let asks = |mode, is_ben_there| is_needed_by_others(&hosted(mode, RESULT, is_ben_there));
-        assert!(asks(GameMode::Online, true) && asks(GameMode::Duel, true));
-        assert!(!asks(GameMode::Practice, true) && !asks(GameMode::Online, false));
+        assert!(asks(GameMode::Online, true));
+        assert!(asks(GameMode::Duel, true));
+        assert!(!asks(GameMode::Practice, true));
+        assert!(!asks(GameMode::Online, false));
     }
 }

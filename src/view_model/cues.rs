@@ -69,9 +69,7 @@ mod tests {
         let mut cues = Cues::default();
         let [_, pressed, later] = [playing(900, 1, 0), playing(800, 2, 0), playing(700, 2, 0)]
             .map(|it| cues.follow(&it.into()));
-        assert!(
-            matches!((&*pressed, &*later), ([Cue::PressFeedback(_)], [])),
-            "{pressed:?}, {later:?}"
-        );
+        assert!(matches!(&*pressed, [Cue::PressFeedback(_)]), "{pressed:?}");
+        assert!(later.is_empty(), "{later:?}");
     }
 }

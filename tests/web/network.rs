@@ -200,7 +200,8 @@ async fn a_link_goes_on_while_ice_is_restarted() {
         match pair.inbox.next().await {
             (end, input @ Input::Gathered { .. }) => pair.signal(end, input),
             (end, Input::Received { bytes, .. }) => {
-                assert_eq!((end, bytes), (Offerer, b"after".to_vec()));
+                assert_eq!(end, Offerer);
+                assert_eq!(bytes, b"after".to_vec());
                 break;
             }
             other => panic!("the restart reports {other:?}"),

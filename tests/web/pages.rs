@@ -483,7 +483,8 @@ async fn a_name_is_text_wherever_it_is_shown() {
         let mut snapshot = snapshot(phase);
         snapshot.players[1].name = Name::clean(NAME).unwrap();
         let page = Shown::at(snapshot).await;
-        assert!(page.find("#x").is_none() && page.text("main").contains(NAME));
+        assert!(page.find("#x").is_none());
+        assert!(page.text("main").contains(NAME));
     }
 }
 

@@ -175,7 +175,8 @@ mod tests {
         let quiet_progress =
             |rules: &Rules| [1_000.0, 2_000.0, 3_500.0].map(|at| rules.quiet_progress(at));
         assert_eq!(quiet_progress(&rules), [Some(0.5), None, None]);
-        assert!(!rules.handle_press((Left, 1_400.0)) && !rules.handle_press((Right, 1_500.0)));
+        assert!(!rules.handle_press((Left, 1_400.0)));
+        assert!(!rules.handle_press((Right, 1_500.0)));
         assert_eq!(quiet_progress(&rules), [Some(0.0), Some(0.25), None]);
     }
 

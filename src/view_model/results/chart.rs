@@ -341,7 +341,8 @@ mod tests {
         assert_eq!(marks(60, 5), [20, 40, 60]);
         assert_eq!(marks(7, 5), [2, 4, 6]);
         assert_eq!(marks(199, 3), [50, 100, 150]);
-        assert_eq!((marks(1, 3), marks(0, 3)), (vec![1], vec![]));
+        assert_eq!(marks(1, 3), [1]);
+        assert!(marks(0, 3).is_empty());
         assert_eq!(marks(u64::MAX, 3).len(), 3);
     }
 

@@ -113,7 +113,8 @@ mod tests {
     fn pace_and_evenness_are_rounded_down() {
         let snapshot = pressed(&[(44, 41)]);
         assert_eq!(pace_tenths(&snapshot.players[0], Duration::from_secs(15)), 56);
-        assert!(!is_faster_than_hands(HANDS_TENTHS) && is_faster_than_hands(HANDS_TENTHS + 1));
+        assert!(!is_faster_than_hands(HANDS_TENTHS));
+        assert!(is_faster_than_hands(HANDS_TENTHS + 1));
         assert_eq!(even_permille(&snapshot.players[0]), 964);
         assert_eq!(even_permille(&pressed(&[(0, 0)]).players[0]), 0);
     }

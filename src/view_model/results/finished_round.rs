@@ -169,9 +169,13 @@ mod tests {
     fn a_result_is_read_as_it_was_written() {
         let round = FinishedRound::decode(TEXT).unwrap();
         let me = round.snapshot.player(round.snapshot.me).unwrap();
-        assert_eq!((me.name.as_str(), me.balanced, me.value, me.rank), ("Ana: 1", 4, -2, 2));
+        assert_eq!(me.name.as_str(), "Ana: 1");
+        assert_eq!(me.balanced, 4);
+        assert_eq!(me.value, -2);
+        assert_eq!(me.rank, 2);
         assert_eq!(winners(&round.snapshot), [round.snapshot.players[0].id]);
-        assert_eq!((&round.progress.recent, &round.progress.best_paces), (&vec![3, 4], &None));
+        assert_eq!(round.progress.recent, [3, 4]);
+        assert_eq!(round.progress.best_paces, None);
         assert_eq!(round.encode(), TEXT);
     }
 

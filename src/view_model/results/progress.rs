@@ -105,7 +105,8 @@ mod tests {
     #[test]
     fn the_axis_reaches_the_faster_of_the_two_rounds() {
         let progress = Progress { paces: vec![3, 4], ..Progress::default() };
-        assert_eq!([Progress::default().top_pace(), progress.top_pace()], [2, 4]);
+        assert_eq!(Progress::default().top_pace(), 2);
+        assert_eq!(progress.top_pace(), 4);
         assert_eq!(Progress { best_paces: Some(vec![9, 2]), ..progress }.top_pace(), 10);
     }
 }

@@ -157,7 +157,8 @@ mod tests {
             snapshot.me = PlayerId::from_random(me);
             let rows = ranking(&snapshot);
             let shown = rows.iter().filter(|row| row.is_near).map(|row| row.player.id.to_bits());
-            assert_eq!((shown.collect::<Vec<_>>(), rows.len()), (near.to_vec(), ROWS));
+            assert_eq!(shown.collect::<Vec<_>>(), near.to_vec());
+            assert_eq!(rows.len(), ROWS);
         }
     }
 

@@ -167,6 +167,7 @@ mod tests {
         let mut fingers = Fingers::default();
         assert!(fingers.is_press(0.0));
         tap(&mut fingers, 0, Direction::Left, 0b11_1111);
-        assert!(!fingers.is_press(360.0) && fingers.is_press(1_000.0));
+        assert!(!fingers.is_press(360.0));
+        assert!(fingers.is_press(1_000.0));
     }
 }

@@ -202,7 +202,8 @@ mod tests {
         schedule.change();
         assert!(!schedule.wants_frame());
         schedule.end_throttle(false);
-        assert!(schedule.wants_frame() && schedule.begin_frame(at(100)).needs_new_view);
+        assert!(schedule.wants_frame());
+        assert!(schedule.begin_frame(at(100)).needs_new_view);
     }
 
     #[test]
@@ -228,14 +229,16 @@ mod tests {
     fn fast_taps_get_frames_until_messages_have_waited_for_too_long() {
         let mut schedule = finishing();
         schedule.urgent_change(at(50));
-        assert!(schedule.wants_frame() && !schedule.is_over_budget());
+        assert!(schedule.wants_frame());
+        assert!(!schedule.is_over_budget());
         assert!(
             !schedule.begin_frame(at(50)).must_report_finish,
             "the first frame is not finished"
         );
 
         schedule.urgent_change(at(51));
-        assert!(!schedule.wants_frame() && schedule.is_over_budget());
+        assert!(!schedule.wants_frame());
+        assert!(schedule.is_over_budget());
         schedule.finish_frame(at(70));
         schedule.end_throttle(false);
         assert!(schedule.wants_frame(), "the press is drawn after the messages");

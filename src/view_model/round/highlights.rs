@@ -71,7 +71,8 @@ mod tests {
     fn a_streak_glows_until_the_player_leans_to_one_side() {
         let glow = |snapshots: &[Snapshot]| play(snapshots).glow();
         let steady = [playing(900, 0, 0), playing(800, 9, 1), playing(700, 10, -2)];
-        assert_eq!([glow(&steady[..2]), glow(&steady)], [0, 1]);
+        assert_eq!(glow(&steady[..2]), 0);
+        assert_eq!(glow(&steady), 1);
         let [start, _, _] = steady.clone();
         assert_eq!(glow(&[start.clone(), playing(700, 60, 0)]), 3);
         assert_eq!(glow(&[start.clone(), playing(700, 60, 0), playing(600, 60, 3)]), 0);

@@ -321,7 +321,10 @@ mod tests {
     #[test]
     fn the_last_second_is_one() {
         let millis = |millis| seconds(Duration::from_millis(millis));
-        assert_eq!([millis(15_000), millis(14_999), millis(14_000), millis(1)], [15, 15, 14, 1]);
+        assert_eq!(millis(15_000), 15);
+        assert_eq!(millis(14_999), 15);
+        assert_eq!(millis(14_000), 14);
+        assert_eq!(millis(1), 1);
         assert_eq!(millis(0), 0);
     }
 
@@ -339,16 +342,21 @@ mod tests {
     #[test]
     fn a_countdown_starts_with_three() {
         let millis = |millis| count(Duration::from_millis(millis));
-        assert_eq!([millis(3_300), millis(2_001), millis(2_000), millis(1)], [3, 3, 2, 1]);
+        assert_eq!(millis(3_300), 3);
+        assert_eq!(millis(2_001), 3);
+        assert_eq!(millis(2_000), 2);
+        assert_eq!(millis(1), 1);
     }
 
     #[test]
     fn the_seesaw_tilts_to_the_heavier_side_up_to_a_bound() {
         let tilt = |lean| i64::from(tilt(lean));
         assert_eq!(tilt(0), 0);
-        assert!(tilt(1) > 100 && tilt(-1) < -100, "a degree can be seen");
+        assert!(tilt(1) > 100, "a degree can be seen");
+        assert!(tilt(-1) < -100, "a degree can be seen");
         assert!(tilt(20) > tilt(10));
-        assert!(tilt(i64::MAX) < STEEPEST && tilt(i64::MIN) > -STEEPEST);
+        assert!(tilt(i64::MAX) < STEEPEST);
+        assert!(tilt(i64::MIN) > -STEEPEST);
     }
 
     #[test]
@@ -358,7 +366,8 @@ mod tests {
         snapshot.players[1].value = HALF_TILT;
         let Balance { tilt, counts, press } = Balance::of(&snapshot);
         assert_eq!(i64::from(tilt), STEEPEST / 2);
-        assert_eq!((counts, press), (Some([5, 5]), None));
+        assert_eq!(counts, Some([5, 5]));
+        assert_eq!(press, None);
     }
 
     #[test]
@@ -370,7 +379,9 @@ mod tests {
             assert_eq!(balance.counts, Some([3, 3]), "this player's own");
             balance.press
         };
-        assert_eq!([press(-1), press(0), press(1)], [Some("right"), None, Some("left")]);
+        assert_eq!(press(-1), Some("right"));
+        assert_eq!(press(0), None);
+        assert_eq!(press(1), Some("left"));
     }
 
     /// A round of fifteen seconds with this twist and `left` milliseconds left, in which this player has
@@ -398,9 +409,11 @@ mod tests {
     fn the_plank_turns_over_when_the_sides_are_swapped() {
         let [before, after] = [7_501, 7_500].map(|left| twisted(Twist::SwappedSides, left));
         let balance = Balance::of(&before);
-        assert_eq!((balance.counts, balance.press), (Some([3, 10]), Some("left")));
+        assert_eq!(balance.counts, Some([3, 10]));
+        assert_eq!(balance.press, Some("left"));
         let turned = Balance::of(&after);
-        assert_eq!((turned.counts, turned.press), (Some([10, 3]), Some("right")));
+        assert_eq!(turned.counts, Some([10, 3]));
+        assert_eq!(turned.press, Some("right"));
         assert_eq!(turned.tilt, -balance.tilt);
         assert_eq!(missing_side(&after), Some(Direction::Right));
     }
@@ -408,7 +421,8 @@ mod tests {
     #[test]
     fn a_blind_finish_hides_the_counts_in_the_last_five_seconds() {
         let counts = |left| Balance::of(&twisted(Twist::Blind, left)).counts;
-        assert_eq!([counts(5_001), counts(5_000)], [Some([3, 10]), None]);
+        assert_eq!(counts(5_001), Some([3, 10]));
+        assert_eq!(counts(5_000), None);
         assert!(!is_blind(&twisted(Twist::HeadStart, 1)));
     }
 
@@ -418,19 +432,18 @@ mod tests {
         let team = |per_head| TeamSnapshot { per_head, ..TeamSnapshot::default() };
         round.teams = Some([team(12_500_000), team(6_000_000)]);
         let balance = Balance::of(&round);
-        assert_eq!((balance.counts, balance.press), (Some([3, 10]), Some("left")), "its own");
+        assert_eq!(balance.counts, Some([3, 10]), "its own");
+        assert_eq!(balance.press, Some("left"), "its own");
         round.players[0].plays = false;
         let balance = Balance::of(&round);
-        assert_eq!((balance.counts, balance.press), (Some([12, 6]), None));
+        assert_eq!(balance.counts, Some([12, 6]));
+        assert_eq!(balance.press, None);
         assert!(balance.tilt < 0, "the left team is heavier");
         round.settings = round.settings.with_twist(Some(Twist::Blind));
         round.phase = Phase::Playing { left: BLIND };
         let balance = Balance::of(&round);
-        assert_eq!(
-            (balance.counts, balance.tilt > 0),
-            (None, true),
-            "the plank shows everybody's presses"
-        );
+        assert_eq!(balance.counts, None);
+        assert!(balance.tilt > 0, "the plank shows everybody's presses");
     }
 
     #[test]
@@ -453,8 +466,11 @@ mod tests {
     fn the_bar_of_the_clock_heads_for_the_next_second() {
         let remaining =
             |millis| Time::of(&playing(millis)).remaining_permille(Duration::from_secs(10));
-        assert_eq!([remaining(10_000), remaining(9_001), remaining(9_000)], [900, 900, 800]);
-        assert_eq!([remaining(1), remaining(0)], [0, 0]);
+        assert_eq!(remaining(10_000), 900);
+        assert_eq!(remaining(9_001), 900);
+        assert_eq!(remaining(9_000), 800);
+        assert_eq!(remaining(1), 0);
+        assert_eq!(remaining(0), 0);
     }
 
     fn playing(millis: u64) -> Snapshot {
@@ -464,7 +480,10 @@ mod tests {
     #[test]
     fn a_second_ends_when_the_clock_changes() {
         let next = |millis| next_change(&playing(millis)).unwrap().as_millis();
-        assert_eq!([next(2_500), next(2_001), next(2_000), next(1)], [500, 1, 1_000, 1]);
+        assert_eq!(next(2_500), 500);
+        assert_eq!(next(2_001), 1);
+        assert_eq!(next(2_000), 1_000);
+        assert_eq!(next(1), 1);
         assert_eq!(next_change(&snapshot(&[])), None, "no clock runs in the lobby");
     }
 
@@ -472,7 +491,10 @@ mod tests {
     fn swapped_sides_are_shown_at_half_time_within_a_second() {
         let round = |left| twisted(Twist::SwappedSides, left);
         let next = |left| next_change(&round(left)).unwrap().as_millis();
-        assert_eq!([next(8_000), next(7_900), next(7_500), next(7_200)], [500, 400, 500, 200]);
+        assert_eq!(next(8_000), 500);
+        assert_eq!(next(7_900), 400);
+        assert_eq!(next(7_500), 500);
+        assert_eq!(next(7_200), 200);
         assert!(!look_alike(&round(7_501), &mut round(7_500)));
         assert!(look_alike(&round(7_900), &mut round(7_501)));
     }
@@ -517,6 +539,7 @@ mod tests {
         let phase = Phase::Playing { left: Duration::from_secs(9) };
         let [none, one, two] =
             [0, 1, 2].map(|it| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", it)]) });
-        assert!(!can_defer_render(&none, &one) && can_defer_render(&one, &two));
+        assert!(!can_defer_render(&none, &one));
+        assert!(can_defer_render(&one, &two));
     }
 }

@@ -118,7 +118,8 @@ mod tests {
         let expected = [(300, Left), (450, Left), (450, Right), (14_999, Right)];
         let round = log.last().unwrap();
         assert_eq!(round.presses, expected.map(|(at, side)| (Duration::from_millis(at), side)));
-        assert_eq!((round.secs, round.balanced), (15, 2));
+        assert_eq!(round.secs, 15);
+        assert_eq!(round.balanced, 2);
     }
 
     #[test]

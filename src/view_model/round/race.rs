@@ -319,7 +319,9 @@ mod tests {
             rounds.push(Snapshot { phase, ..round(&[15 * pace, 0], 0) });
             let after = |at: usize| race_of(&rounds[..=at]).progress(&rounds[at].players[0]);
             let way: Vec<u32> = (0..=15).map(after).collect();
-            assert!(way.is_sorted() && way[14] > 880 && way[15] == 1_000, "{pace}: {way:?}");
+            assert!(way.is_sorted(), "{pace}: {way:?}");
+            assert!(way[14] > 880, "{pace}: {way:?}");
+            assert_eq!(way[15], 1_000, "{pace}: {way:?}");
         }
     }
 

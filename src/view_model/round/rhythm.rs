@@ -122,7 +122,8 @@ pub(crate) mod tests {
 
     #[test]
     fn a_faster_pace_sounds_higher() {
-        assert!(pitch(100) > pitch(250) && pitch(250) > pitch(700));
+        assert!(pitch(100) > pitch(250));
+        assert!(pitch(250) > pitch(700));
         assert!(pitch(1) >= pitch(100), "the highest note is the last one");
     }
 

@@ -122,7 +122,8 @@ mod tests {
     fn a_player_is_compared_with_the_next_one_ahead() {
         let snapshot = ranked(&[("Me", 5, 3), ("Ana", 9, 2), ("Ben", 20, 1), ("Cid", 1, 4)]);
         let place = own_place(&snapshot).unwrap();
-        assert_eq!((place.rank, place.of), (3, 4));
+        assert_eq!(place.rank, 3);
+        assert_eq!(place.of, 4);
         assert_eq!(rival(&snapshot), Some(("Ana", Gap::Behind(4))));
     }
 

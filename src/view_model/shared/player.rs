@@ -209,12 +209,14 @@ pub(crate) mod tests {
         {
             player.team = Some(team);
         }
-        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), (None, false));
+        assert_eq!(lack(&snapshot), None);
+        assert!(!lacks_opponent(&snapshot));
         snapshot.players[1].connected = false;
-        let is_missed = (Some(Lack::Team(Team::Right)), true);
-        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), is_missed);
+        assert_eq!(lack(&snapshot), Some(Lack::Team(Team::Right)));
+        assert!(lacks_opponent(&snapshot));
         snapshot.players[2].team = None;
-        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), (None, false));
+        assert_eq!(lack(&snapshot), None);
+        assert!(!lacks_opponent(&snapshot));
     }
 
     #[test]

@@ -93,7 +93,8 @@ mod tests {
     #[test]
     fn on_the_themes_own_paper_a_halo_has_the_colour_of_the_paper() {
         let [ink, paper] = ["#1e1c2a", "#f8f3e9"].map(|it| Rgb::parse(it).unwrap());
-        assert_eq!([ink.halo(Some(paper)), paper.halo(Some(ink))], [paper, ink]);
+        assert_eq!(ink.halo(Some(paper)), paper);
+        assert_eq!(paper.halo(Some(ink)), ink);
         assert!((Rgb([0x76; 3]).contrast(Rgb::WHITE) - 4.54).abs() < 0.03, "the grey of WCAG");
     }
 }

@@ -117,19 +117,24 @@ mod tests {
     #[test]
     fn a_racer_that_gets_a_new_target_goes_on_from_where_it_is() {
         let frames = [(0, 0), (16, 300), (150, 300), (166, 750), (450, 750)];
-        assert_eq!(values(Motion::Glide, frames), ([0.0, 16.0, 150.0, 182.0, 750.0], false));
+        let (positions, goes_on) = values(Motion::Glide, frames);
+        assert_eq!(positions, [0.0, 16.0, 150.0, 182.0, 750.0]);
+        assert!(!goes_on);
     }
 
     #[test]
     fn a_plank_overshoots_and_comes_to_rest() {
         let ([.., farthest, last], _) =
             values(Motion::Swing, [(0, 0), (16, -400), (156, -400), (260, -400)]);
-        assert_eq!([farthest, last], [-432.0, -400.0]);
+        assert_eq!(farthest, -432.0);
+        assert_eq!(last, -400.0);
     }
 
     #[test]
     fn each_hop_starts_at_the_top_and_ends_on_the_plank() {
         let frames = [(0, 7), (16, 8), (150, 8), (200, 9)];
-        assert_eq!(values(Motion::Hop, frames), ([0.0, 0.8, 0.0, 0.8], true));
+        let (heights, goes_on) = values(Motion::Hop, frames);
+        assert_eq!(heights, [0.0, 0.8, 0.0, 0.8]);
+        assert!(goes_on);
     }
 }

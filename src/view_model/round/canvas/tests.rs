@@ -77,12 +77,12 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
         show.advance(round(4, 2, None));
         let first = show.scene(&slots, GAP, 10.0, is_calm);
         let last = at_rest(round(4, 2, None), &slots);
-        assert_eq!(
-            (strings(&first), &*first.counted),
-            (vec!["2", "11", "2", "4", "2"], &[ANA][..])
-        );
-        assert_eq!((first == last, show.is_moving()), (is_calm, !is_calm));
-        assert_eq!((show.scene(&slots, GAP, 400.0, is_calm), show.is_moving()), (last, false));
+        assert_eq!(strings(&first), ["2", "11", "2", "4", "2"]);
+        assert_eq!(first.counted, [ANA]);
+        assert_eq!(first == last, is_calm);
+        assert_eq!(show.is_moving(), !is_calm);
+        assert_eq!(show.scene(&slots, GAP, 400.0, is_calm), last);
+        assert!(!show.is_moving());
     }
 }
 
@@ -90,26 +90,27 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
 fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
     let [plain, swapped] = [None, Some(Twist::SwappedSides)]
         .map(|twist| at_rest(round(4, 2, twist), &[slot(Drawable::Seesaw)]));
-    assert_eq!([strings(&plain), strings(&swapped)], [["4", "2"], ["2", "4"]]);
+    assert_eq!(strings(&plain), ["4", "2"]);
+    assert_eq!(strings(&swapped), ["2", "4"]);
     let is_left_lower = |scene| weights(scene)[0][1] > weights(scene)[1][1];
-    assert!(is_left_lower(&plain) && !is_left_lower(&swapped));
+    assert!(is_left_lower(&plain));
+    assert!(!is_left_lower(&swapped));
 }
 
 #[test]
 fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
     let more = [slot(Drawable::Sums), slot(Drawable::Place), large_lane()];
     let scene = at_rest(round(4, 2, Some(Twist::Blind)), &[&all_slots()[..], &more].concat());
-    assert!(strings(&scene).is_empty() && scene.counted.is_empty(), "{scene:?}");
+    assert!(strings(&scene).is_empty(), "{scene:?}");
+    assert!(scene.counted.is_empty(), "{scene:?}");
 }
 
 #[test]
 fn the_sums_are_those_of_the_weights_also_with_swapped_sides() {
     let [plain, swapped] = [None, Some(Twist::SwappedSides)]
         .map(|twist| at_rest(round(4, 2, twist), &[large_lane(), slot(Drawable::Sums)]));
-    assert_eq!(
-        [strings(&plain), strings(&swapped)],
-        [["4", "2", "13", "11"], ["2", "4", "11", "13"]]
-    );
+    assert_eq!(strings(&plain), ["4", "2", "13", "11"]);
+    assert_eq!(strings(&swapped), ["2", "4", "11", "13"]);
 }
 
 #[test]
