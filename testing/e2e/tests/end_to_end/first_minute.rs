@@ -21,7 +21,8 @@ fn a_lone_visitor_plays(device: Device) -> Result<()> {
         ana.press_alternately(4).await?;
         let rows = ana.result().await?.rows().await?;
         let bots = rows.iter().filter(|row| row.player.starts_with("Bot ")).count();
-        ensure!((rows.len(), bots) == (4, 3), "{rows:?}");
+        ensure!(rows.len() == 4, "{rows:?}");
+        ensure!(bots == 3, "{rows:?}");
         ana.wait_for_text("Your first score").await?;
 
         ana.browser().click(Role::Button, "Play again").await?;

@@ -83,17 +83,19 @@ fn touches_neither_scroll_nor_zoom_a_round() -> Result<()> {
 
         ana.practise().await?;
         make_space_to_scroll(&ana).await?;
-        let before = ana.browser().scroll_and_zoom().await?;
-        ensure!(before == (0.0, 1.0), "scrolled and zoomed to {before:?} before");
+        let (scroll, zoom) = ana.browser().scroll_and_zoom().await?;
+        ensure!(scroll == 0.0, "scrolled to {scroll} before");
+        ensure!(zoom == 1.0, "zoomed to {zoom} before");
         for (role, name) in
             [(Role::Button, "Left"), (Role::Image, "Seesaw"), (Role::Timer, "Time left")]
         {
             ana.browser().swipe_up_from(role, name).await?;
             ana.browser().pinch_out_on(role, name).await?;
         }
-        let after = ana.browser().scroll_and_zoom().await?;
+        let (scroll, zoom) = ana.browser().scroll_and_zoom().await?;
         ana.round().await?;
-        ensure!(after == (0.0, 1.0), "scrolled and zoomed to {after:?}");
+        ensure!(scroll == 0.0, "scrolled to {scroll}");
+        ensure!(zoom == 1.0, "zoomed to {zoom}");
         Ok(())
     })
 }

@@ -67,7 +67,8 @@ fn a_long_heading_takes_no_space_from_the_race_on_a_phone() -> Result<()> {
             text.selectNodeContents(title.querySelector('h1'));
             return [text.getClientRects().length, title.offsetHeight]";
         let (lines, height): (u32, u32) = ben.browser().script(script, vec![]).await?;
-        ensure!((lines, height) == (2, 44), "a heading of {lines} lines takes {height} px");
+        ensure!(lines == 2, "a heading of {lines} lines takes {height} px");
+        ensure!(height == 44, "a heading of {lines} lines takes {height} px");
         Ok(())
     })
 }

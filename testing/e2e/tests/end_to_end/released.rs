@@ -30,8 +30,9 @@ fn a_released_session_opens_with_its_preferences_its_count_and_its_links() -> Re
         ana.wait_for_text("The world has pressed 14 times").await?;
         let shown = "return [document.querySelector('input[name=name]').value,
             document.querySelectorAll('.preferences [aria-pressed=true]').length]";
-        let shown: (String, u8) = ana.browser().script(shown, vec![]).await?;
-        ensure!(shown == ("Ana".to_owned(), 2), "the name, and the sounds and the keys: {shown:?}");
+        let (name, pressed): (String, u8) = ana.browser().script(shown, vec![]).await?;
+        ensure!(name == "Ana", "the name: {name:?}");
+        ensure!(pressed == 2, "the sounds and the keys: {pressed}");
 
         ana.browser().open(&link(&home, &stored, "game")?).await?;
         check_podium(ana).await?;

@@ -132,8 +132,9 @@ fn a_phone_shows_named_rivals_that_do_not_hide_each_other() -> Result<()> {
         ana.stop_clock().await?;
         for (width, height) in [(740, 340), (360, 640)] {
             ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
-            let seen: (u8, bool) = ana.browser().script(LANES, vec![]).await?;
-            ensure!(seen == (4, true), "at {width} × {height}: {seen:?}");
+            let (lanes, are_apart): (u8, bool) = ana.browser().script(LANES, vec![]).await?;
+            ensure!(lanes == 4, "at {width} × {height}: {lanes} lanes");
+            ensure!(are_apart, "at {width} × {height}: the lanes overlap");
             ana.wait_for_text("Seconds").await?;
         }
         Ok(())
