@@ -182,7 +182,8 @@ mod tests {
         assert_eq!(sizes("= until the lobby"), ["1031", "531", "431"], "{table}");
         assert_eq!(sizes("es-0123456789abcdef.txt"), ["4", "4", "4"], "{table}");
         assert_eq!(sizes("ed25519_bg.wasm"), ["7", "7", "7"], "{table}");
-        assert!(!table.contains("preview") && !table.contains("robots"), "{table}");
+        assert!(!table.contains("preview"), "{table}");
+        assert!(!table.contains("robots"), "{table}");
     }
 
     /// The error for an app of which one part has this size.

@@ -186,7 +186,8 @@ mod tests {
 
         let summary = suite.summary();
         let lines: Vec<_> = summary.lines().collect();
-        assert!(lines[0].starts_with("✗ tools") && lines[0].ends_with("FAILED"), "{summary}");
+        assert!(lines[0].starts_with("✗ tools"), "{summary}");
+        assert!(lines[0].ends_with("FAILED"), "{summary}");
         for line in &lines[1..3] {
             assert!(line.starts_with('-'), "{summary}");
             assert!(line.ends_with("skipped: it needs \"tools\", which failed"), "{summary}");

@@ -321,9 +321,11 @@ mod tests {
         let other_program = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let taken = other_program.local_addr().unwrap().port();
         let end = |line: &str, port| Line::parse_from(words(line)).options.tunnel_target(port);
-        assert!(end("", Some(taken)).is_err() && end(&format!("-- -p{taken}"), None).is_err());
+        assert!(end("", Some(taken)).is_err());
+        assert!(end(&format!("-- -p{taken}"), None).is_err());
         let free = end("--listen 0.0.0.0", Some(0)).unwrap();
-        assert!(free.ip().is_loopback() && free.port() != 0, "{free}");
+        assert!(free.ip().is_loopback(), "{free}");
+        assert_ne!(free.port(), 0, "{free}");
     }
 
     #[test]

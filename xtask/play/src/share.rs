@@ -316,7 +316,8 @@ mod tests {
             let (mut tunnel, _log) = tunnel_with_log(&[ADDRESS, REGISTERED, rejection, RETRYING]);
             assert!(tunnel.poll(Instant::now()).unwrap().is_some());
             let error = tunnel.poll(Instant::now()).unwrap_err().to_string();
-            assert!(error.contains("has ended") && error.contains(rejection), "{error}");
+            assert!(error.contains("has ended"), "{error}");
+            assert!(error.contains(rejection), "{error}");
         }
     }
 
@@ -345,7 +346,8 @@ mod tests {
     fn the_address_in_the_error_without_a_network_is_no_link() {
         let mut tunnel = tunnel(1);
         let error = poll::until(|| tunnel.poll(Instant::now())).unwrap_err().to_string();
-        assert!(error.contains("has ended") && error.contains("no such host"), "{error}");
+        assert!(error.contains("has ended"), "{error}");
+        assert!(error.contains("no such host"), "{error}");
     }
 
     #[test]
@@ -357,6 +359,7 @@ mod tests {
         });
         has_failed.unwrap();
         let error = tunnel.poll(Instant::now() + CONNECT_TIMEOUT).unwrap_err().to_string();
-        assert!(error.contains("has not connected") && !error.contains("test-words"), "{error}");
+        assert!(error.contains("has not connected"), "{error}");
+        assert!(!error.contains("test-words"), "{error}");
     }
 }

@@ -182,8 +182,10 @@ mod tests {
     #[test]
     fn only_the_command_serve_gets_a_server() {
         let serves = |line: &str| is_serve_command(&words(line));
-        assert!(serves("trunk serve") && serves("/bin/trunk --config a.toml serve --dist build"));
-        assert!(!serves("trunk build --dist serve") && !serves("trunk watch"));
+        assert!(serves("trunk serve"));
+        assert!(serves("/bin/trunk --config a.toml serve --dist build"));
+        assert!(!serves("trunk build --dist serve"));
+        assert!(!serves("trunk watch"));
     }
 
     #[test]

@@ -18,5 +18,6 @@ fn it_states_the_version_of_the_workspace() {
 fn an_unknown_option_is_refused_with_the_way_to_the_real_command() {
     let line = "--target=web --out-dir=out --out-name=app app.wasm --split-linked-modules";
     let error = capture(command(PROGRAM, line)).unwrap_err().to_string();
-    assert!(error.contains("'--split-linked-modules'") && error.contains("xtask setup"), "{error}");
+    assert!(error.contains("'--split-linked-modules'"), "{error}");
+    assert!(error.contains("xtask setup"), "{error}");
 }

@@ -35,7 +35,8 @@ mod tests {
     fn the_readme_has_each_command_that_the_installations_run() {
         for words in [TRUNK_SERVE, TRUNK_BUILD, SERVE_DIST, SHARE] {
             let line = cargo_line(words).unwrap();
-            assert!(line.contains(words) && !line.contains('#'), "{line}");
+            assert!(line.contains(words), "{line}");
+            assert!(!line.contains('#'), "{line}");
         }
     }
 

@@ -209,7 +209,8 @@ mod tests {
         };
         let script = hashed("app.js", "one");
         let hash = script.strip_prefix("app-").unwrap().strip_suffix(".js").unwrap();
-        assert!(hash.len() == 16 && u64::from_str_radix(hash, 16).is_ok(), "{script}");
+        assert_eq!(hash.len(), 16, "{script}");
+        assert!(u64::from_str_radix(hash, 16).is_ok(), "{script}");
         assert_eq!(fs::read_to_string(folder.path().join(&script)).unwrap(), "one");
         assert_eq!(hashed("app_bg.wasm", "one"), format!("app-{hash}_bg.wasm"));
         assert_ne!(hashed("app.js", "other"), script);
