@@ -139,6 +139,7 @@ mod tests {
         let maps = i128::from(maps.positive.values().sum::<u64>())
             - i128::from(maps.negative.values().sum::<u64>());
         assert_eq!((crdt.positive(), crdt.negative()), (601, 400));
-        assert_eq!((crdt.value(), crdts.read().to_string()), (maps, "201".to_owned()));
+        assert_eq!(crdt.value(), maps);
+        assert_eq!(crdts.read().to_string(), "201");
     }
 }

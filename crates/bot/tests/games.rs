@@ -82,8 +82,10 @@ fn every_press_counts_for_every_bot() {
                 assert_eq!(player.counted, player.made, "{}", player.name);
             }
             let delay = report.delay_ms.expect("there were presses");
-            assert!(delay.p50 <= delay.p99 && delay.p99 < 5_000.0, "{delay:?}");
-            assert!(report.host.messages > 0.0 && report.guest.bytes > 0.0);
+            assert!(delay.p50 <= delay.p99, "{delay:?}");
+            assert!(delay.p99 < 5_000.0, "{delay:?}");
+            assert!(report.host.messages > 0.0);
+            assert!(report.guest.bytes > 0.0);
         }
     });
 }

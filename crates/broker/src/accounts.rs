@@ -242,7 +242,8 @@ mod tests {
         assert_eq!(ledger.buckets.len(), 1_000);
         let later = now + Duration::from_secs(60);
         ledger.put(later, 1_000, RateLimiter::new(later));
-        assert_eq!((ledger.buckets.len(), ledger.order.len()), (0, 0));
+        assert_eq!(ledger.buckets.len(), 0);
+        assert_eq!(ledger.order.len(), 0);
     }
 
     #[test]
@@ -259,7 +260,8 @@ mod tests {
         ledger.put(first, 2, RateLimiter::new(first));
         assert_eq!(ledger.buckets.keys().collect::<Vec<_>>(), [&1]);
         ledger.put(full_at, 2, RateLimiter::new(full_at));
-        assert!(ledger.buckets.is_empty() && ledger.order.is_empty());
+        assert!(ledger.buckets.is_empty());
+        assert!(ledger.order.is_empty());
     }
 
     #[test]

@@ -69,7 +69,8 @@ mod tests {
         let mut budgets = Budgets::new(RATE);
         assert!((0..limits::SIGNAL_IDLE_BUCKETS).all(|key| budgets.spend(START, key, 1)));
         budgets.sweep(START);
-        assert!(!budgets.spend(START, usize::MAX, 1) && budgets.spend(START, 0, 1));
+        assert!(!budgets.spend(START, usize::MAX, 1));
+        assert!(budgets.spend(START, 0, 1));
         let later = START + Duration::from_secs(1);
         budgets.sweep(later);
         assert!(budgets.spend(later, usize::MAX, 1));

@@ -132,11 +132,13 @@ mod tests {
         (0..100).for_each(|digest| assert!(guesses.charge(START, guess(0, digest))));
         (1..GUESSING_SOURCES + 9)
             .for_each(|source| assert!(guesses.charge(START, guess(source, 0))));
-        assert_eq!([guesses.accounts.len(), guesses.order.len()], [GUESSING_SOURCES; 2]);
+        assert_eq!(guesses.accounts.len(), GUESSING_SOURCES);
+        assert_eq!(guesses.order.len(), GUESSING_SOURCES);
         assert_eq!(guesses.accounts[&guess(0, 0).account()].paid.len(), CODE_GUESSES);
         assert!(!guesses.can_pay(START, guess(0, 0)));
 
         guesses.charge(START + CODE_GUESS_INTERVAL, guess(0, 0));
-        assert_eq!([guesses.accounts.len(), guesses.order.len()], [1; 2]);
+        assert_eq!(guesses.accounts.len(), 1);
+        assert_eq!(guesses.order.len(), 1);
     }
 }

@@ -268,7 +268,8 @@ mod tests {
                 assert_eq!(found, Logged { rows: vec![], is_damaged: true }, "another byte {at}");
             } else if at < 2 * record {
                 // A mark that is damaged itself is not found.
-                assert_eq!((&*found.rows, found.is_damaged), (&[row(1)][..], at < 2 * record - 8));
+                assert_eq!(found.rows, [row(1)]);
+                assert_eq!(found.is_damaged, at < 2 * record - 8);
             } else {
                 assert_eq!(found, whole([row(1), row(2)]), "another byte {at}");
                 assert_eq!(read(&log[..at], start), whole([row(1), row(2)]), "{at} bytes");

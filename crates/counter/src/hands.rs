@@ -101,7 +101,8 @@ mod tests {
         let max = Value { p: u64::MAX, n: u64::MAX };
         assert_eq!(hands.judge(now, client, max), Err(Refusal::TooMuch { most: HAND_OFF }));
         hands.expire(now + Duration::from_hours(1));
-        assert_eq!((hands.len(), hands.by_end.len()), (0, 0));
+        assert_eq!(hands.len(), 0);
+        assert_eq!(hands.by_end.len(), 0);
     }
 
     #[test]
@@ -110,7 +111,8 @@ mod tests {
         for number in 0..HANDS as u64 + 5 {
             hands.occupy(ClientId(number.into()), Instant::from_micros(number));
         }
-        assert_eq!((hands.len(), hands.by_end.len()), (HANDS, HANDS));
+        assert_eq!(hands.len(), HANDS);
+        assert_eq!(hands.by_end.len(), HANDS);
         assert!(!hands.busy_until.contains_key(&ClientId(4)));
     }
 }

@@ -190,7 +190,8 @@ mod tests {
         keys.expire(start + KEY_AGE);
         assert_eq!(keys.is_repeated(&key(1), one), Ok(true));
         keys.expire(start + KEY_AGE + LEAST_AGE);
-        assert_eq!((keys.len(), keys.is_repeated(&key(1), one)), (1, Ok(false)));
+        assert_eq!(keys.len(), 1);
+        assert_eq!(keys.is_repeated(&key(1), one), Ok(false));
     }
 
     #[test]

@@ -98,9 +98,11 @@ mod tests {
         raise(&mut staged);
         assert_eq!(staged.stage(), Some(&1));
         raise(&mut staged);
-        assert_eq!((*staged.committed(), *staged.working()), (0, 2));
+        assert_eq!(*staged.committed(), 0);
+        assert_eq!(*staged.working(), 2);
         staged.commit();
-        assert_eq!((*staged.committed(), *staged.working()), (1, 2));
+        assert_eq!(*staged.committed(), 1);
+        assert_eq!(*staged.working(), 2);
         assert_eq!(staged.stage(), Some(&2));
         staged.commit();
         assert_eq!(staged.stage(), None);

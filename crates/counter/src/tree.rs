@@ -151,7 +151,8 @@ mod tests {
             assert_eq!(tree.digest(range), sum(tree.within(range).map(|(_, digest)| digest)));
             range = parts.into_iter().rfind(|part| tree.digest(*part) != 0).unwrap();
         }
-        assert_eq!((range.digits, tree.within(range).count()), (16, 1));
+        assert_eq!(range.digits, 16);
+        assert_eq!(tree.within(range).count(), 1);
         assert_eq!(Range { digits: u8::MAX, first: 0 }.parts(), None);
     }
 }

@@ -135,7 +135,8 @@ mod tests {
         let words = Words::english();
         let rules = Rule::ALL.len();
         assert_eq!(words.scene_titles().len(), SCENES.len());
-        assert_eq!([words.rule_names().len(), words.rule_descriptions().len()], [rules; 2]);
+        assert_eq!(words.rule_names().len(), rules);
+        assert_eq!(words.rule_descriptions().len(), rules);
     }
 
     #[test]

@@ -283,6 +283,7 @@ mod tests {
         loopback.carry_out(0, Command::Close { link });
         assert_eq!(loopback.poll_input(), Some((1, Input::LinkDown { link: theirs })));
         loopback.carry_out(1, send);
-        assert_eq!((loopback.poll_input(), loopback.link(0, 1)), (None, None));
+        assert_eq!(loopback.poll_input(), None);
+        assert_eq!(loopback.link(0, 1), None);
     }
 }

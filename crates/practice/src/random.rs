@@ -124,7 +124,8 @@ mod tests {
             seen[rng.index(3)] += 1;
             assert!((5..=6).contains(&rng.between(5, 6)));
             assert!((1_000..=2_000).contains(&rng.millis(1, 2).as_micros()));
-            assert!(rng.percent(100) && !rng.percent(0));
+            assert!(rng.percent(100));
+            assert!(!rng.percent(0));
         }
         assert!(seen.iter().all(|&times| times > 250), "{seen:?}");
     }

@@ -125,7 +125,8 @@ fn the_partner_of_a_duel_counts_in_a_replica_of_its_own() {
     tab.pass(Duration::from_secs(16));
     let players = tab.snapshot().players;
     let rows: Vec<_> = players.iter().map(|it| (it.positive, it.negative, it.points)).collect();
-    assert_eq!((players[0].name.as_str(), &rows[..]), ("Ben", &[(5, 4, 7), (2, 4, 0)][..]));
+    assert_eq!(players[0].name.as_str(), "Ben");
+    assert_eq!(rows, [(5, 4, 7), (2, 4, 0)]);
 }
 
 #[test]
@@ -157,9 +158,11 @@ fn a_player_plays_a_whole_match_against_bots() {
         let Phase::Result { winners, last } = &snapshot.phase else {
             panic!("{:?}", snapshot.phase)
         };
-        assert_eq!((snapshot.round, *last), (round, round == 3));
+        assert_eq!(snapshot.round, round);
+        assert_eq!(*last, round == 3);
         let me = snapshot.player(snapshot.me).unwrap();
-        assert_eq!((me.balanced, me.rank), (10, 4));
+        assert_eq!(me.balanced, 10);
+        assert_eq!(me.rank, 4);
         for bot in snapshot.players.iter().filter(|player| player.id != snapshot.me) {
             let presses = bot.positive + bot.negative;
             assert!((42..=135).contains(&presses), "{bot:?}");
@@ -183,9 +186,11 @@ fn bots_press_only_while_the_round_runs() {
     tab.control(Control::Settings(Settings::default().with_pause_secs(None)));
     tab.control(Control::Start);
     tab.pass(Duration::from_millis(3_399));
-    assert!(!is_running(&tab) && presses(&tab) == 0);
+    assert!(!is_running(&tab));
+    assert_eq!(presses(&tab), 0);
     tab.pass(Duration::from_millis(600));
-    assert!(is_running(&tab) && presses(&tab) > 0);
+    assert!(is_running(&tab));
+    assert!(presses(&tab) > 0);
     tab.pass(Duration::from_secs(20));
     let ended = tab.snapshot();
     tab.pass(Duration::from_secs(20));

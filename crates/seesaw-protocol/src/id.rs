@@ -228,7 +228,8 @@ mod tests {
         let id = Address::Host { game, index: 0 }.to_peer_id();
         assert_eq!(id, "000000000001-0");
         let words = id.split('-').all(|word| word.bytes().all(|b| b.is_ascii_alphanumeric()));
-        assert!(words && id.split('-').all(|word| !word.is_empty()));
+        assert!(words);
+        assert!(id.split('-').all(|word| !word.is_empty()));
     }
 
     #[test]

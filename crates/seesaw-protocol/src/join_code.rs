@@ -297,7 +297,9 @@ mod tests {
             let mut codes = InviteCodes::new(first.code);
             replace_link(&mut codes, first.game, &Secret([1; 32]));
             let second = Invitation { code: codes.present(), ..first };
-            assert!(!is_rude(first) && !is_rude(second) && first != second, "seed {seed}");
+            assert!(!is_rude(first), "seed {seed}");
+            assert!(!is_rude(second), "seed {seed}");
+            assert_ne!(first, second, "seed {seed}");
             let mut expected = InviteCodes::new(first.code);
             expected.learn(second.code);
             assert_eq!(codes, expected, "a discarded invitation displaces no former one");

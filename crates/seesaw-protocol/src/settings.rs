@@ -208,7 +208,8 @@ mod tests {
 
     #[test]
     fn bounds_are_kept() {
-        assert!(Settings::new(1, 5).is_ok() && Settings::new(9, 60).is_ok());
+        assert!(Settings::new(1, 5).is_ok());
+        assert!(Settings::new(9, 60).is_ok());
         for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61), (0x83, 15), (0x43, 15)] {
             assert_eq!(Settings::new(rounds, secs), Err(SettingsError), "{rounds} × {secs} s");
         }

@@ -20,7 +20,10 @@ fn no_fault_leads_to_a_violation() {
         tally.add(&report.tally);
     }
     assert_eq!(tally.faults.len(), 10, "{:?}", tally.faults);
-    assert!(tally.lost > 0 && tally.doubled > 0 && tally.increments > 0 && tally.hand_offs > 0);
+    assert!(tally.lost > 0);
+    assert!(tally.doubled > 0);
+    assert!(tally.increments > 0);
+    assert!(tally.hand_offs > 0);
 }
 
 #[test]

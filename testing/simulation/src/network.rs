@@ -250,7 +250,8 @@ mod tests {
         let epoch = network.epoch(one, other);
         network.cut((one, other));
         network.cut((one, other));
-        assert!(network.reaches(other, one) && !network.connects(other, one));
+        assert!(network.reaches(other, one));
+        assert!(!network.connects(other, one));
         network.heal((one, other));
         assert!(!network.connects(one, other));
         network.heal((one, other));

@@ -80,10 +80,9 @@ mod tests {
         let late = Moment::default() + Duration::from_secs(1);
         assert_eq!(pipe.send("slow", late), late);
         assert_eq!(pipe.send("fast", early), late);
-        assert_eq!(
-            (pipe.arrive(), pipe.arrive(), pipe.arrive()),
-            (Some("slow"), Some("fast"), None)
-        );
+        assert_eq!(pipe.arrive(), Some("slow"));
+        assert_eq!(pipe.arrive(), Some("fast"));
+        assert_eq!(pipe.arrive(), None);
     }
 
     #[test]
@@ -91,6 +90,8 @@ mod tests {
         let mut pipe = Pipe::default();
         pipe.send((), Moment::default());
         pipe.miss();
-        assert_eq!((pipe.take_missed(), pipe.take_missed(), pipe.len()), (1, 0, 1));
+        assert_eq!(pipe.take_missed(), 1);
+        assert_eq!(pipe.take_missed(), 0);
+        assert_eq!(pipe.len(), 1);
     }
 }

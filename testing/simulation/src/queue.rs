@@ -85,7 +85,9 @@ mod tests {
         queue.after(Duration::from_secs(1), "second");
         assert_eq!(queue.pop(), Some("first"));
         assert_eq!(queue.now(), Moment::default() + Duration::from_secs(1));
-        assert_eq!((queue.pop(), queue.pop(), queue.pop()), (Some("second"), Some("third"), None));
+        assert_eq!(queue.pop(), Some("second"));
+        assert_eq!(queue.pop(), Some("third"));
+        assert_eq!(queue.pop(), None);
     }
 
     #[test]
@@ -95,6 +97,7 @@ mod tests {
         queue.pop();
         queue.at(Moment::default(), 2);
         let now = queue.now();
-        assert_eq!((queue.pop(), queue.now()), (Some(2), now));
+        assert_eq!(queue.pop(), Some(2));
+        assert_eq!(queue.now(), now);
     }
 }

@@ -244,7 +244,9 @@ mod tests {
         let star = run(0, ONE_ROOM, 1).delays.len();
         let tree = run(9, ONE_ROOM, 1).delays.len();
         let lossy = run(9, Conditions { loss_ppm: 10_000, ..ONE_ROOM }, 1).delays.len();
-        assert_eq!([star % (PLAYERS - 1), tree, lossy], [0, star, star]);
+        assert_eq!(star % (PLAYERS - 1), 0);
+        assert_eq!(tree, star);
+        assert_eq!(lossy, star);
     }
 
     /// On an idle machine the median is about 60 ms with a page as the host.

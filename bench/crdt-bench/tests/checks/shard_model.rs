@@ -68,6 +68,7 @@ fn a_claim_hands_the_counts_on() {
             thread.join().unwrap();
         }
         let (positive, negative) = shard.read();
-        assert!(positive == negative && [1, 10, 11].contains(&positive), "{positive}");
+        assert_eq!(positive, negative, "{positive}");
+        assert!([1, 10, 11].contains(&positive), "{positive}");
     });
 }

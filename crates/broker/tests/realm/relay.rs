@@ -90,7 +90,8 @@ fn beyond_each_limit_live_frames_are_dropped_and_control_frames_wait() {
         }
         let (verdict, until) =
             relay.receive(START, SocketId(1), &frame(Channel::Control, 2, 2_000));
-        assert!(matches!(verdict, Verdict::Pass(_)) && until > START + Duration::from_secs(10));
+        assert!(matches!(verdict, Verdict::Pass(_)));
+        assert!(until > START + Duration::from_secs(10));
         // A new socket has the debts of the old one.
         relay.disconnect(SocketId(1));
         relay.sweep(START);

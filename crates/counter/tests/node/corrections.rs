@@ -141,5 +141,6 @@ fn a_failed_commit_of_many_counters_is_not_prepared_again_every_second() {
         shell.pass(SECOND);
         shell.commits
     });
-    assert_eq!((commits, shell.node.is_ready()), ([0, 0, 1], true));
+    assert_eq!(commits, [0, 0, 1]);
+    assert!(shell.node.is_ready());
 }

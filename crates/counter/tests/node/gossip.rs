@@ -93,7 +93,8 @@ fn an_old_copy_of_a_store_is_discovered_and_counts_under_a_new_id() {
         shells[0].handle(Input::Message { bytes });
     }
     let wanted = shells[0].work();
-    assert!(wanted.is_store_old && !shells[0].node.is_ready());
+    assert!(wanted.is_store_old);
+    assert!(!shells[0].node.is_ready());
     assert_eq!(wanted.answers, [(waiting, Err(Refusal::NotStored))]);
     let refused = shells[0].add(1, None);
     assert_eq!(shells[0].work().answers, [(refused, Err(Refusal::OldStore))]);

@@ -32,9 +32,11 @@ fn a_hand_off_takes_two_requests_and_leaves_no_trace() {
     let mut shell = Shell::new(1);
     let mut client = client(7, (5, 2));
     visit(&mut client, &mut shell);
-    assert_eq!((shell.value(), shell.node.numbers().slots), (Value::default(), 1));
+    assert_eq!(shell.value(), Value::default());
+    assert_eq!(shell.node.numbers().slots, 1);
     visit(&mut client, &mut shell);
-    assert_eq!((shell.value(), shell.node.numbers().slots), (Value { p: 5, n: 2 }, 0));
+    assert_eq!(shell.value(), Value { p: 5, n: 2 });
+    assert_eq!(shell.node.numbers().slots, 0);
     assert!(!client.needs_handoff());
     shell.pass(Duration::from_secs(1));
     assert_eq!(shell.node.numbers().hands, 0);

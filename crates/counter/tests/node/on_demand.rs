@@ -56,7 +56,8 @@ fn carried(messages: &[Vec<u8>]) -> usize {
 #[test]
 fn a_counter_comes_into_being_with_its_first_increment() {
     let mut shell = Shell::on_demand(1, "page-*", 3, Rows::new());
-    assert_eq!((value(&shell, "page-1"), value(&shell, "moon")), (Some(0), None));
+    assert_eq!(value(&shell, "page-1"), Some(0));
+    assert_eq!(value(&shell, "moon"), None);
     let requests = ["page-2", "page-1", "page-3", "page-1", "moon"];
     let requests = requests.map(|name| shell.add_to(name, 1, Direction::Up, None));
     let answers: BTreeMap<_, _> = shell.work().answers.into_iter().collect();
@@ -101,7 +102,8 @@ fn idle_traffic_does_not_grow_with_the_counters_and_a_change_spreads_at_once() {
         (idle.len(), idle.concat().len())
     });
     // A digest takes up to ten bytes.
-    assert!(idle[0].0 == idle[1].0 && idle[0].1.abs_diff(idle[1].1) < 10, "{idle:?}");
+    assert_eq!(idle[0].0, idle[1].0, "{idle:?}");
+    assert!(idle[0].1.abs_diff(idle[1].1) < 10, "{idle:?}");
 }
 
 #[test]
@@ -212,7 +214,8 @@ fn a_node_that_knows_only_heartbeats_agrees_on_the_counters_that_both_have() {
         usize::from(wire::decode(bytes).is_ok())
     };
     carry(&mut shells, readable);
-    assert_eq!((value(&shells[1], "page-1"), value(&shells[0], "page-2")), (Some(1), Some(1)));
+    assert_eq!(value(&shells[1], "page-1"), Some(1));
+    assert_eq!(value(&shells[0], "page-2"), Some(1));
     shells[0].tick(SECOND / 5);
     count(&mut shells[0], 1);
     shells[0].tick(SECOND / 5);
@@ -266,7 +269,8 @@ fn the_slots_of_counters_on_demand_have_one_bound() {
     assert!(!gets_slot(&mut shell, "page-a", 0));
     assert_eq!(shell.node.counter_count(), 1, "a client without an amount makes no counter");
     assert!((0..SHARED_SLOTS).all(|page| gets_slot(&mut shell, &format!("page-{page}"), 1)));
-    assert!(!gets_slot(&mut shell, "page-a", 1) && gets_slot(&mut shell, "world", 1));
+    assert!(!gets_slot(&mut shell, "page-a", 1));
+    assert!(gets_slot(&mut shell, "world", 1));
     (0..2).for_each(|_| drop(shell.pass(LEAST_AGE)));
     assert!(gets_slot(&mut shell, "page-a", 1));
     assert_eq!(shell.node.numbers().slots, 2);

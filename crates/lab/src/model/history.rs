@@ -118,7 +118,8 @@ pub(super) mod tests {
     #[test]
     fn a_full_history_takes_no_more_actions() {
         let full = history(Setup::default(), &"r0".repeat(MAX_ACTIONS));
-        assert!(full.is_full() && !full.undone().is_full());
+        assert!(full.is_full());
+        assert!(!full.undone().is_full());
         assert_eq!(full.followed_by(&[Action::Send(0, 1)]), full);
     }
 

@@ -171,7 +171,8 @@ mod tests {
             let script = steps.iter().flat_map(|(_, step)| Action::decode_all(step).unwrap());
             assert_eq!(place.history().actions(), script.collect::<Vec<_>>(), "{name}");
             let verdict = Verdict::of(&place.history().replay());
-            assert!(verdict.agree && !verdict.is_wrong(), "{name}: {verdict:?}");
+            assert!(verdict.agree, "{name}: {verdict:?}");
+            assert!(!verdict.is_wrong(), "{name}: {verdict:?}");
         }
     }
 

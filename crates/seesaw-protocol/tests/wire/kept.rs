@@ -51,7 +51,8 @@ fn the_largest_request_is_valid_and_a_larger_one_is_not() {
         Request { known, add: Some(piece(length)), delete }.encode(&ACCESS)
     };
     let largest = request(PIECES, PIECE_BYTES, PIECES);
-    assert!(largest.len() <= REQUEST_BYTES && Request::decode(&largest).is_ok());
+    assert!(largest.len() <= REQUEST_BYTES);
+    assert!(Request::decode(&largest).is_ok());
     for bytes in
         [request(PIECES + 1, 0, 0), request(0, PIECE_BYTES + 1, 0), request(0, 0, PIECES + 1)]
     {

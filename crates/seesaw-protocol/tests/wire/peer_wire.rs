@@ -237,7 +237,8 @@ fn party_is_one_bit_of_the_settings_and_a_mark_in_the_nonce() {
     assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
     let marked = Hello { nonce: Hello::marked_nonce([0xdd; 16]), ..hello() };
     assert_eq!(marked.nonce[..], hex(&("dd".repeat(12) + "70727479")));
-    assert!(marked.knows_party() && !hello().knows_party());
+    assert!(marked.knows_party());
+    assert!(!hello().knows_party());
 }
 
 #[test]
@@ -248,7 +249,8 @@ fn graded_shares_are_another_bit_and_another_mark() {
     let stage = Some(StageRecord { settings: graded, ..stage() });
     let message = Message::Delta(Delta { stage, ..Delta::default() });
     assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
-    assert!(graded < graded.with_graded(false) && graded.with_party(false) == Settings::default());
+    assert!(graded < graded.with_graded(false));
+    assert_eq!(graded.with_party(false), Settings::default());
     let nonces = [hello().nonce, Hello::marked_nonce([0xdd; 16]), Hello::latest_nonce([0xdd; 16])];
     assert_eq!(nonces[2][..], hex(&("dd".repeat(9) + "637277 70727479")));
     assert_eq!(nonces.map(|nonce| Hello { nonce, ..hello() }.revision()), [Classic, Party, Crowds]);

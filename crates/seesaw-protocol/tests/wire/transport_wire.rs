@@ -23,7 +23,9 @@ fn frames_keep_their_bytes() {
         assert_eq!(Frame::decode(bytes), Some(frame));
         assert!(Frame::is_meant(bytes));
     }
-    assert!(!Frame::is_meant(b"{}") && !Frame::is_meant(b"\n{}") && !Frame::is_meant(b""));
+    assert!(!Frame::is_meant(b"{}"));
+    assert!(!Frame::is_meant(b"\n{}"));
+    assert!(!Frame::is_meant(b""));
 }
 
 #[test]

@@ -23,7 +23,8 @@ fn it_sees_no_name_and_no_invite_code() {
     let played = world.pages.iter().flat_map(|page| page.sent.concat()).collect::<Vec<u8>>();
     let code = peer::plain_bytes(&CODE);
     for secret in [NAMES[HOST].as_bytes(), NAMES[GUEST].as_bytes(), &code] {
-        assert!(contains(&played, secret) && !contains(&world.seen, secret), "{secret:?}");
+        assert!(contains(&played, secret), "{secret:?}");
+        assert!(!contains(&world.seen, secret), "{secret:?}");
     }
 }
 
@@ -172,7 +173,8 @@ fn with_its_own_keys_in_between_it_reads_the_handshake_and_nothing_is_played() {
     let is_handshake = |it: &Message| {
         matches!(it, Message::Hello(_) | Message::Proof { .. } | Message::Refused(_))
     };
-    assert!(read.iter().all(is_handshake) && !world.is_joined(), "{read:?}");
+    assert!(read.iter().all(is_handshake), "{read:?}");
+    assert!(!world.is_joined(), "{read:?}");
 }
 
 #[test]
@@ -184,5 +186,6 @@ fn it_can_not_take_the_keys_out_of_the_descriptions() {
         }
     });
     world.pass_ms(900);
-    assert!(!world.pages[GUEST].received.is_empty() && !world.is_joined());
+    assert!(!world.pages[GUEST].received.is_empty());
+    assert!(!world.is_joined());
 }

@@ -26,7 +26,8 @@ fn joined(has_direct_path: bool) -> World {
 #[test]
 fn with_a_direct_path_nothing_passes_the_server() {
     let mut world = joined(true);
-    assert!(!is_relayed(&world) && !uses_relay(&mut world));
+    assert!(!is_relayed(&world));
+    assert!(!uses_relay(&mut world));
     world.assert_nothing_lost();
 }
 
@@ -38,7 +39,8 @@ fn a_direct_path_that_dies_is_bridged_and_used_again_when_it_is_back() {
     assert!(is_relayed(&world));
     world.has_direct_path = true;
     world.talk_ms(15_000);
-    assert!(!is_relayed(&world) && !uses_relay(&mut world));
+    assert!(!is_relayed(&world));
+    assert!(!uses_relay(&mut world));
     world.assert_nothing_lost();
 }
 
@@ -96,7 +98,8 @@ fn a_reaction_that_takes_both_paths_is_shown_once() {
     let reaction = 1.try_into().expect("there are several");
     world.feed(GUEST, Input::Control(Control::React(reaction)));
     world.pass_ms(200);
-    assert!(world.records > records && !is_relayed(&world), "both paths are in use");
+    assert!(world.records > records, "both paths are in use");
+    assert!(!is_relayed(&world), "both paths are in use");
     assert_eq!(world.pages[HOST].reactions, 1);
 }
 

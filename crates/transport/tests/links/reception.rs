@@ -103,7 +103,8 @@ fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
     assert_eq!(server.ids.len(), 1, "both have closed their sockets");
     let secret = &link().to_string()[12..];
     let in_hex = seesaw_protocol::join_code::to_hex(secret.as_bytes());
-    assert!(!server.seen.contains(secret) && !server.seen.contains(&in_hex));
+    assert!(!server.seen.contains(secret));
+    assert!(!server.seen.contains(&in_hex));
 }
 
 #[test]
@@ -115,7 +116,8 @@ fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
         let situation = Situation { host: None, is_host: true, is_connected: true, is_in_round };
         host.follow(server.now(), situation, || Secret([1; 32]));
         server.run(3, &mut [&mut host, &mut friend]);
-        assert_eq!((friend.answer(), friend.waits_for_round()), (Answer::Heard, is_in_round));
+        assert_eq!(friend.answer(), Answer::Heard);
+        assert_eq!(friend.waits_for_round(), is_in_round);
     }
 }
 
@@ -162,7 +164,8 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
 fn a_code_without_a_game_is_unknown() {
     let mut lost = knocker(START, 2);
     Server::default().run(1, &mut [&mut lost]);
-    assert_eq!((lost.answer(), lost.next_wake()), (Answer::Unknown, None));
+    assert_eq!(lost.answer(), Answer::Unknown);
+    assert_eq!(lost.next_wake(), None);
 }
 
 #[test]
@@ -180,7 +183,8 @@ fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
 fn no_code_is_shown_if_the_host_holds_none() {
     let mut guest = Finder::new(START, link(), Secret([2; 32]));
     Server::default().run(60, &mut [&mut guest]);
-    assert_eq!((guest.code(), guest.next_wake()), (None, None));
+    assert_eq!(guest.code(), None);
+    assert_eq!(guest.next_wake(), None);
 }
 
 #[test]
@@ -190,7 +194,8 @@ fn a_glance_at_a_game_that_has_ended_tries_one_code() {
     server.run(60, &mut [&mut visitor]);
     let tried =
         JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));
-    assert_eq!((tried.count(), visitor.code()), (1, None));
+    assert_eq!(tried.count(), 1);
+    assert_eq!(visitor.code(), None);
 }
 
 #[test]

@@ -33,7 +33,10 @@ fn no_fault_leads_to_a_violation() {
     assert_eq!(faults.len(), 19, "every kind of fault strikes: {faults:?}");
     assert!(lies.len() > 20, "{lies:?}");
     assert!(faults.iter().all(|(_, times)| **times > 2), "{faults:?}");
-    assert!(tally.relayed > 0 && tally.lost > 0 && tally.doubled > 0 && tally.contradicted > 0);
+    assert!(tally.relayed > 0);
+    assert!(tally.lost > 0);
+    assert!(tally.doubled > 0);
+    assert!(tally.contradicted > 0);
 }
 
 #[test]
@@ -45,7 +48,9 @@ fn no_fault_loses_or_doubles_a_change_of_a_shared_state() {
         tally.add(&report.tally);
     }
     assert_eq!(tally.faults.len(), 18, "every fault but a removal strikes: {:?}", tally.faults);
-    assert!(tally.presses > 0 && tally.relayed > 0 && tally.host_changes > 0);
+    assert!(tally.presses > 0);
+    assert!(tally.relayed > 0);
+    assert!(tally.host_changes > 0);
 }
 
 /// Seeds in which longer runs found a violation, without and with the relay. A seed plays another match when the
@@ -93,7 +98,8 @@ fn most_hosts_that_die_in_a_round_are_replaced_within_a_second_and_none_that_liv
     }
     let is_soon = |death: &&Death| death.replaced_after < Duration::from_secs(1);
     let soon = losses.deaths.iter().filter(is_soon).count();
-    assert!(soon > 10 && soon * 2 > losses.deaths.len(), "{losses:?}");
+    assert!(soon > 10, "{losses:?}");
+    assert!(soon * 2 > losses.deaths.len(), "{losses:?}");
     assert_eq!(losses.false_alarms, 0);
 }
 
@@ -119,11 +125,10 @@ fn a_stalled_page_loses_no_player_and_changes_no_host() {
             }
         });
         assert_no_violation(seed, report.failure);
-        assert!(
-            first_term.is_some() && report.tally.faults.contains_key("page deaf"),
-            "seed {seed}"
-        );
-        assert_eq!((report.tally.refused, report.tally.destroyed), (0, 0), "seed {seed}");
+        assert!(first_term.is_some(), "seed {seed}");
+        assert!(report.tally.faults.contains_key("page deaf"), "seed {seed}");
+        assert_eq!(report.tally.refused, 0, "seed {seed}");
+        assert_eq!(report.tally.destroyed, 0, "seed {seed}");
     }
 }
 
@@ -133,7 +138,8 @@ fn a_stalled_page_loses_no_player_and_changes_no_host() {
 fn bad_links_alone_replace_no_host() {
     for seed in (0..SEEDS / 5).chain([3_259, 461_766, 682_349]) {
         let (report, _) = run_with_only_bad_links(seed, false);
-        assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
+        assert_eq!(report.failure, None, "seed {seed}");
+        assert_eq!(report.tally.replaced, 0, "seed {seed}");
     }
 }
 
@@ -143,11 +149,13 @@ fn bad_links_alone_replace_no_host() {
 fn a_relayed_crowd_on_lossy_connections_keeps_its_living_host_and_replaces_a_dead_one() {
     let mut times = [0, 2, 4, 6, 8].map(|seed| {
         let (report, succession, _) = run_with_lossy_crowd(seed, 30, false);
-        assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
+        assert_eq!(report.failure, None, "seed {seed}");
+        assert_eq!(report.tally.replaced, 0, "seed {seed}");
         succession.claimed_after.expect("the host dies")
     });
     times.sort();
-    assert!(times[2] < Duration::from_secs(2) && times[4] < Duration::from_secs(3), "{times:?}");
+    assert!(times[2] < Duration::from_secs(2), "{times:?}");
+    assert!(times[4] < Duration::from_secs(3), "{times:?}");
 }
 
 #[test]
@@ -184,7 +192,8 @@ fn an_observer_sees_every_step_and_changes_nothing() {
         }
     });
     assert_eq!(report, run(3));
-    assert_eq!((opened, stepped), (report.tally.pages, report.tally.steps));
+    assert_eq!(opened, report.tally.pages);
+    assert_eq!(stepped, report.tally.steps);
 }
 
 mod slow {

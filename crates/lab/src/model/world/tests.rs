@@ -136,5 +136,6 @@ fn a_message_has_three_bytes_for_an_entry_and_one_for_their_number() {
 #[test]
 fn the_cables_carry_a_bounded_number_of_messages() {
     let world = after(Rule::Maximum, Payload::Whole, &"s01".repeat(MAX_MESSAGES));
-    assert!(!world.allows(Action::Send(1, 2)) && !world.allows(Action::Double(0)));
+    assert!(!world.allows(Action::Send(1, 2)));
+    assert!(!world.allows(Action::Double(0)));
 }
