@@ -25,8 +25,10 @@ fn a_phone_that_slept_through_the_start_of_a_round_does_not_start_it_again() {
         clients.pass(16 * SECOND);
         let before = clients.snapshot(0);
         assert!(matches!(before.phase, Phase::Playing { .. }));
+
         clients.wake_up(1);
         clients.pass(SECOND);
+
         for client in 0..4 {
             let snapshot = clients.snapshot(client);
             assert!(matches!(snapshot.phase, Phase::Playing { .. }), "client {client}");
@@ -43,8 +45,10 @@ fn a_host_that_slept_does_not_end_a_pause_that_the_others_hold() {
     clients.pass(4 * SECOND);
     clients.control(2, Control::Hold);
     clients.pass(10 * SECOND);
+
     clients.wake_up(0);
     clients.pass(10 * SECOND);
+
     for client in 0..3 {
         let snapshot = clients.snapshot(client);
         assert!(matches!(snapshot.phase, Phase::Result { .. }), "client {client}");
@@ -61,8 +65,10 @@ fn a_player_whose_network_comes_back_does_not_end_a_pause_that_the_others_hold()
         clients.pass(10 * SECOND);
         clients.control(3, Control::Hold);
         clients.pass(SECOND);
+
         clients.restore_network(away);
         clients.pass(20 * SECOND);
+
         assert_at_result(&clients, &format!("{away} was away"));
     }
 }
@@ -80,10 +86,12 @@ fn a_pause_stays_held_while_two_players_lose_their_networks() {
     clients.lose_network(2);
     clients.pass(10 * SECOND);
     assert!(matches!(clients.snapshot(1).phase, Phase::Podium { .. }));
+
     for away in [1, 2] {
         clients.restore_network(away);
         clients.pass(10 * SECOND);
     }
+
     assert_at_result(&clients, "two were away");
 }
 
@@ -98,13 +106,16 @@ fn a_host_without_a_network_in_a_held_pause_learns_of_the_rounds_that_others_hav
     clients.press(1, Direction::Left, 3);
     clients.pass(16 * SECOND);
     clients.control(2, Control::Leave);
+
     clients.restore_network(0);
     clients.pass(12 * SECOND);
+
     for client in 0..2 {
         let snapshot = clients.snapshot(client);
         assert!(snapshot.round >= 2, "client {client}");
         let others = snapshot.player(player(1)).expect("it is there");
-        assert!(others.connected && others.total_presses >= 7, "client {client}: {others:?}");
+        assert!(others.connected, "client {client}: {others:?}");
+        assert!(others.total_presses >= 7, "client {client}: {others:?}");
     }
 }
 
@@ -120,8 +131,10 @@ fn a_host_that_slept_through_two_matches_does_not_bring_the_first_one_back() {
         clients.pass(60 * SECOND);
     }
     clients.control(2, Control::Leave);
+
     clients.wake_up(0);
     clients.pass(12 * SECOND);
+
     for client in 0..2 {
         assert_eq!(clients.snapshot(client).match_no, 3, "client {client}");
     }
@@ -160,8 +173,10 @@ fn two_players_who_were_alone_hear_each_other_before_a_pause_ends() {
     clients.pass(3 * SECOND / 2);
     clients.lose_network(0);
     clients.pass(5 * SECOND);
+
     clients.restore_network(1);
     clients.restore_network(0);
+
     for _ in 0..10 {
         clients.pass(SECOND);
         for client in 0..2 {
@@ -179,8 +194,10 @@ fn a_player_that_comes_back_in_the_second_half_of_a_pause_plays_the_next_round()
         clients.pass((24 - away) * SECOND);
         clients.lose_network(2);
         clients.pass(away * SECOND);
+
         clients.restore_network(2);
         clients.pass(5 * SECOND);
+
         for client in 0..3 {
             let snapshot = clients.snapshot(client);
             assert!(matches!(snapshot.phase, Phase::Countdown { .. }), "client {client}");

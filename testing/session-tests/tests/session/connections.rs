@@ -56,8 +56,10 @@ fn a_link_whose_path_dies_goes_on_after_a_restart_of_ice() {
         assert_eq!(clients.snapshot(guest).host, Some(player(host)));
         let link = clients.link(guest, host);
         clients.forget(guest);
+
         clients.cut_path(host, guest);
         clients.pass(10 * SECOND);
+
         assert_eq!(clients.link(guest, host), link, "the link was made again");
         assert_eq!(clients.snapshot(guest).connection, CONNECTED);
         let changed = |event: &Event| matches!(event, Event::HostChanged { .. });
@@ -77,6 +79,7 @@ fn a_player_knows_whom_it_waits_for() {
         clients.snapshot(2).connection != CONNECTED
     });
     assert_eq!(clients.snapshot(2).connection, Connection::Reconnecting);
+
     let mut clients = Clients::connected(1);
     let newcomer = clients.open(config(1, Opening::Join), Duration::ZERO);
     assert_eq!(clients.snapshot(newcomer).connection, Connection::ReachingServer);
@@ -94,8 +97,10 @@ fn an_offer_that_was_lost_with_its_socket_is_made_again_on_the_next_one() {
     clients.cut_path(0, 1);
     let is_alone = |clients: &Clients| clients.snapshot(1).is_host();
     clients.pass_until("it hosts alone", 4 * SECOND, is_alone);
+
     clients.input(1, Input::SocketClosed { socket: SocketId(1) });
     clients.pass(2 * SECOND);
+
     for client in 0..2 {
         let connected = clients.snapshot(client).players.iter().filter(|it| it.connected).count();
         assert_eq!(connected, 2, "client {client}");
@@ -111,11 +116,13 @@ fn a_newcomer_that_slept_while_it_connected_connects_when_it_wakes_up() {
         assert!(clients.deliver(1), "the host answers");
     }
     clients.deliver(2);
+
     clients.fall_asleep(newcomer);
     clients.deliver(usize::MAX);
     clients.pass(20 * SECOND);
     clients.wake_up(newcomer);
     clients.pass(3 * SECOND);
+
     assert_eq!(clients.snapshot(newcomer).connection, CONNECTED);
 }
 
@@ -124,6 +131,7 @@ fn a_newcomer_that_slept_while_it_connected_connects_when_it_wakes_up() {
 fn a_newcomer_without_a_path_to_the_host_knows_it_after_two_rounds_of_dials() {
     let mut clients = Clients::connected(1);
     clients.block_paths();
+
     let newcomer = clients.join(config(1, Opening::Join), Duration::ZERO);
     clients.pass(10 * SECOND);
     assert_eq!(
@@ -131,6 +139,7 @@ fn a_newcomer_without_a_path_to_the_host_knows_it_after_two_rounds_of_dials() {
         Connection::FindingHost,
         "the host may have slept"
     );
+
     clients.pass(11 * SECOND);
     assert_eq!(clients.snapshot(newcomer).connection, Connection::Ended(Ending::NoRoute));
 }

@@ -70,6 +70,7 @@ impl Split {
     fn play(&self, progress: [i32; 2], also: impl Fn(&mut Clients, i32)) -> Vec<u64> {
         let mut clients = self.clients.clone();
         let mut played = vec![Played::default(); 7];
+
         for step in -self.meeting..110 {
             for (group, progress) in self.groups.into_iter().zip(progress) {
                 for &client in group.iter().filter(|_| step == -progress) {
@@ -81,8 +82,11 @@ impl Split {
             }
             also(&mut clients, step);
             clients.pass(STEP);
-            (0..clients.count()).for_each(|client| played[client].step(&mut clients, client));
+            for (client, played) in played[..clients.count()].iter_mut().enumerate() {
+                played.step(&mut clients, client);
+            }
         }
+
         let snapshot = clients.snapshot(0);
         assert!(matches!(snapshot.phase, Phase::Result { last: true, .. }), "{progress:?}");
         played.truncate(clients.count());
@@ -175,6 +179,7 @@ fn a_group_that_is_behind_keeps_its_teams() {
     let mut whole = split.clients.clone();
     whole.part(&[]);
     whole.pass_until("the groups meet", 30 * SECOND, |it| connected(it, 0) == 6);
+
     for progress in [[BEGUN, IN_PAUSE], [IN_PAUSE, BEGUN]] {
         let presses = split.play(progress, |clients, step| {
             assert!(step != 100 || teams(clients) == teams(&whole), "{progress:?}");
@@ -238,9 +243,11 @@ fn a_player_who_was_cut_off_alone_waits_for_the_next_round() {
     clients.control(0, Control::Start);
     clients.pass(4 * SECOND);
     let times = clients.session(0).state().stage().map(|it| it.stage.clone());
+
     clients.restore_network(2);
     clients.pass_until("it returns", 12 * SECOND, |it| connected(it, 0) == 3);
     clients.pass(SECOND);
+
     assert_eq!(clients.session(2).state().stage().map(|it| it.stage.clone()), times);
     assert_eq!(clients.session(2).playing_time(), None);
 }

@@ -22,6 +22,7 @@ fn refusal(clients: &Clients, client: usize) -> Option<RefusalReason> {
 #[test]
 fn a_future_extension_is_skipped_by_a_host_and_by_its_guests() {
     let mut clients = playing();
+
     for (from, to) in [(0, 1), (1, 0), (2, 1)] {
         clients.forge_bytes(from, to, Channel::Control, ANNOUNCEMENT.into());
         for channel in Channel::ALL {
@@ -29,6 +30,7 @@ fn a_future_extension_is_skipped_by_a_host_and_by_its_guests() {
         }
     }
     await_result(&mut clients, 0, 20);
+
     for client in 0..3 {
         assert_eq!(refusal(&clients, client), None);
         assert_eq!(clients.session(client).state(), clients.session(0).state());

@@ -12,7 +12,9 @@ use crate::{SECOND, started};
 /// For a second, each of these clients presses the keys in turn, `pace` times in all.
 fn hammer(clients: &mut Clients, players: &[usize], keys: &[Direction], pace: u32) {
     for (_, &key) in (0..pace).zip(keys.iter().cycle()) {
-        players.iter().for_each(|&client| clients.press(client, key, 1));
+        for &client in players {
+            clients.press(client, key, 1);
+        }
         clients.pass(SECOND / pace);
     }
 }
@@ -47,10 +49,12 @@ fn the_scores_of_a_fast_host_and_a_fast_guest_rise_alike_on_all_screens() {
                     assert!(right.min(left) >= 25 * second, "{pace}: {right} and {left}");
                 }
             }
+
             assert_prompt_result(&mut clients, &[0, 1, 2]);
             let [host, guest] = [0, 1].map(|of| count(&clients, 2, of));
             assert_eq!(host, guest, "{pace}");
             assert!(matches!(guest, (386..=387, 386..=387)), "{pace}: {guest:?}");
+
             clients.control(0, Control::Next);
             clients.pass(Duration::from_millis(3_400));
         }
@@ -61,7 +65,9 @@ fn the_scores_of_a_fast_host_and_a_fast_guest_rise_alike_on_all_screens() {
 fn every_press_counts_at_fifty_a_second_whichever_keys_they_are() {
     for (keys, expected) in [(&[Left, Right][..], (375, 375)), (&[Right], (750, 0))] {
         let mut clients = started(2, 3_400);
-        (0..15).for_each(|_| hammer(&mut clients, &[1], keys, 50));
+        for _ in 0..15 {
+            hammer(&mut clients, &[1], keys, 50);
+        }
         assert_prompt_result(&mut clients, &[0, 1]);
         assert_eq!(count(&clients, 0, 1), expected);
     }
@@ -82,7 +88,9 @@ fn fifty_presses_count_in_the_first_instant() {
 fn a_fast_key_does_not_crowd_out_a_slow_one() {
     let mut clients = started(2, 4_400);
     let keys = [[Left].repeat(19), vec![Right]].concat();
-    (0..14).for_each(|_| hammer(&mut clients, &[1], &keys, 200));
+    for _ in 0..14 {
+        hammer(&mut clients, &[1], &keys, 200);
+    }
     assert_prompt_result(&mut clients, &[0, 1]);
     assert_eq!(count(&clients, 0, 1).0, 140);
 }
@@ -91,12 +99,14 @@ fn a_fast_key_does_not_crowd_out_a_slow_one() {
 fn a_fast_guest_who_reloads_again_and_again_is_not_refused() {
     let mut clients = started(2, 3_400);
     let mut guest = 1;
+
     for second in 0..15 {
         if second % 3 == 2 {
             guest = clients.reload(guest, Opening::Join, Duration::ZERO);
         }
         hammer(&mut clients, &[guest], &[Left, Right], 200);
     }
+
     assert_prompt_result(&mut clients, &[0, guest]);
     assert_eq!(count(&clients, 0, 1), (387, 387));
 }
@@ -109,6 +119,7 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
     let saved = clients.saved(1).map(Vec::from);
     hammer(&mut clients, &[1], &[Left, Right], 1_000);
     clients.vanish(1);
+
     let config = practice::clients::config(1, Opening::Join);
     let config = game::Config { incarnation: 1, saved, saved_age: SECOND, ..config };
     let guest = clients.open(config, Duration::ZERO);
@@ -116,6 +127,7 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
         clients.handle(guest, game::Input::Press { direction, at: clients.local(guest) });
     }
     assert_eq!(count(&clients, guest, 1), (13, 13));
+
     clients.deliver(usize::MAX);
     clients.pass(SECOND);
     assert_prompt_result(&mut clients, &[0, guest]);
@@ -125,9 +137,13 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
 #[test]
 fn quick_hands_lose_no_press_after_a_reload() {
     let mut clients = started(2, 3_400);
-    (0..5).for_each(|_| hammer(&mut clients, &[1], &[Left, Right], 20));
+    for _ in 0..5 {
+        hammer(&mut clients, &[1], &[Left, Right], 20);
+    }
     let guest = clients.reload(1, Opening::Join, Duration::ZERO);
-    (0..10).for_each(|_| hammer(&mut clients, &[guest], &[Left, Right], 20));
+    for _ in 0..10 {
+        hammer(&mut clients, &[guest], &[Left, Right], 20);
+    }
     assert_prompt_result(&mut clients, &[0, guest]);
     assert_eq!(count(&clients, 0, 1), (150, 150));
 }

@@ -38,7 +38,9 @@ fn the_longest_present_player_hosts_at_once_when_the_host_leaves() {
     for client in 0..4 {
         clients.press(client, Direction::Right, client + 1);
     }
+
     clients.control(0, Control::Leave);
+
     for client in 1..4 {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.host, Some(player(1)), "client {client}, at the same instant");
@@ -47,10 +49,12 @@ fn the_longest_present_player_hosts_at_once_when_the_host_leaves() {
         let changed = Event::HostChanged { host: player(1) };
         assert!(clients.events(client).contains(&changed));
     }
+
     for client in 1..4 {
         clients.press(client, Direction::Left, 1);
     }
     clients.pass(16 * SECOND);
+
     for client in 1..4 {
         assert!(matches!(clients.snapshot(client).phase, Phase::Result { .. }));
         assert_eq!(counts(&clients, client), [(1, 0), (2, 1), (3, 1), (4, 1)], "client {client}");
@@ -82,9 +86,11 @@ fn a_vanished_host_is_replaced_in_every_stage() {
         let mut clients = Clients::connected(3);
         clients.control(0, Control::Settings(Settings::default().with_pause_secs(None)));
         reach(&mut clients);
+
         clients.vanish(0);
         clients.pass(25 * SECOND);
         assert_eq!(hosts(&clients, 1..3), [1], "{name}");
+
         match clients.snapshot(1).phase {
             Phase::Lobby => clients.control(1, Control::Start),
             Phase::Result { .. } => clients.control(1, Control::Next),
@@ -111,11 +117,13 @@ fn a_newcomer_joins_under_the_new_host() {
 #[test]
 fn the_round_survives_four_hosts_that_vanish_one_after_another() {
     let mut clients = started(5, 3_500);
+
     for client in 0..4 {
         clients.press(4, Direction::Right, 1);
         clients.vanish(client);
         clients.pass(Duration::from_millis(3_200));
     }
+
     assert_eq!(hosts(&clients, 4..5), [4]);
     clients.pass(4 * SECOND);
     assert!(matches!(clients.snapshot(4).phase, Phase::Result { .. }));
@@ -150,12 +158,15 @@ fn a_host_whose_sockets_closed_can_be_joined_again_after_a_pause() {
 fn a_reloaded_guest_is_the_same_player_with_its_counts() {
     let mut clients = started(3, 3_500);
     clients.press(2, Direction::Right, 3);
+
     clients.input(2, Input::Unloading);
     assert!(!clients.snapshot(0).player(player(2)).unwrap().connected, "at the same instant");
+
     let reloaded = clients.reload(2, Opening::Join, Duration::from_secs(50));
     clients.pass(2 * SECOND);
     clients.press(reloaded, Direction::Left, 2);
     clients.pass(15 * SECOND);
+
     for client in [0, 1, reloaded] {
         assert!(matches!(clients.snapshot(client).phase, Phase::Result { .. }));
         assert_eq!(counts(&clients, client), [(0, 0), (0, 0), (3, 2)], "client {client}");
@@ -168,11 +179,14 @@ fn a_host_that_is_reloaded_in_the_lobby_hosts_again_and_nobody_is_said_to_have_l
     for client in 1..4 {
         clients.forget(client);
     }
+
     clients.input(0, Input::Unloading);
     assert_eq!(hosts(&clients, 1..4), [1]);
+
     clients.pass(2 * SECOND);
     let reloaded = clients.reload(0, Opening::Create, Duration::ZERO);
     clients.pass(8 * SECOND);
+
     for client in [1, 2, 3, reloaded] {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
         let moves = |event: &&Event| matches!(event, Event::Left { .. } | Event::Joined { .. });
@@ -188,11 +202,14 @@ fn a_player_without_a_network_does_not_end_the_match_of_the_others() {
         clients.lose_network(away);
         clients.pass(6 * SECOND);
         assert!(clients.snapshot(away).is_host(), "client {away} is alone");
+
         clients.control(away, Control::EndMatch);
         assert!(matches!(clients.snapshot(away).phase, Phase::Podium { .. }));
+
         clients.restore_network(away);
         clients.press(host, Direction::Right, 1);
         clients.pass(6 * SECOND);
+
         for client in 0..3 {
             let snapshot = clients.snapshot(client);
             assert_eq!(snapshot.host, Some(player(host)), "client {client} of {away}");
@@ -211,9 +228,11 @@ fn a_display_hosts_only_until_somebody_comes() {
     display.profile.participation = Participation::Display;
     let display = clients.join(display, Duration::ZERO);
     clients.pass(SECOND);
+
     clients.vanish(0);
     clients.pass(5 * SECOND);
     assert!(clients.snapshot(display).is_host());
+
     let newcomer = clients.join(config(2, Opening::Join), Duration::ZERO);
     clients.pass(3 * SECOND);
     assert!(clients.snapshot(newcomer).is_host());
@@ -230,11 +249,13 @@ fn a_display_that_was_lost_as_the_host_does_not_get_its_place_back() {
         clients.pass(SECOND);
         display
     });
+
     for lost in [0, displays[0]] {
         clients.vanish(lost);
         clients.pass(5 * SECOND);
     }
     assert!(clients.snapshot(displays[1]).is_host());
+
     clients.reload(displays[0], Opening::Join, Duration::ZERO);
     let newcomer = clients.join(config(3, Opening::Join), Duration::ZERO);
     clients.pass(3 * SECOND);
@@ -258,11 +279,14 @@ fn a_host_that_stays_away_for_long_does_not_get_its_place_back() {
 fn a_host_that_is_reloaded_in_a_round_is_a_guest_until_its_end() {
     let mut clients = started(3, 3_500);
     clients.press(0, Direction::Right, 3);
+
     clients.input(0, Input::Unloading);
     assert_eq!(hosts(&clients, 1..3), [1]);
+
     let reloaded = clients.reload(0, Opening::Create, Duration::ZERO);
     clients.pass(2 * SECOND);
     assert_eq!(clients.snapshot(reloaded).host, Some(player(1)));
+
     clients.press(reloaded, Direction::Left, 1);
     clients.pass(15 * SECOND);
     for client in [1, 2, reloaded] {
@@ -276,11 +300,13 @@ fn a_host_that_is_reloaded_early_in_a_long_round_hosts_again_after_it() {
     let mut clients = Clients::connected(3);
     clients.control(0, Control::Settings(Settings::default().with_round_secs(60)));
     begin(&mut clients);
+
     clients.input(0, Input::Unloading);
     clients.pass(2 * SECOND);
     let reloaded = clients.reload(0, Opening::Create, Duration::ZERO);
     clients.pass(50 * SECOND);
     assert_eq!(clients.snapshot(reloaded).host, Some(player(1)), "the round still runs");
+
     clients.pass(15 * SECOND);
     for client in [1, 2, reloaded] {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
@@ -305,10 +331,12 @@ fn a_host_that_was_away_for_a_moment_hosts_again_after_the_round_but_not_each_ti
     let mut clients = Clients::connected(3);
     clients.control(0, Control::Settings(Settings::default().with_pause_secs(None)));
     begin(&mut clients);
+
     fail_for_a_moment(&mut clients);
     for client in 0..3 {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
     }
+
     clients.control(0, Control::Next);
     clients.pass(4 * SECOND);
     fail_for_a_moment(&mut clients);
@@ -325,8 +353,10 @@ fn a_host_that_is_reloaded_hosts_again_whoever_has_taken_its_place() {
     clients.vanish(0);
     clients.vanish(1);
     clients.pass_until("another host", 10 * SECOND, |clients| hosts(clients, 2..4) == [2]);
+
     let reloaded = clients.reload(0, Opening::Create, Duration::ZERO);
     clients.pass(5 * SECOND);
+
     for client in [2, 3, reloaded] {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
     }
@@ -345,12 +375,14 @@ fn a_host_alone_hosts_again_at_once_after_a_reload() {
 fn a_page_that_was_hidden_and_is_shown_again_rejoins() {
     let mut clients = started(3, 3_500);
     clients.press(2, Direction::Right, 1);
+
     clients.input(2, Input::Unloading);
     clients.pass(3 * SECOND);
     clients.input(2, Input::Resumed);
     clients.pass(2 * SECOND);
     clients.press(2, Direction::Left, 1);
     clients.pass(12 * SECOND);
+
     for client in 0..3 {
         assert_eq!(counts(&clients, client)[2], (1, 1), "client {client}");
     }
@@ -373,9 +405,11 @@ fn the_seal_of_a_former_incarnation_reaches_everybody_once_the_round_is_over() {
     let knows = |clients: &Clients, client: usize| {
         clients.session(client).state().is_sealed(round, player(returned))
     };
+
     clients.pass(5 * SECOND);
     assert!(knows(&clients, 1), "the forged message told it");
     assert!(!knows(&clients, 0), "while the round runs, only player 3 itself can seal its count");
+
     clients.pass(15 * SECOND);
     assert!(matches!(clients.snapshot(0).phase, Phase::Result { .. }));
     for client in 0..4 {
@@ -406,6 +440,7 @@ fn a_host_that_vanishes_is_replaced_within_a_second() {
         let time = time_to_another_host(&mut clients);
         // Messages take no time here. The rest of the second is for those between the guests.
         assert!(time < SECOND * 4 / 5, "{time:?}");
+
         clients.press(3, Direction::Right, 2);
         clients.pass(Duration::from_millis(50));
         assert_eq!(clients.snapshot(1).player(player(3)).unwrap().positive, 2);
@@ -417,7 +452,8 @@ fn a_host_that_vanishes_is_replaced_within_a_second() {
 fn a_host_that_vanishes_between_rounds_is_replaced_within_three_seconds() {
     let mut clients = Clients::connected(4);
     let time = time_to_another_host(&mut clients);
-    assert!(2 * SECOND < time && time < 3 * SECOND, "{time:?}");
+    assert!(2 * SECOND < time, "{time:?}");
+    assert!(time < 3 * SECOND, "{time:?}");
 }
 
 /// Its silence may be the fault of the path or of the guest's own page, so a lone guest waits longer.
@@ -426,7 +462,8 @@ fn a_host_with_one_guest_is_replaced_within_three_seconds() {
     let mut clients = started(2, 3_500);
     clients.pass(SECOND);
     let time = time_to_another_host(&mut clients);
-    assert!(2 * SECOND < time && time < 3 * SECOND, "{time:?}");
+    assert!(2 * SECOND < time, "{time:?}");
+    assert!(time < 3 * SECOND, "{time:?}");
 }
 
 /// Only the successor's path is gone. The others hear the host and say nothing.
@@ -450,8 +487,10 @@ fn a_page_that_crashed_before_it_had_signed_its_term_comes_back() {
     let saved = clients.saved(1).map(<[u8]>::to_vec);
     clients.vanish(1);
     clients.pass(15 * SECOND);
+
     let config = game::Config { saved, incarnation: 1, ..config(1, Opening::Join) };
     let client = clients.join(config, Duration::ZERO);
     clients.pass(SECOND);
+
     assert_eq!(clients.snapshot(client).host, Some(player(2)));
 }

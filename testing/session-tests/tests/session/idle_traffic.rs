@@ -56,11 +56,13 @@ fn a_peer_that_lacks_a_part_of_the_state_gets_a_digest() {
     clients.pass_until("the guest compares its state", 6 * SECOND, |clients| {
         clients.sent(1).iter().any(|sent| matches!(sent.message, Message::Checksum(_)))
     });
+
     let mut digest = clients.session(0).state().digest();
     digest.sections.pop().expect("a state has sections");
     clients.forge(1, 0, Channel::Control, &Message::Digest(digest));
     clients.forget(0);
     clients.pass(2 * SECOND);
+
     let mut sent = clients.sent(0).iter().map(|sent| &sent.message);
     let first = sent.find(|sent| matches!(sent, Message::Checksum(_) | Message::Digest(_)));
     assert!(matches!(first, Some(Message::Digest(_))), "{first:?}");

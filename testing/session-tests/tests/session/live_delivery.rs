@@ -44,11 +44,13 @@ fn the_last_presses_of_a_page_count_although_its_link_closes_while_they_are_veri
     clients.set_live_delivery(LiveDelivery::Never);
     clients.press(1, Direction::Left, 4);
     let renamed = game::profile("P1 again", 0).expect("letters are a name");
+
     clients.handle(1, Input::Control(Control::Profile(renamed)));
     clients.deliver(1);
     clients.handle(1, Input::Unloading);
     clients.deliver(usize::MAX);
     clients.pass(2 * SECOND);
+
     let row = |client: usize| {
         let snapshot = clients.snapshot(client);
         snapshot.player(player(1)).map(|row| row.negative)

@@ -82,7 +82,9 @@ fn bytes_a_press(players: usize) -> f64 {
     const PRESSES: usize = 50;
     let pause = 5 * SECOND / u32::try_from(PRESSES * players).expect("a few thousand");
     let mut clients = started(players, 5_000);
-    (0..players).for_each(|client| clients.forget(client));
+    for client in 0..players {
+        clients.forget(client);
+    }
     for press in 0..PRESSES {
         for player in 0..players {
             clients.press(player, [Direction::Left, Direction::Right][press % 2], 1);
@@ -106,6 +108,7 @@ fn a_press_takes_few_bytes() {
 #[test]
 fn a_hundred_guests_take_turns_in_comparing_their_state() {
     let mut clients = started(101, 5_000);
+
     let digests = (0..10).map(|press| {
         clients.forget(0);
         clients.press(press, Direction::Right, 1);
@@ -114,6 +117,7 @@ fn a_hundred_guests_take_turns_in_comparing_their_state() {
         sent.filter(|sent| matches!(sent.message, Message::Checksum(_))).count()
     });
     let digests: Vec<usize> = digests.collect();
+
     assert!(digests.iter().sum::<usize>() >= 90, "{digests:?}");
     assert!(digests.iter().all(|&at_once| at_once <= 30), "{digests:?}");
 }
@@ -127,6 +131,7 @@ fn with_many_players_a_result_is_complete_as_soon_as_it_is_shown() {
     clients.pass_until("the round begins", 4 * SECOND, |clients| {
         matches!(clients.snapshot(0).phase, Phase::Playing { .. })
     });
+
     for press in 0..149 {
         for player in 0..10 {
             clients.press(player, [Direction::Left, Direction::Right][press % 2], 1);
@@ -136,6 +141,7 @@ fn with_many_players_a_result_is_complete_as_soon_as_it_is_shown() {
             clients.control(9, Control::Leave);
         }
     }
+
     for guest in 1..9 {
         await_result(&mut clients, guest, 2);
         let result = clients.snapshot(guest);
@@ -151,7 +157,9 @@ fn a_result_is_complete_although_the_ninth_player_leaves_in_the_last_moment() {
     clients.press(8, Direction::Left, 7);
     clients.press(8, Direction::Right, 7);
     clients.pass(Duration::from_millis(50));
+
     clients.control(8, Control::Leave);
+
     for guest in 1..8 {
         await_result(&mut clients, guest, 2);
         let result = clients.snapshot(guest);
@@ -186,11 +194,13 @@ fn while_the_live_channel_is_congested_nothing_is_sent_on_it() {
     };
     clients.input(1, Input::Congested { link });
     clients.forget(1);
+
     for _ in 0..10 {
         clients.press(1, Direction::Left, 1);
         clients.pass(Duration::from_millis(20));
     }
     assert_eq!(live_deltas(&clients), 0);
+
     clients.input(1, Input::Drained { link });
     assert_eq!(live_deltas(&clients), 1, "ten presses in one delta");
 }

@@ -97,9 +97,11 @@ fn a_newcomer_learns_of_the_game_at_the_moment_it_becomes_a_member() {
     let newcomer = clients.open(config(2, Opening::Join), Duration::ZERO);
     let is_member =
         |clients: &Clients| clients.session(newcomer).state().is_member(player(newcomer));
+
     while !is_member(&clients) {
         assert!(clients.deliver(1), "the newcomer becomes a member");
     }
+
     let state = clients.session(newcomer).state();
     assert_eq!(state.members(), [0, 1, newcomer].map(player));
     assert_eq!(state.stage(), clients.session(0).state().stage());
@@ -116,16 +118,20 @@ fn a_host_whom_everybody_has_left_learns_what_happened_without_it() {
     clients.control(0, Control::Start);
     clients.pass(4 * SECOND);
     clients.press(2, Direction::Right, 5);
+
     clients.vanish(0);
     let hosts = |client| move |clients: &Clients| clients.snapshot(client).is_host();
     clients.pass_until("the newcomer goes on with the game", HALF_A_MINUTE, hosts(2));
+
     clients.input(2, Input::Unloading);
     clients.input(1, Input::Resumed);
     clients.pass_until("the other hosts alone", HALF_A_MINUTE, hosts(1));
+
     clients.input(2, Input::Resumed);
     let is_met = |clients: &Clients| clients.snapshot(1).player(player(2)).is_some();
     clients.pass_until("the two meet", HALF_A_MINUTE, is_met);
     clients.pass(10 * SECOND);
+
     assert_eq!(clients.session(1).state(), clients.session(2).state());
     let round = RoundId { match_no: 1, round_no: 1 };
     let pressed = Replica { player: player(2), incarnation: 0 };
@@ -141,10 +147,12 @@ fn a_newcomer_whose_page_is_hidden_while_it_connects_becomes_a_guest() {
         clients.control(host, Control::HandOver(player(next)));
         clients.pass(SECOND);
     }
+
     let newcomer = clients.open(config(2, Opening::Join), Duration::ZERO);
     clients.handle(newcomer, Input::Unloading);
     clients.input(newcomer, Input::Resumed);
     clients.pass(10 * SECOND);
+
     for client in 0..3 {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
         assert_eq!(clients.snapshot(client).players.len(), 3);
@@ -174,9 +182,11 @@ fn a_player_that_meets_a_removed_host_takes_over() {
     clients.input(2, Input::Resumed);
     let removed_hosts = |clients: &Clients| clients.snapshot(2).is_host();
     clients.pass_until("the removed player hosts alone", HALF_A_MINUTE, removed_hosts);
+
     let returned = reload(&mut clients, 1);
     let hosts = |clients: &Clients| clients.snapshot(returned).is_host();
     clients.pass_until("the returned player hosts", HALF_A_MINUTE, hosts);
+
     let learns = |clients: &Clients| is_removed(clients, 2);
     clients.pass_until("the removed player learns of it", HALF_A_MINUTE, learns);
 }
@@ -229,8 +239,12 @@ fn a_guest_that_loses_its_network_does_not_take_the_host_s_place() {
             clients.pass(seconds * SECOND);
             clients.restore_network(away);
             let others = (0..players).filter(|&it| it != away);
-            others.clone().for_each(|it| clients.forget(it));
+            for client in others.clone() {
+                clients.forget(client);
+            }
+
             clients.pass(10 * SECOND);
+
             for client in 0..players {
                 assert_eq!(clients.snapshot(client).host, Some(player(0)), "{what}");
                 assert!(clients.snapshot(client).players.iter().all(|it| it.connected), "{what}");
@@ -264,6 +278,7 @@ fn a_group_meets_again_at_its_link_a_week_later() {
         clients.control(client, Control::Leave);
         clients.pass(SECOND);
     }
+
     let openings = [(1, Opening::Join), (0, Opening::Create), (2, Opening::Join)];
     let returned = openings.map(|(index, opening)| {
         let saved = clients.saved(index).map(<[u8]>::to_vec);
@@ -273,6 +288,7 @@ fn a_group_meets_again_at_its_link_a_week_later() {
         clients.pass(10 * SECOND);
         client
     });
+
     for client in returned {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.connection, Connection::Connected { server: true });
@@ -287,9 +303,11 @@ fn a_page_whose_session_ends_has_saved_the_last_presses() {
     clients.press(1, Direction::Right, 3);
     clients.control(1, Control::Leave);
     let saved = clients.saved(1).map(<[u8]>::to_vec);
+
     let mut later = Clients::new();
     let config = Config { incarnation: 1, saved, ..config(1, Opening::Join) };
     let client = later.join(config, Duration::ZERO);
+
     let round = RoundId { match_no: 1, round_no: 1 };
     let before = Replica { player: player(1), incarnation: 0 };
     assert_eq!(later.session(client).state().count(round, before), (3, 0));
@@ -322,13 +340,16 @@ fn a_player_that_comes_back_between_two_matches_keeps_the_presses_that_it_made_e
         clients.vanish(2);
         clients.pass(17 * SECOND);
         assert!(matches!(clients.snapshot(0).phase, Phase::Result { last: true, .. }));
+
         let returned = is_back_at_result.then(|| reload(&mut clients, 2));
         clients.control(0, Control::Next);
         let client = returned.unwrap_or_else(|| reload(&mut clients, 2));
         clients.control(0, Control::Rematch(Settings::default()));
         clients.pass(4 * SECOND);
+
         let message = entries::live(clients.session(0).state(), &made);
         clients.forge(client, 0, Channel::Live, &message);
+
         let count = clients.session(0).state().count(round, own);
         assert_eq!(count, (120, 120), "back at the result: {is_back_at_result}");
     }
@@ -346,6 +367,7 @@ fn a_player_whose_clock_is_ahead_comes_back_in_a_countdown_and_plays() {
     clients.pass(SECOND);
     let saved_age = 3_600 * SECOND;
     let config = Config { incarnation: 1, saved, saved_age, ..config(2, Opening::Join) };
+
     // The stage arrives before the guest has read the game's clock.
     clients.set_live_delivery(LiveDelivery::Never);
     let client = clients.join(config, Duration::ZERO);
@@ -353,6 +375,7 @@ fn a_player_whose_clock_is_ahead_comes_back_in_a_countdown_and_plays() {
     clients.pass(4 * SECOND);
     clients.press(client, Direction::Left, 3);
     clients.pass(SECOND);
+
     let round = RoundId { match_no: 1, round_no: 1 };
     let own = Replica { player: player(2), incarnation: 1 };
     assert_eq!(clients.session(0).state().count(round, own), (0, 3));

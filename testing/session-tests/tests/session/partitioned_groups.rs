@@ -65,7 +65,9 @@ fn two_groups_that_meet_in_the_same_round_both_finish_it_and_every_press_counts(
     for (first, lag) in [0, 1].into_iter().flat_map(|it| [0, 7, 40, 110].map(|lag| (it, lag))) {
         let what = format!("group {first} began {lag} steps earlier");
         let mut clients = partitioned(Settings::default());
+
         play(&mut clients, first, lag, &what);
+
         for client in 0..4 {
             let snapshot = clients.snapshot(client);
             assert!(matches!(snapshot.phase, Phase::Result { .. }), "client {client}, {what}");
@@ -87,8 +89,11 @@ fn the_players_of_two_groups_that_meet_keep_their_teams() {
         [0, 1, 2, 3].map(|it| clients.snapshot(it).player(player(it)).and_then(|me| me.team))
     };
     let before = teams(&clients);
+
     play(&mut clients, 0, 40, "with teams");
+
     assert_eq!(teams(&clients), before);
-    let per_head = clients.snapshot(0).teams.map(|teams| teams.map(|it| (it.members, it.per_head)));
-    assert_eq!(per_head, Some([(2, 150_000_000); 2]));
+    let scores = clients.snapshot(0).teams.expect("there are teams");
+    assert_eq!(scores.map(|team| team.members), [2; 2]);
+    assert_eq!(scores.map(|team| team.per_head), [150_000_000; 2]);
 }

@@ -58,7 +58,8 @@ fn a_match_escalates_and_every_place_earns_a_share() {
     score(&mut clients, &[20, 10, 5]);
     finish(&mut clients);
     let result = clients.snapshot(2);
-    assert_eq!((points(&clients), result.shares()), (vec![20, 10, 5], vec![20, 10, 5]));
+    assert_eq!(points(&clients), [20, 10, 5]);
+    assert_eq!(result.shares(), [20, 10, 5]);
     assert_eq!(result.next_round_kind(), Some(RoundKind::LeaderLate));
     let late = LateStart { players: vec![player(0)], by: 2 * SECOND, left: 2 * SECOND };
     assert_eq!(result.late_start(), Some(late.clone()));
@@ -68,18 +69,22 @@ fn a_match_escalates_and_every_place_earns_a_share() {
     assert_eq!(clients.snapshot(2).late_start(), Some(LateStart { left: SECOND, ..late }));
     score(&mut clients, &[9, 4, 2]);
     clients.pass(SECOND);
-    assert!(clients.snapshot(2).late_start().is_none() && !clients.snapshot(0).starts_late);
+    assert!(clients.snapshot(2).late_start().is_none());
+    assert!(!clients.snapshot(0).starts_late);
     score(&mut clients, &[1]);
     finish(&mut clients);
     assert_eq!(points(&clients), [21, 14, 7], "only the leader's last presses count");
 
     start(&mut clients, Control::Next);
     let last = clients.snapshot(0);
-    assert_eq!((last.round_kind(), last.next_round_kind()), (RoundKind::Final, None));
-    assert_eq!((last.pot, last.starts_late), (70, true));
+    assert_eq!(last.round_kind(), RoundKind::Final);
+    assert_eq!(last.next_round_kind(), None);
+    assert_eq!(last.pot, 70);
+    assert!(last.starts_late);
     score(&mut clients, &[9, 1, 2]);
     finish(&mut clients);
     assert_eq!(points(&clients), [21, 14 + 23, 7 + 47]);
+
     clients.control(0, Control::Next);
     assert_eq!(clients.snapshot(1).phase, Phase::Podium { winners: vec![player(2)] });
     assert!(!clients.snapshot(1).was_one_sided());
@@ -101,20 +106,25 @@ fn thirty_players_get_different_points() {
 #[test]
 fn a_press_on_red_costs_a_second_of_green() {
     let mut clients = playing(2, party(1));
+
     pass_until_light(&mut clients, Light::Amber);
     score(&mut clients, &[1, 1]);
+
     pass_until_light(&mut clients, Light::Red);
     assert_eq!(clients.snapshot(1).light(), clients.snapshot(0).light());
     clients.press(1, Direction::Left, 1);
+
     pass_until_light(&mut clients, Light::Green);
     score(&mut clients, &[2, 2]);
     clients.pass(Fouls::COST);
     score(&mut clients, &[4, 4]);
     finish(&mut clients);
+
     let counts = clients.snapshot(0).players.into_iter().map(|it| (it.positive, it.negative));
     assert_eq!(counts.collect::<Vec<_>>(), [(7, 7), (5, 5)]);
-    let fouls = |client| clients.session(client).fouls().map(|it| (it.presses(), it.cost()));
-    assert_eq!([0, 1].map(fouls), [Some((0, Duration::ZERO)), Some((1, Fouls::COST))]);
+    let fouls = |client| clients.session(client).fouls().expect("it plays the final");
+    assert_eq!([0, 1].map(|client| fouls(client).presses()), [0, 1]);
+    assert_eq!([0, 1].map(|client| fouls(client).cost()), [Duration::ZERO, Fouls::COST]);
 }
 
 #[test]
@@ -133,9 +143,11 @@ fn the_leading_team_starts_late_and_the_final_counts_twice() {
     let mut clients = playing(4, party(2).with_teams(true));
     score(&mut clients, &[6, 3, 6, 3]);
     finish(&mut clients);
+
     start(&mut clients, Control::Next);
     let late = clients.snapshot(1).late_start().expect("a team leads");
     assert_eq!(late.players, [player(0), player(2)]);
+
     score(&mut clients, &[9, 2, 9, 2]);
     finish(&mut clients);
     let teams = clients.snapshot(1).teams.expect("there are teams");
@@ -162,6 +174,7 @@ fn a_classic_match_is_one_sided_if_one_player_takes_all_by_a_wide_margin() {
         finish(&mut clients);
         assert!(!clients.snapshot(1).was_one_sided(), "it is not over");
         assert_eq!(clients.snapshot(1).shares(), points(&clients));
+
         clients.control(0, Control::Next);
         assert_eq!(clients.snapshot(1).was_one_sided(), is_one_sided, "{scores:?}");
     }
@@ -174,18 +187,24 @@ fn a_foul_costs_nothing_in_the_next_match() {
     clients.press(1, Direction::Left, 1);
     finish(&mut clients);
     assert_eq!(clients.session(1).fouls().map(Fouls::presses), Some(1));
+
     clients.control(0, Control::Next);
     start(&mut clients, Control::Rematch(party(1)));
+
     let fouls = clients.session(1).fouls().expect("it plays the final");
-    assert_eq!((fouls.presses(), fouls.cost()), (0, Duration::ZERO));
+    assert_eq!(fouls.presses(), 0);
+    assert_eq!(fouls.cost(), Duration::ZERO);
 }
 
 #[test]
 fn fouls_are_shown_only_in_a_final_that_the_player_plays() {
     assert!(playing(2, party(2)).session(1).fouls().is_none());
+
     let mut clients = playing(2, party(1));
     let latecomer = clients.join(config(2, Opening::Join), Duration::ZERO);
     clients.pass(SECOND);
+
     let session = clients.session(latecomer);
-    assert!(session.lights().is_some() && session.fouls().is_none());
+    assert!(session.lights().is_some());
+    assert!(session.fouls().is_none());
 }

@@ -43,10 +43,12 @@ fn the_pause_ends_when_all_players_are_ready() {
     let profile = game::profile("Watcher", 3).expect("letters are a name");
     let watching = Profile { participation: Participation::Spectator, ..profile };
     clients.control(2, Control::Profile(watching));
+
     ready(&mut clients, &[1]);
     let snapshot = clients.snapshot(2);
     assert!(snapshot.player(player(1)).expect("it is there").ready, "everybody sees it");
     assert!(matches!(snapshot.phase, Phase::Result { .. }));
+
     ready(&mut clients, &[0]);
     assert!(is_counted_down(&clients.snapshot(1), 2), "nobody waits for a spectator");
     assert!(!clients.snapshot(1).player(player(1)).expect("it is there").ready);
@@ -57,14 +59,17 @@ fn anybody_can_hold_a_pause() {
     let mut clients = at_result(3);
     ready(&mut clients, &[0, 1]);
     assert_eq!(clients.snapshot(2).next_in, Some(8 * SECOND), "two of three votes change nothing");
+
     clients.control(2, Control::Hold);
     for client in 0..3 {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.next_in, None, "client {client}");
         assert!(snapshot.players.iter().all(|player| !player.ready), "all have to say so again");
     }
+
     clients.pass(60 * SECOND);
     assert!(matches!(clients.snapshot(0).phase, Phase::Result { .. }));
+
     clients.control(0, Control::Next);
     assert!(is_counted_down(&clients.snapshot(2), 2), "the host can still go on by hand");
 }
@@ -75,8 +80,10 @@ fn a_pause_that_was_held_goes_on_if_somebody_is_not_ready_any_more() {
     clients.control(2, Control::Hold);
     ready(&mut clients, &[1, 2]);
     assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE), "the host is idle");
+
     clients.control(0, Control::HandOver(player(1)));
     assert!(clients.snapshot(1).is_host(), "the next host knows that it was held");
+
     clients.control(2, Control::Ready(false));
     assert_eq!(clients.snapshot(1).next_in, None);
     clients.pass(60 * SECOND);
@@ -88,10 +95,13 @@ fn the_lobby_waits_for_an_idle_host_only_so_long() {
     let mut clients = Clients::connected(3);
     ready(&mut clients, &[1]);
     assert_eq!(clients.snapshot(1).next_in, None, "another guest is not ready");
+
     ready(&mut clients, &[2]);
     assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE));
+
     clients.control(2, Control::Ready(false));
     assert_eq!(clients.snapshot(1).next_in, None);
+
     ready(&mut clients, &[2]);
     clients.pass(limits::HOST_PATIENCE + Duration::from_millis(50));
     assert!(is_counted_down(&clients.snapshot(1), 1));
@@ -139,14 +149,18 @@ fn a_newcomer_plays_the_round_that_is_counted_down() {
         clients.control(0, Control::Settings(Settings::default().with_teams(true)));
         clients.control(0, Control::Start);
         clients.pass(Duration::from_millis(millis));
+
         let newcomer = clients.join(config(2, Opening::Join), Duration::ZERO);
         clients.pass(3 * SECOND);
         clients.press(newcomer, Direction::Left, 1);
+
         for client in 0..3 {
             let snapshot = clients.snapshot(client);
             let newcomer = snapshot.player(player(2)).expect("it is there");
-            let seen = (newcomer.plays, newcomer.team.is_some(), newcomer.negative);
-            assert_eq!(seen, (plays, plays, plays.into()), "client {client}, after {millis} ms");
+            let what = format!("client {client}, after {millis} ms");
+            assert_eq!(newcomer.plays, plays, "{what}");
+            assert_eq!(newcomer.team.is_some(), plays, "{what}");
+            assert_eq!(newcomer.negative, u64::from(plays), "{what}");
         }
     }
 }
@@ -158,13 +172,16 @@ fn a_newcomer_to_a_player_that_was_left_alone_has_time_before_the_next_round() {
         let mut clients = at_result(2);
         clients.control(left, Control::Leave);
         clients.pass(alone * SECOND);
+
         let newcomer = clients.join(config(2, Opening::Join), Duration::ZERO);
         assert_eq!(clients.snapshot(newcomer).next_in, Some(limits::POSTPONED));
+
         clients.pass(limits::POSTPONED - SECOND / 10);
         for client in [1 - left, newcomer] {
             let phase = clients.snapshot(client).phase;
             assert!(matches!(phase, Phase::Result { .. }), "client {client}, {alone} s alone");
         }
+
         clients.pass(SECOND / 5);
         assert!(is_counted_down(&clients.snapshot(newcomer), 2), "{alone} s alone");
     }
@@ -178,8 +195,10 @@ fn a_player_whom_all_have_left_after_the_last_round_sees_the_podium() {
     clients.pass_until("the result", 20 * SECOND, |clients| {
         matches!(clients.snapshot(0).phase, Phase::Result { last: true, .. })
     });
+
     clients.control(1, Control::Leave);
     assert!(clients.snapshot(0).next_in.is_some(), "it is counted down");
+
     clients.pass(9 * SECOND);
     assert!(matches!(clients.snapshot(0).phase, Phase::Podium { .. }));
 }
@@ -189,23 +208,30 @@ fn after_the_podium_all_ready_players_are_in_a_new_match() {
     let mut clients = at_result(2);
     clients.control(0, Control::EndMatch);
     assert_eq!(clients.snapshot(1).phase, Phase::Podium { winners: vec![player(1)] });
+
     ready(&mut clients, &[0, 1]);
+
     let snapshot = clients.snapshot(1);
-    assert!(is_counted_down(&snapshot, 1) && snapshot.match_no == 2, "{snapshot:?}");
+    assert!(is_counted_down(&snapshot, 1), "{snapshot:?}");
+    assert_eq!(snapshot.match_no, 2, "{snapshot:?}");
 }
 
 #[test]
 fn the_host_plays_again_with_other_settings() {
     let mut clients = at_result(3);
     let settings = Settings::default().with_rounds(1);
+
     clients.control(0, Control::Rematch(settings));
     assert_eq!(clients.snapshot(1).match_no, 1, "the match is not over");
+
     clients.control(0, Control::EndMatch);
     clients.control(0, Control::Rematch(settings));
+
     for client in 0..3 {
         let snapshot = clients.snapshot(client);
         assert!(is_counted_down(&snapshot, 1), "client {client}");
-        assert_eq!((snapshot.match_no, snapshot.settings), (2, settings));
+        assert_eq!(snapshot.match_no, 2);
+        assert_eq!(snapshot.settings, settings);
     }
 }
 
@@ -215,9 +241,12 @@ fn a_host_whom_all_have_left_plays_again_in_the_lobby() {
     clients.control(0, Control::EndMatch);
     clients.control(1, Control::Leave);
     let settings = Settings::default().with_rounds(2);
+
     clients.control(0, Control::Rematch(settings));
+
     let snapshot = clients.snapshot(0);
-    assert_eq!((snapshot.phase, snapshot.settings), (Phase::Lobby, settings));
+    assert_eq!(snapshot.phase, Phase::Lobby);
+    assert_eq!(snapshot.settings, settings);
 }
 
 #[test]
@@ -225,8 +254,10 @@ fn every_match_that_a_player_has_won_is_counted() {
     let mut clients = at_result(3);
     let wins = |clients: &Clients| clients.snapshot(2).wins;
     assert_eq!(wins(&clients), [], "the match is not over");
+
     clients.control(0, Control::EndMatch);
     assert_eq!(wins(&clients), [(player(1), 1)]);
+
     for (winner, expected) in
         [(0, vec![(player(1), 1), (player(0), 1)]), (0, vec![(player(0), 2), (player(1), 1)])]
     {
@@ -238,6 +269,7 @@ fn every_match_that_a_player_has_won_is_counted() {
         clients.control(0, Control::Next);
         assert_eq!(wins(&clients), expected);
     }
+
     clients.control(0, Control::ToLobby);
     assert_eq!(wins(&clients), [(player(0), 2), (player(1), 1)], "the lobby shows them too");
 }
@@ -249,12 +281,16 @@ fn a_round_in_which_the_host_ends_the_match_does_not_count() {
     clients.pass(5 * SECOND);
     clients.press(0, Direction::Left, 9);
     clients.press(0, Direction::Right, 9);
+
     clients.control(0, Control::EndMatch);
+
     for client in 0..2 {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.phase, Phase::Podium { winners: vec![player(1)] }, "client {client}");
-        let totals = snapshot.players.iter().map(|player| (player.points, player.total_balanced));
-        assert_eq!(totals.collect::<Vec<_>>(), [(2, 2), (0, 0)], "client {client}");
+        let points = snapshot.players.iter().map(|player| player.points);
+        assert_eq!(points.collect::<Vec<_>>(), [2, 0], "client {client}");
+        let balanced = snapshot.players.iter().map(|player| player.total_balanced);
+        assert_eq!(balanced.collect::<Vec<_>>(), [2, 0], "client {client}");
     }
 }
 
@@ -268,7 +304,9 @@ fn a_vote_that_arrives_after_the_pause_changes_nothing() {
     await_result(&mut clients, 0, 30);
     let vote =
         seesaw_protocol::peer::Message::Vote { pause, vote: seesaw_protocol::peer::Vote::Hold };
+
     clients.forge(1, 0, seesaw_protocol::peer::Channel::Control, &vote);
+
     assert!(clients.snapshot(0).next_in.is_some());
 }
 
@@ -290,11 +328,13 @@ fn a_closed_door_lets_members_back_in_and_nobody_else() {
     let mut clients = Clients::connected(3);
     clients.control(0, Control::CloseDoor(true));
     assert!(clients.snapshot(1).door_closed);
+
     let stranger = clients.join(config(3, Opening::Join), Duration::ZERO);
     let member = clients.reload(2, Opening::Join, Duration::ZERO);
     clients.pass(2 * SECOND);
     assert_eq!(clients.snapshot(stranger).connection, Connection::Ended(Ending::Closed));
     assert_eq!(clients.snapshot(member).connection, Connection::Connected { server: true });
+
     clients.control(0, Control::CloseDoor(false));
     let stranger = clients.join(config(4, Opening::Join), Duration::ZERO);
     clients.pass(2 * SECOND);
@@ -311,6 +351,7 @@ fn a_display_is_no_player_and_nobodys_host() {
     clients.pass(2 * SECOND);
     let players = |client| clients.snapshot(client).players.into_iter().map(|player| player.id);
     assert_eq!(players(display).collect::<Vec<_>>(), [player(0), player(2)]);
+
     clients.vanish(0);
     clients.pass(4 * SECOND);
     assert!(clients.session(guest).is_host(), "though it came after the display");
@@ -323,11 +364,14 @@ fn a_guest_that_holds_a_key_on_its_button_stays_in_the_game() {
     let mut clients = Clients::connected(3);
     clients.forget(0);
     let link = clients.link(1, 0);
+
     for click in 0..300 {
         clients.control(1, Control::Ready(click % 2 == 0));
         clients.pass(Duration::from_millis(33));
     }
-    assert_eq!((clients.link(1, 0), clients.events(0)), (link, &[][..]));
+    assert_eq!(clients.link(1, 0), link);
+    assert_eq!(clients.events(0), []);
+
     clients.pass(SECOND);
     clients.control(1, Control::Ready(true));
     assert!(clients.snapshot(2).player(player(1)).is_some_and(|it| it.ready));

@@ -87,6 +87,7 @@ fn a_stage_a_term_a_member_and_a_removal_from_a_guest_are_refused() {
     let settings = Settings::default();
     let stage = StageRecord::new(ROUND, term, 99, settings, Stage::Podium { last: 1 });
     let member = entries::member(player(99), 0);
+
     for delta in [
         Delta { stage: Some(stage), ..Delta::default() },
         Delta { claim: Some(entries::claim(term)), ..Delta::default() },
@@ -130,9 +131,11 @@ fn a_push_that_was_not_asked_for_closes_the_link() {
 #[test]
 fn repeated_refusals_close_the_link_for_misconduct() {
     let mut clients = playing();
+
     for _ in 0..=limits::REFUSALS {
         clients.forge(2, 0, Channel::Control, &counts(ROUND, 1, 9, 9));
     }
+
     assert!(clients.link(0, 2).is_none());
     let told = clients.sent(0).iter().rev().find_map(|sent| match sent.message {
         Message::Refused(refusal) => Some(refusal),
@@ -191,7 +194,9 @@ fn undecodable_bytes_close_the_link() {
         let mut clients = playing();
         let before = hosts_state(&clients);
         clients.forget(0);
+
         clients.forge_bytes(2, 0, Channel::Control, bytes);
+
         let reason = RefusalReason::Undecodable(error);
         let refusal = Some(Refusal::Malformed);
         let expected = Event::Refused { player: Some(player(2)), refusal, reason };
@@ -317,9 +322,11 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     let now = GameTime::from_micros(0);
     let format = 14_u32;
     let saved = peer::plain_bytes(&(format, GAME, me.player, now, state, connected));
+
     let mut clients = Clients::new();
     let config = Config { saved: Some(saved), incarnation: 1, ..config(0, Opening::Join) };
     let client = clients.join(config, Duration::ZERO);
+
     assert!(clients.snapshot(client).is_host());
 }
 
@@ -340,8 +347,10 @@ fn the_players_of_a_game_meet_again_after_an_upgrade() {
     clients.pass(SECOND);
     clients.control(0, Control::Leave);
     clients.pass(SECOND);
+
     let upgraded = [1, 2, 3].map(|index| upgraded(&mut clients, index, Opening::Join));
     clients.pass(10 * SECOND);
+
     for client in upgraded {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.connection, Connection::Connected { server: true });
@@ -362,8 +371,10 @@ fn the_player_who_made_a_game_joins_the_others_after_an_upgrade() {
     clients.control(others[host], Control::HandOver(player(2 - host)));
     clients.pass(SECOND);
     let host = Some(player(2 - host));
+
     let founder = upgraded(&mut clients, 0, Opening::Create);
     clients.pass(10 * SECOND);
+
     for client in [others[0], others[1], founder] {
         assert_eq!(clients.snapshot(client).host, host, "client {client}");
     }
@@ -392,8 +403,10 @@ fn everybody_sees_the_round_when_a_member_comes_back_to_a_full_game() {
     clients.restore_network(1);
     clients.pass(10 * SECOND);
     assert_eq!(clients.snapshot(0).players.len(), PLAYERS + 1);
+
     clients.control(0, Control::Start);
     clients.pass(SECOND);
+
     for client in 0..clients.count() {
         let snapshot = clients.snapshot(client);
         assert!(matches!(snapshot.phase, Phase::Countdown { .. }), "client {client}");

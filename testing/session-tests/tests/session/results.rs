@@ -47,9 +47,11 @@ fn a_page_that_stalls_with_the_winning_presses_never_contradicts_a_final_result(
         let mut clients = near_the_end(3);
         score(&mut clients, (stalling + 1) % 3, 2);
         score(&mut clients, stalling, 4);
+
         clients.fall_asleep(stalling);
         clients.pass(seconds * SECOND);
         clients.wake_up(stalling);
+
         for _ in 0..150 {
             let mut named: Vec<usize> = (0..3).filter_map(|it| winner(&clients, it)).collect();
             named.dedup();
@@ -65,6 +67,7 @@ fn a_group_names_no_winner_while_half_of_the_players_may_have_played_on() {
     for (gone, say_goodbye, expected) in [(1, false, Some(0)), (2, false, None), (2, true, Some(0))]
     {
         let mut clients = near_the_end(4);
+
         for client in 4 - gone..4 {
             if say_goodbye {
                 clients.input(client, Input::Unloading);
@@ -72,6 +75,7 @@ fn a_group_names_no_winner_while_half_of_the_players_may_have_played_on() {
             clients.vanish(client);
         }
         clients.pass(limits::FINAL_PATIENCE + 5 * SECOND);
+
         assert_eq!([0, 1].map(|client| winner(&clients, client)), [expected; 2], "{gone} are gone");
     }
 }
@@ -81,7 +85,9 @@ fn a_result_is_final_at_once_if_a_minority_of_those_who_stayed_has_vanished() {
     for (players, vanished, expected) in [(4, 1, Some(0)), (5, 2, None)] {
         let mut clients = near_the_end(players);
         clients.input(players - 1, Input::Unloading);
-        (players - 1 - vanished..players).for_each(|client| clients.vanish(client));
+        for client in players - 1 - vanished..players {
+            clients.vanish(client);
+        }
         clients.pass(5 * SECOND);
         assert_eq!(winner(&clients, 0), expected, "of {players} players");
     }
@@ -121,12 +127,17 @@ fn a_result_says_whose_presses_it_lacks_and_that_it_was_corrected() {
     for (hidden, expected) in [(4, vec![(1, 5)]), (0, vec![])] {
         let mut clients = without_the_last(hidden);
         assert_missing(&clients, &[3]);
-        assert_eq!((winner(&clients, 1), corrected(&clients, 1)), (Some(0), vec![]));
+        assert_eq!(winner(&clients, 1), Some(0));
+        assert_eq!(corrected(&clients, 1), []);
+
         clients.wake_up(3);
         clients.pass(5 * SECOND);
         assert_missing(&clients, &[]);
-        (0..3).for_each(|client| assert_eq!(corrected(&clients, client), expected));
+        for client in 0..3 {
+            assert_eq!(corrected(&clients, client), expected);
+        }
         assert_eq!(corrected(&clients, 3), [], "it has shown no other result");
+
         play_next_round(&mut clients);
         assert_eq!(corrected(&clients, 1), []);
     }
@@ -148,10 +159,13 @@ fn the_podium_tells_of_an_earlier_round_too() {
 #[test]
 fn a_correction_during_the_next_round_is_told_with_its_result() {
     let mut clients = without_the_last(4);
+
     clients.control(0, Control::Next);
     clients.wake_up(3);
     clients.pass(10 * SECOND);
-    assert_eq!((clients.snapshot(2).round, corrected(&clients, 2)), (2, vec![(1, 5)]));
+
+    assert_eq!(clients.snapshot(2).round, 2);
+    assert_eq!(corrected(&clients, 2), [(1, 5)]);
 }
 
 #[test]
@@ -178,6 +192,7 @@ fn only_the_host_says_that_a_count_is_complete() {
     let mut clients = without_the_last(4);
     let notice =
         seesaw_protocol::extension::Notice::CompleteCounts(vec![(crate::ROUND, player(3))]);
+
     for to in [0, 1] {
         clients.forge_bytes(
             2,
@@ -186,5 +201,6 @@ fn only_the_host_says_that_a_count_is_complete() {
             seesaw_protocol::wire::encode(&notice),
         );
     }
+
     assert_missing(&clients, &[3]);
 }

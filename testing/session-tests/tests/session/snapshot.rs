@@ -31,10 +31,13 @@ fn every_snapshot_contains_who_chose_to_watch() {
     let PlayerSnapshot { name, colour, .. } = row(&clients, 1, 1);
     let profile = Profile::new(name, colour);
     let participation = Participation::Spectator;
+
     clients.control(1, Control::Profile(Profile { participation, ..profile }));
+
     for client in [0, 1] {
         let watching = row(&clients, client, 1);
-        assert!(watching.participation == participation && !watching.plays, "client {client}");
+        assert_eq!(watching.participation, participation, "client {client}");
+        assert!(!watching.plays, "client {client}");
         assert_eq!(row(&clients, client, 0).participation, Participation::Player);
     }
 }
@@ -47,10 +50,12 @@ fn a_player_who_returns_has_the_name_that_it_chose_last() {
     clients.control(1, Control::Profile(profile_named("Ana")));
     clients.vanish(1);
     clients.pass(SECOND);
+
     let profile = profile_named("Anna");
     let returned = clients
         .join(Config { incarnation: 1, profile, ..config(1, Opening::Join) }, Duration::ZERO);
     clients.pass(SECOND);
+
     for client in [0, 2, returned] {
         assert_eq!(row(&clients, client, 1).name.as_str(), "Anna", "client {client}");
     }
@@ -67,8 +72,10 @@ fn a_newcomer_knows_a_player_that_has_changed_its_name_two_thousand_times() {
         }
         clients.pass(Duration::from_millis(100));
     }
+
     let newcomer = clients.join(config(2, Opening::Join), Duration::ZERO);
     clients.pass(SECOND);
+
     assert_eq!(row(&clients, newcomer, 1).name.as_str(), "Ana");
 }
 
@@ -77,6 +84,7 @@ fn a_newcomer_knows_a_player_that_has_changed_its_name_two_thousand_times() {
 #[test]
 fn a_result_shows_whose_presses_are_as_regular_as_those_of_a_program() {
     let mut clients = started(3, 3_500);
+
     for press in 0..130 {
         clients.press(1, Direction::Left, 1);
         clients.pass(Duration::from_micros(50_000 + press % 2 * 500));
@@ -87,11 +95,13 @@ fn a_result_shows_whose_presses_are_as_regular_as_those_of_a_program() {
         clients.pass(Duration::from_millis(50) - early);
     }
     clients.pass(8 * SECOND);
+
     for client in [0, 1, 2] {
         assert!(matches!(clients.snapshot(client).phase, Phase::Result { .. }), "client {client}");
         let is_mechanical = [0, 1, 2].map(|of| row(&clients, client, of).is_mechanical);
         assert_eq!(is_mechanical, [false, true, false], "client {client}");
     }
+
     clients.control(0, Control::Next);
     clients.pass(SECOND);
     assert!(!row(&clients, 0, 1).is_mechanical, "the next round has just begun");
@@ -107,7 +117,10 @@ fn regular_presses_are_not_held_against_a_player_in_the_next_round_or_match() {
         }
         crate::await_result(&mut clients, 0, 20);
         assert!(row(&clients, 0, 1).is_mechanical);
-        controls.into_iter().for_each(|control| clients.control(0, control));
+
+        for control in controls {
+            clients.control(0, control);
+        }
         crate::await_result(&mut clients, 0, 20);
         assert!(!row(&clients, 0, 1).is_mechanical);
     }

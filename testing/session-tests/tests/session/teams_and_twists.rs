@@ -34,22 +34,30 @@ fn the_smaller_team_wins_with_more_per_head() {
     clients.control(0, Control::Settings(one_round().with_teams(true)));
     let profile = game::profile("Right", 1).expect("letters are a name");
     clients.control(1, Control::Profile(Profile { team: Some(Team::Right), ..profile }));
+
     let dealt = clients.snapshot(2).players.into_iter().map(|player| player.team);
     let teams = [Some(Team::Left), Some(Team::Right), Some(Team::Left)];
     assert_eq!(dealt.collect::<Vec<_>>(), teams, "the lobby shows them");
     let chosen = clients.snapshot(2).players.into_iter().map(|player| player.chosen_team);
     assert_eq!(chosen.collect::<Vec<_>>(), [None, Some(Team::Right), None]);
+
     clients.control(0, Control::Start);
     clients.pass(Duration::from_millis(3_450));
     score(&mut clients, 0, 5);
     score(&mut clients, 1, 3);
     clients.pass(6 * SECOND);
+
     for stage in ["result", "podium"] {
         for client in 0..3 {
             let [left, right] = clients.snapshot(client).teams.expect("there are teams");
-            assert_eq!((left.members, left.balanced, left.per_head), (2, 5, 2_500_000), "{stage}");
-            assert_eq!((right.members, right.balanced, right.per_head), (1, 3, 3_000_000));
-            assert!(right.won && !left.won, "client {client}, {stage}");
+            assert_eq!(left.members, 2, "{stage}");
+            assert_eq!(left.balanced, 5, "{stage}");
+            assert_eq!(left.per_head, 2_500_000, "{stage}");
+            assert_eq!(right.members, 1);
+            assert_eq!(right.balanced, 3);
+            assert_eq!(right.per_head, 3_000_000);
+            assert!(right.won, "client {client}, {stage}");
+            assert!(!left.won, "client {client}, {stage}");
         }
         let won = vec![player(0)];
         match clients.snapshot(1).phase {
@@ -70,6 +78,7 @@ fn two_players_who_choose_the_same_team_play_against_each_other() {
         let profile = game::profile("Ana", colour).expect("letters are a name");
         clients.control(client, Control::Profile(Profile { team: Some(Team::Left), ..profile }));
     }
+
     for stage in ["lobby", "round"] {
         let teams = clients.snapshot(1).players.into_iter().map(|player| player.team);
         assert_eq!(teams.collect::<Vec<_>>(), [Some(Team::Left), Some(Team::Right)], "{stage}");
@@ -89,13 +98,17 @@ fn without_a_team() -> Clients {
 #[test]
 fn no_round_is_played_against_an_empty_team() {
     let mut clients = without_a_team();
+
     crate::ready(&mut clients, &[2, 0]);
     clients.control(0, Control::Next);
     clients.pass(30 * SECOND);
+
     for snapshot in [0, 2].map(|client| clients.snapshot(client)) {
         assert!(matches!(snapshot.phase, Phase::Result { .. }), "{:?}", snapshot.phase);
-        assert_eq!((snapshot.round, snapshot.next_in), (1, None));
+        assert_eq!(snapshot.round, 1);
+        assert_eq!(snapshot.next_in, None);
     }
+
     clients.control(0, Control::EndMatch);
     clients.control(0, Control::Rematch(clients.snapshot(0).settings));
     let members = clients.snapshot(2).teams.map(|teams| teams.map(|team| team.members));
@@ -106,25 +119,31 @@ fn no_round_is_played_against_an_empty_team() {
 fn a_newcomer_fills_the_empty_team_whichever_it_chooses() {
     let mut clients = without_a_team();
     clients.pass(30 * SECOND);
+
     let mut config = clients::config(3, Opening::Join);
     config.profile.team = Some(Team::Left);
     clients.join(config, Duration::ZERO);
     clients.pass(7 * SECOND);
+
     let snapshot = clients.snapshot(0);
     let team = snapshot.player(player(3)).and_then(|it| it.team);
-    assert_eq!((snapshot.round, team), (2, Some(Team::Right)));
+    assert_eq!(snapshot.round, 2);
+    assert_eq!(team, Some(Team::Right));
 }
 
 #[test]
 fn swapped_sides_change_the_keys_at_half_time() {
     let mut clients = playing(2, one_round().with_twist(Some(Twist::SwappedSides)));
+
     clients.press(1, Direction::Right, 3);
     clients.pass(3 * SECOND);
     clients.press(1, Direction::Right, 2);
     clients.pass(SECOND / 2);
+
     let snapshot = clients.snapshot(0);
     let row = snapshot.player(player(1)).expect("it plays");
-    assert_eq!((row.positive, row.negative, row.value), (3, 2, 1));
+    assert_eq!((row.positive, row.negative), (3, 2));
+    assert_eq!(row.value, 1);
 }
 
 /// Clients in the second round of a match with a head start. Client 1 has won the first one.
@@ -135,7 +154,8 @@ fn after_a_round(players: usize, settings: Settings) -> Clients {
     clients.pass(6 * SECOND);
     clients.control(0, Control::Next);
     let late = |client| clients.snapshot(client).starts_late;
-    assert!(late(1) && !late(0), "the countdown says so");
+    assert!(late(1), "the countdown says so");
+    assert!(!late(0), "the countdown says so");
     clients.pass(Duration::from_millis(3_450));
     clients
 }
@@ -147,11 +167,13 @@ fn balanced(clients: &Clients, of: usize) -> u64 {
 #[test]
 fn the_others_have_a_head_start_before_the_leader() {
     let mut clients = after_a_round(2, Settings::new(2, 5).expect("within the bounds"));
+
     for client in 0..2 {
         score(&mut clients, client, 1);
     }
     clients.pass(SECOND / 2);
     assert_eq!([0, 1].map(|of| balanced(&clients, of)), [1, 0]);
+
     clients.pass(Settings::HEAD_START - SECOND / 2);
     assert!(!clients.snapshot(1).starts_late);
     score(&mut clients, 1, 1);
@@ -186,9 +208,11 @@ fn the_teams_of_the_next_match_are_about_equally_strong() {
     }
     clients.pass(6 * SECOND);
     clients.control(0, Control::Next);
+
     let profile = game::profile("Left", 4).expect("letters are a name");
     clients.control(4, Control::Profile(Profile { team: Some(Team::Left), ..profile }));
     clients.control(0, Control::Rematch(one_round().with_teams(true)));
+
     let left = Some(Team::Left);
     let right = Some(Team::Right);
     let teams = (0..5).map(|of| clients.snapshot(2).player(player(of)).and_then(|it| it.team));
@@ -202,6 +226,7 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
         score(&mut clients, client, balanced);
     }
     clients.pass(6 * SECOND);
+
     clients.control(0, Control::ToLobby);
     clients.control(0, Control::Settings(one_round().with_teams(true)));
     let teams = |clients: &Clients| {
@@ -212,8 +237,10 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
     let left = Team::Left;
     let right = Team::Right;
     assert_eq!(teams(&clients), [left, right, right]);
+
     clients.join(clients::config(3, Opening::Join), Duration::ZERO);
     assert_eq!(teams(&clients), [left, right, right, left], "a newcomer sees the same");
+
     let profile = game::profile("Right", 0).expect("letters are a name");
     clients.control(0, Control::Profile(Profile { team: Some(right), ..profile }));
     clients.control(0, Control::Start);
@@ -228,14 +255,17 @@ fn a_player_who_misses_a_round_comes_back_to_its_team() {
     let settings = Settings::new(3, 5).expect("within the bounds").with_teams(true);
     let mut clients = playing(4, settings);
     let before = team(&clients, 0, 3).expect("it plays in a team");
+
     clients.vanish(3);
     clients.join(clients::config(4, Opening::Join), Duration::ZERO);
     clients.pass(6 * SECOND);
     clients.control(0, Control::Next);
     clients.pass(4 * SECOND);
+
     let again = clients.reload(3, Opening::Join, Duration::ZERO);
     clients.pass(6 * SECOND);
     clients.control(0, Control::Next);
+
     for client in [0, again] {
         assert_eq!(team(&clients, client, 3), Some(before));
         let members = clients.snapshot(client).teams.expect("teams").map(|team| team.members);
@@ -252,12 +282,17 @@ fn a_removed_player_is_no_head_of_its_team() {
     clients.pass(6 * SECOND);
     let teams = |clients: &Clients| clients.snapshot(1).teams.expect("there are teams");
     let [left, right] = teams(&clients);
-    assert!(right.won && !left.won, "the third player did nothing for the left team");
+    assert!(right.won, "the third player did nothing for the left team");
+    assert!(!left.won, "the third player did nothing for the left team");
+
     clients.control(0, Control::Remove(player(2)));
+
     for stage in ["result", "podium"] {
         let [left, right] = teams(&clients);
-        assert_eq!((left.members, left.per_head), (1, 6_000_000), "{stage}");
-        assert!(left.won && !right.won, "{stage}");
+        assert_eq!(left.members, 1, "{stage}");
+        assert_eq!(left.per_head, 6_000_000, "{stage}");
+        assert!(left.won, "{stage}");
+        assert!(!right.won, "{stage}");
         clients.control(0, Control::Next);
     }
 }
@@ -267,7 +302,10 @@ fn without_a_twist_the_leader_is_not_told_to_start_late() {
     let mut clients = playing(2, one_round().with_rounds(2));
     score(&mut clients, 1, 2);
     clients.pass(6 * SECOND);
+
     clients.control(0, Control::Next);
+
     let leader = clients.snapshot(1);
-    assert!(matches!(leader.phase, Phase::Countdown { .. }) && !leader.starts_late);
+    assert!(matches!(leader.phase, Phase::Countdown { .. }));
+    assert!(!leader.starts_late);
 }

@@ -22,59 +22,90 @@ fn play(clients: &mut Clients) {
     }
 }
 
-/// A player's presses to the right and to the left, its balanced presses and its points, as a client
-/// sees them.
-fn row(clients: &Clients, client: usize, of: usize) -> (u64, u64, u64, u64) {
+/// The numbers in a player's row of the scoreboard.
+#[derive(Debug, PartialEq)]
+struct Row {
+    positive: u64,
+    negative: u64,
+    balanced: u64,
+    points: u64,
+}
+
+const ZEROS: Row = Row { positive: 0, negative: 0, balanced: 0, points: 0 };
+
+/// A player's row, as a client sees it.
+fn row(clients: &Clients, client: usize, of: usize) -> Row {
     let snapshot = clients.snapshot(client);
     let row = snapshot.player(player(of)).expect("everybody knows every player");
-    (row.positive, row.negative, row.balanced, row.points)
+    Row {
+        positive: row.positive,
+        negative: row.negative,
+        balanced: row.balanced,
+        points: row.points,
+    }
 }
 
 #[test]
 fn the_worked_example_is_played_over_a_whole_match() {
     let mut clients = Clients::connected(3);
     clients.control(0, Control::Start);
+
     for round in 1..=3_u8 {
         play(&mut clients);
-        assert_eq!(row(&clients, 2, 0).0, 0, "round {round} starts from zero");
+        assert_eq!(row(&clients, 2, 0).positive, 0, "round {round} starts from zero");
+
         clients.press(0, Direction::Right, 2);
         clients.press(0, Direction::Left, 4);
         clients.press(1, Direction::Right, 5);
         clients.press(1, Direction::Left, 4);
         clients.pass(SECOND);
         for client in 0..3 {
-            assert_eq!(row(&clients, client, 1).2, 4, "client {client}, while the round runs");
+            assert_eq!(
+                row(&clients, client, 1).balanced,
+                4,
+                "client {client}, while the round runs"
+            );
         }
+
         clients.pass(15 * SECOND);
         for client in 0..3 {
             let snapshot = clients.snapshot(client);
             let result = Phase::Result { winners: vec![player(1)], last: round == 3 };
             assert_eq!(snapshot.phase, result, "client {client}");
-            assert_eq!((snapshot.round, snapshot.pot), (round, 7));
-            assert_eq!(row(&clients, client, 0), (2, 4, 2, 0));
-            assert_eq!(row(&clients, client, 1), (5, 4, 4, 7 * u64::from(round)));
+            assert_eq!(snapshot.round, round);
+            assert_eq!(snapshot.pot, 7);
+            let loser = Row { positive: 2, negative: 4, balanced: 2, points: 0 };
+            assert_eq!(row(&clients, client, 0), loser);
+            let winner =
+                Row { positive: 5, negative: 4, balanced: 4, points: 7 * u64::from(round) };
+            assert_eq!(row(&clients, client, 1), winner);
             assert_eq!(snapshot.players[0].id, player(1), "in order of rank");
             assert_eq!(snapshot.players.iter().map(|p| p.rank).collect::<Vec<_>>(), [1, 2, 3]);
         }
+
         clients.control(0, Control::Next);
     }
+
     for (client, pressed) in [(6, 12), (15, 12), (0, 0)].into_iter().enumerate() {
         let podium = Phase::Podium { winners: vec![player(1)] };
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.phase, podium);
         assert_eq!((snapshot.pressed.positive, snapshot.pressed.negative), pressed);
     }
+
     clients.control(0, Control::ToLobby);
     for client in 0..3 {
         let snapshot = clients.snapshot(client);
-        assert_eq!((snapshot.phase, snapshot.players.len()), (Phase::Lobby, 3), "client {client}");
-        assert_eq!(row(&clients, client, 1), (0, 0, 0, 0), "a new match has no points yet");
+        assert_eq!(snapshot.phase, Phase::Lobby, "client {client}");
+        assert_eq!(snapshot.players.len(), 3, "client {client}");
+        assert_eq!(row(&clients, client, 1), ZEROS, "a new match has no points yet");
     }
 }
 
 #[test]
 fn every_client_sees_every_player_in_the_lobby() {
     let clients = Clients::connected(4);
+
     for client in 0..4 {
         let snapshot = clients.snapshot(client);
         let ids: Vec<_> = snapshot.players.iter().map(|player| player.id).collect();
@@ -84,6 +115,7 @@ fn every_client_sees_every_player_in_the_lobby() {
         let start = if client == 0 { StartGate::Ready } else { StartGate::NotHost };
         assert_eq!(snapshot.start, start);
     }
+
     let joined = |event: &&Event| matches!(event, Event::Joined { .. });
     assert_eq!(clients.events(1).iter().filter(joined).count(), 2);
 }
@@ -106,6 +138,7 @@ fn a_guest_cannot_do_what_only_the_host_may_do() {
     result.pass(20 * SECOND);
     let mut podium = result.clone();
     podium.control(0, Control::EndMatch);
+
     for mut clients in [lobby, result, podium] {
         for control in [
             Control::Start,
@@ -129,6 +162,7 @@ fn a_guest_cannot_do_what_only_the_host_may_do() {
 fn a_round_that_runs_keeps_its_settings_and_its_match() {
     let mut clients = started(2, 4_000);
     let before = clients.session(1).state().clone();
+
     for control in [
         Control::Settings(Settings::new(1, 5).expect("within the bounds")),
         Control::ToLobby,
@@ -146,12 +180,16 @@ fn a_round_is_counted_down_played_and_tallied_at_exact_instants() {
     let mut clients = Clients::connected(2);
     clients.control(0, Control::Start);
     let micro = Duration::from_micros(1);
+
     clients.pass(Duration::from_millis(3_400) - micro);
     assert_eq!(clients.snapshot(0).phase, Phase::Countdown { left: micro });
+
     clients.pass(micro);
     assert_eq!(clients.snapshot(0).phase, Phase::Playing { left: 15 * SECOND });
+
     clients.pass(15 * SECOND - micro);
     assert_eq!(clients.snapshot(0).phase, Phase::Playing { left: micro });
+
     clients.pass(micro);
     assert!(matches!(clients.snapshot(0).phase, Phase::Tally { .. }));
 }
@@ -174,17 +212,20 @@ fn a_press_counts_if_its_own_time_stamp_is_within_the_round() {
     clients.press(1, Direction::Right, 1);
     clients.control(0, Control::Start);
     clients.press(1, Direction::Right, 1);
+
     play(&mut clients);
     clients.press(1, Direction::Right, 1);
     clients.pass(Duration::from_millis(14_900));
     let in_time = clients.local(1);
+
     clients.pass(Duration::from_millis(70));
     assert!(matches!(clients.snapshot(1).phase, Phase::Tally { .. }));
     clients.press(1, Direction::Right, 1);
     // A key event that waited in the browser's queue.
     clients.input(1, Input::Press { direction: Direction::Left, at: in_time });
     clients.pass(SECOND);
-    assert_eq!(row(&clients, 0, 1), (1, 1, 1, 1));
+
+    assert_eq!(row(&clients, 0, 1), Row { positive: 1, negative: 1, balanced: 1, points: 1 });
 }
 
 #[test]
@@ -192,18 +233,21 @@ fn a_newcomer_during_a_round_watches_until_the_next_one() {
     let mut clients = Clients::connected(2);
     clients.control(0, Control::Start);
     play(&mut clients);
+
     let late = clients.join(config(2, Opening::Join), Duration::from_secs(5));
     clients.pass(SECOND);
     assert!(matches!(clients.snapshot(late).phase, Phase::Playing { .. }));
+
     clients.press(late, Direction::Right, 1);
     clients.pass(16 * SECOND);
-    assert_eq!(row(&clients, 0, 2), (0, 0, 0, 0));
+    assert_eq!(row(&clients, 0, 2), ZEROS);
     assert!(!clients.snapshot(0).player(player(2)).unwrap().plays);
+
     clients.control(0, Control::Next);
     play(&mut clients);
     clients.press(late, Direction::Right, 1);
     clients.pass(SECOND);
-    assert_eq!(row(&clients, 0, 2).0, 1);
+    assert_eq!(row(&clients, 0, 2).positive, 1);
 }
 
 #[test]
@@ -212,16 +256,23 @@ fn a_player_that_leaves_is_shown_as_gone_and_keeps_its_count() {
     clients.control(0, Control::Start);
     play(&mut clients);
     clients.press(2, Direction::Right, 3);
+
     clients.control(2, Control::Leave);
     assert_eq!(clients.snapshot(2).connection, Connection::Ended(Ending::Left));
     for client in 0..2 {
         let row = clients.snapshot(client).player(player(2)).cloned();
         assert!(!row.unwrap().connected, "client {client}, at the same instant");
     }
+
     clients.pass(Duration::from_millis(16));
     for client in 0..2 {
-        assert_eq!(row(&clients, client, 2).0, 3, "its last presses were sent before its goodbye");
+        assert_eq!(
+            row(&clients, client, 2).positive,
+            3,
+            "its last presses were sent before its goodbye"
+        );
     }
+
     clients.pass(5 * SECOND);
     for client in 0..2 {
         assert!(clients.events(client).iter().any(|event| matches!(event, Event::Left { .. })));
@@ -231,10 +282,12 @@ fn a_player_that_leaves_is_shown_as_gone_and_keeps_its_count() {
 #[test]
 fn a_removed_player_cannot_rejoin() {
     let mut clients = Clients::connected(3);
+
     clients.control(0, Control::Remove(player(2)));
     assert_eq!(clients.snapshot(2).connection, Connection::Ended(Ending::Removed));
     assert!(clients.snapshot(1).player(player(2)).is_none());
     assert!(clients.events(1).iter().any(|event| matches!(event, Event::Removed { .. })));
+
     let mut config = config(2, Opening::Join);
     config.incarnation = 1;
     let again = clients.join(config, Duration::ZERO);
@@ -247,9 +300,11 @@ fn a_removed_player_cannot_rejoin() {
 fn a_newcomer_waits_for_a_host_who_has_switched_to_another_app() {
     let mut clients = Clients::connected(1);
     clients.input(0, Input::Unloading);
+
     let newcomer = clients.join(config(1, Opening::Join), Duration::ZERO);
     clients.pass(10 * SECOND);
     assert_eq!(clients.snapshot(newcomer).connection, Connection::HostAbsent);
+
     clients.pass(60 * SECOND);
     clients.input(0, Input::Resumed);
     clients.pass(6 * SECOND);
@@ -293,6 +348,7 @@ fn a_snapshot_contains_the_outcomes_of_the_match_so_far() {
     };
     clients.control(0, Control::Settings(Settings::new(2, 5).unwrap()));
     clients.control(0, Control::Start);
+
     for (winner, rounds_over) in [(1, 0), (0, 1)] {
         play(&mut clients);
         assert_eq!(outcomes(&clients, 1).len(), rounds_over, "the running round has no outcome");
@@ -301,12 +357,15 @@ fn a_snapshot_contains_the_outcomes_of_the_match_so_far() {
         clients.pass(6 * SECOND);
         clients.control(0, Control::Next);
     }
+
     for client in 0..2 {
         let expected = [(1, vec![1], 2), (2, vec![0], 2)];
         assert_eq!(outcomes(&clients, client), expected, "client {client}");
     }
+
     let first = clients.snapshot(1).match_no;
     clients.control(0, Control::ToLobby);
     let again = clients.snapshot(1);
-    assert_eq!((again.match_no, again.outcomes), (first + 1, Vec::new()));
+    assert_eq!(again.match_no, first + 1);
+    assert_eq!(again.outcomes, []);
 }

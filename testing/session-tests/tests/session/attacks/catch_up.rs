@@ -73,12 +73,14 @@ fn a_stranger_calls_a_countdown_without_end() {
 fn a_stranger_uses_up_the_numbers_of_matches() {
     let mut clients = playing();
     let stranger = impostor(&mut clients, 7, 0);
+
     for jump in 1..=40 {
         let round = RoundId { match_no: 1 + jump * 100, round_no: 0 };
         if clients.link(0, stranger).is_some() {
             bring(&mut clients, stranger, stage(round, Stage::Lobby));
         }
     }
+
     assert_eq!(clients.snapshot(0).match_no, 1);
 }
 
@@ -106,16 +108,19 @@ fn a_stranger_fills_the_bound_on_commitments_during_the_countdown() {
     let mut clients = started(3, 1_000);
     let stranger = impostor(&mut clients, 7, 0);
     let nobodies: Vec<_> = nobodies_below(player(0)).take(limits::MEMBERS).collect();
+
     for part in nobodies.chunks(64) {
         let commitments = part.iter().map(|&(_, key)| commitment(key, 0, 1)).collect();
         let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
         bring(&mut clients, stranger, Delta { rounds: vec![round], ..Delta::default() });
     }
+
     clients.pass(3 * SECOND);
     for client in 0..3 {
         clients.press(client, game::Direction::Left, client + 1);
     }
     clients.pass(15 * SECOND);
+
     for client in 0..3 {
         for other in 0..3 {
             let heard = presses(&clients, client, player(other));
@@ -156,7 +161,9 @@ fn a_guest_that_was_away_brings_a_stage_that_cannot_be() {
         let mut clients = playing();
         let guest = returning_guest(&mut clients);
         let before = clients.session(0).state().stage().cloned();
+
         bring(&mut clients, guest, delta);
+
         assert_eq!(clients.session(0).state().stage().cloned(), before, "{what}");
     }
 }
@@ -173,19 +180,24 @@ fn an_honest_guest_that_was_away_brings_what_its_group_did() {
         removals: removed_by(2, &[99]).removals,
         ..stage(lobby, Stage::Lobby)
     };
+
     bring(&mut clients, guest, delta);
+
     let held = state(&clients, 0);
     assert_eq!(held.stage().map(|record| record.round), Some(lobby));
-    assert!(held.remembers(entered.player) && held.is_removed(entered.player));
+    assert!(held.remembers(entered.player));
+    assert!(held.is_removed(entered.player));
 }
 
 #[test]
 fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
+
     let members = (100..240).map(|index| entries::member(player(index), 3)).collect();
     bring(&mut clients, guest, Delta { members, ..Delta::default() });
     assert_eq!(state(&clients, 0).remembered(), PLAYERS);
+
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
@@ -207,8 +219,10 @@ fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let member = entries::member(player(99), limits::SEATS);
+
     bring(&mut clients, guest, Delta { members: vec![member], ..Delta::default() });
     assert!(state(&clients, 0).is_member(member.player), "it is believed");
+
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
@@ -221,6 +235,7 @@ fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
 fn a_guest_that_was_away_uses_up_the_numbers_of_matches() {
     let mut clients = playing();
     let mut guest = returning_guest(&mut clients);
+
     for incarnation in 2..6 {
         bring(&mut clients, guest, Delta::default());
         clients.vanish(guest);
@@ -235,6 +250,7 @@ fn a_guest_that_was_away_uses_up_the_numbers_of_matches() {
             clients.forge(guest, 0, Channel::Control, &Message::Push { delta, last: false });
         }
     }
+
     let match_no = u32::from(clients.snapshot(0).match_no);
     assert!(match_no <= limits::MATCHES.burst + 30, "{match_no}");
     assert!(match_no > 2, "it is believed at first");
@@ -257,7 +273,9 @@ fn a_guest_that_was_away_fills_the_rounds_of_a_host_that_is_alone() {
         })
     });
     let delta = Delta { rounds: rounds.collect(), ..stage(last, Stage::Result) };
+
     bring(&mut clients, returned, delta);
+
     let rounds: Vec<RoundId> = clients.session(0).state().rounds().collect();
     assert!(rounds.iter().all(|round| round.match_no == 1), "{rounds:?}");
 }
@@ -269,8 +287,10 @@ fn a_guest_that_was_away_sends_its_answer_again_and_again() {
     bring(&mut clients, guest, Delta::default());
     let before = state(&clients, 0);
     let delta = removed_by(2, &[1]);
+
     clients.forge(guest, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
     assert_eq!(state(&clients, 0), before, "nothing was asked");
+
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     bring(&mut clients, guest, Delta::default());
@@ -287,14 +307,17 @@ fn a_guest_that_was_away_never_ends_its_answer() {
     let digest = Digest { claim: Some(entries::claim(term(&clients))), sections };
     clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
     let part = Message::Push { delta: Delta::default(), last: false };
+
     for _ in 0..1_000 {
         if clients.link(0, guest).is_none() {
             break;
         }
         clients.forge(guest, 0, Channel::Control, &part);
     }
+
     assert!(clients.link(0, guest).is_none(), "an answer has an end");
-    assert!(!told(&clients, 0).is_empty() && !refusals(&clients, 0).is_empty());
+    assert!(!told(&clients, 0).is_empty());
+    assert!(!refusals(&clients, 0).is_empty());
 }
 
 #[test]

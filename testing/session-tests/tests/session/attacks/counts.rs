@@ -38,10 +38,12 @@ fn one_press_more_than_hands_can_make() {
     let mut clients = one_second_in();
     send(&mut clients, MAX_PRESSES / 2, MAX_PRESSES / 2);
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES), "this many are possible");
+
     clients.forget(0);
     send(&mut clients, MAX_PRESSES / 2 + 1, MAX_PRESSES / 2);
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
     assert_eq!(refusals(&clients, 0), [RefusalReason::TooFast]);
+
     clients.pass(Duration::from_millis(20));
     send(&mut clients, MAX_PRESSES / 2 + 1, MAX_PRESSES / 2);
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES) + 1, "20 ms make one more");
@@ -78,6 +80,7 @@ fn all_presses_of_one_hand_and_then_all_of_the_other() {
     send(&mut clients, MAX_PRESSES, 0);
     send(&mut clients, 0, MAX_PRESSES);
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
+
     let mut clients = one_second_in();
     let halves = vec![count(replica(2), MAX_PRESSES, 0), count(replica(2), 0, MAX_PRESSES)];
     let message = live(clients.session(0).state(), &counts(ROUND, halves));
@@ -92,9 +95,11 @@ fn presses_of_many_incarnations_in_one_message() {
     let guest = impostor(&mut clients, 2, 9);
     let own = |incarnation| Replica { player: player(2), incarnation };
     let many: Vec<_> = (0..9).map(|incarnation| count(own(incarnation), 20, 20)).collect();
+
     bring(&mut clients, guest, counts(ROUND, many.clone()));
     let delta = entries::committed(counts(ROUND, many));
     try_forge(&mut clients, guest, Channel::Control, &Message::Delta(delta));
+
     assert!(presses(&clients, 0, player(2)) <= u64::from(MAX_PRESSES));
 }
 
@@ -107,9 +112,11 @@ fn as_many_presses_again_in_each_incarnation() {
     let guest = impostor(&mut clients, 2, 1);
     let second = Replica { player: player(2), incarnation: 1 };
     let delta = counts(ROUND, vec![count(second, MAX_PRESSES, MAX_PRESSES)]);
+
     bring(&mut clients, guest, delta.clone());
     let message = live(clients.session(0).state(), &delta);
     try_forge(&mut clients, guest, Channel::Live, &message);
+
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
 }
 
@@ -117,6 +124,7 @@ fn as_many_presses_again_in_each_incarnation() {
 fn more_presses_by_reconnecting_again_and_again() {
     let mut clients = one_second_in();
     clients.vanish(2);
+
     for incarnation in 1..12 {
         let guest = impostor(&mut clients, 2, incarnation);
         let own = Replica { player: player(2), incarnation };
@@ -127,6 +135,7 @@ fn more_presses_by_reconnecting_again_and_again() {
         clients.vanish(guest);
         clients.pass(Duration::from_millis(10));
     }
+
     let max_presses = u64::from(PRESSES_PER_SECOND) * 1_110 / 1_000 + u64::from(PRESS_BURST);
     assert!(presses(&clients, 0, player(2)) <= max_presses, "{}", presses(&clients, 0, player(2)));
 }
@@ -139,12 +148,14 @@ fn more_presses_in_an_answer_than_in_a_message() {
     let guest = impostor(&mut clients, 2, 1);
     bring(&mut clients, guest, Delta::default());
     let own = Replica { player: player(2), incarnation: 1 };
+
     bring(
         &mut clients,
         guest,
         counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2 + 1)]),
     );
     assert_eq!(presses(&clients, 0, player(2)), 0);
+
     bring(&mut clients, guest, counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2)]));
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MAX_PRESSES));
 }
@@ -155,11 +166,13 @@ fn more_presses_in_a_catch_up_than_in_a_message() {
     clients.vanish(2);
     let guest = impostor(&mut clients, 2, 1);
     let own = Replica { player: player(2), incarnation: 1 };
+
     bring(
         &mut clients,
         guest,
         counts(ROUND, vec![count(own, MAX_PRESSES / 2, MAX_PRESSES / 2 + 1)]),
     );
+
     assert_eq!(presses(&clients, 0, player(2)), 0);
 }
 
@@ -174,8 +187,10 @@ fn an_honest_guest_keeps_the_presses_that_it_made_elsewhere() {
     clients.pass(Duration::from_millis(4_400));
     let guest = impostor(&mut clients, 2, 1);
     let own = Replica { player: player(2), incarnation: 1 };
+
     bring(&mut clients, guest, counts(ROUND, vec![count(own, 120, 120)]));
     assert_eq!(presses(&clients, 0, player(2)), 240);
+
     let delta = counts(ROUND, vec![count(own, 121, 120)]);
     clients.forge(guest, 0, Channel::Control, &Message::Delta(delta));
     assert_eq!(presses(&clients, 0, player(2)), 241, "and it can bring more");
@@ -193,6 +208,7 @@ fn one_press_more_than_a_newcomer_can_have_made() {
         let host_term = knows_host.then(|| term(&clients));
         clients.greet(newcomer, 0, &hello(key(7), 0, host_term));
         let writer = Writer::new(ROUND, replica(7), &Secret([9; 32]), 60 * SECOND);
+
         for (made, held) in [(max_presses + 1, 0), (max_presses, max_presses)] {
             let commitments = vec![entries::commitment(&writer)];
             let counts = writer.count(made - 40, 40).into_iter().collect();
@@ -210,11 +226,13 @@ fn an_entry_for_every_incarnation_that_a_number_has() {
     clients.vanish(2);
     let guest = impostor(&mut clients, 2, 200);
     bring(&mut clients, guest, Delta::default());
+
     for incarnation in 1..200 {
         let own = Replica { player: player(2), incarnation };
         let delta = entries::committed(counts(ROUND, vec![count(own, 1, 0)]));
         try_forge(&mut clients, guest, Channel::Control, &Message::Delta(delta));
     }
+
     let held = clients.session(0).state().counts(ROUND);
     let own = held.filter(|(replica, _)| replica.player == player(2)).count();
     assert_eq!(own, INCARNATIONS);
@@ -232,8 +250,10 @@ fn a_press_at_the_very_end_of_a_round() {
         clients.snapshot(0).player(player(0)).expect("it plays").negative
     };
     let micro = Duration::from_micros(1);
+
     assert_eq!(press(&mut clients, starts - micro), 0, "before the start");
     assert_eq!(press(&mut clients, starts), 1, "at the start");
+
     clients.pass(15 * SECOND);
     assert_eq!(press(&mut clients, starts + 15 * SECOND - micro), 2, "before the end");
     assert_eq!(press(&mut clients, starts + 15 * SECOND), 2, "at the end");

@@ -221,6 +221,7 @@ proptest! {
             ((from + other) % PLAYERS, index.get(&all), Duration::from_millis(*millis))
         };
         let messages: Vec<_> = said.iter().map(message).collect();
+
         assert_agreement(clients.clone(), from, &messages, vanishes);
     }
 }

@@ -99,6 +99,7 @@ fn a_guest_stays_just_below_the_bounds() {
     let guest = returning_guest(&mut clients);
     let sections = vec![Section::Stage, Section::Members, Section::Profiles];
     let pull = Message::Pull { sections, everything: true };
+
     for _ in 0..60 {
         let pulls = usize::try_from(limits::PULLS.per_second).expect("small");
         flood(&mut clients, guest, Channel::Control, &pull, pulls);
@@ -112,6 +113,7 @@ fn a_guest_stays_just_below_the_bounds() {
         );
         clients.pass(SECOND);
     }
+
     assert!(clients.link(0, guest).is_some(), "nothing that an honest peer could need is refused");
 }
 
@@ -127,6 +129,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
         sections.extend([Section::Commitments(round), Section::Counts(round)]);
     }
     let pull = Message::Pull { sections, everything: true };
+
     let mut bytes = 0;
     while clients.link(0, guest).is_some() {
         clients.forget(0);
@@ -137,6 +140,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
             .map(|sent| seesaw_protocol::peer::encode(&sent.message).expect("it was sent").len())
             .sum::<usize>();
     }
+
     let burst = usize::try_from(limits::ANSWER_BYTES.burst).expect("small");
     assert!(bytes <= burst, "{bytes}");
     assert!(bytes > burst - burst / 16, "another bound came first, at {bytes} bytes");
@@ -154,7 +158,9 @@ fn a_guest_has_false_proofs_checked_again_and_again() {
         RoundDelta { seals: vec![seal; limits::FALSE_PROOFS_CHECKED], ..RoundDelta::new(ROUND) };
     let delta = Delta { rounds: vec![round], ..Delta::default() };
     let parts = usize::try_from(limits::ANSWER_PARTS).expect("small");
+
     flood(&mut clients, guest, Channel::Control, &Message::Push { delta, last: false }, parts);
+
     assert!(clients.link(0, guest).is_none());
     assert_eq!(told(&clients, 0), [Refusal::Flood]);
 }
@@ -171,6 +177,7 @@ fn a_guest_has_the_host_compute_hashes_without_end() {
     };
     let seals = (1..=incarnations).map(seal).collect();
     let message = of_round(RoundDelta { seals, ..RoundDelta::new(ROUND) });
+
     for (again, refusals) in [(0, &[][..]), (1, &[Refusal::Flood])] {
         let guest = impostor(&mut clients, 2, incarnations + again);
         flood(&mut clients, guest, Channel::Control, &message, 6);
@@ -198,6 +205,7 @@ fn a_guest_has_the_host_flood_the_others_with_seals() {
     let commitments = vec![entries::commitment(&writer)];
     let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
     clients.forge(guest, 0, Channel::Control, &of_round(round));
+
     let mut left = writer.commitment().most_presses;
     for changes in [1_490, 290, 290, 290, 290] {
         for _ in 0..changes {
@@ -211,6 +219,7 @@ fn a_guest_has_the_host_flood_the_others_with_seals() {
             clients.pass(Duration::from_millis(50));
         }
     }
+
     assert!(clients.link(0, guest).is_some(), "it stays within its rate limit");
     assert_followed(&clients);
 }
@@ -222,6 +231,7 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
     clients.vanish(2);
     let incarnations = 1..u16::try_from(INCARNATIONS).expect("a few");
     let guest = impostor(&mut clients, 2, incarnations.end);
+
     for most_presses in 1..1_200 {
         let signed = |incarnation| commitment(key(2), incarnation, most_presses);
         let commitments = incarnations.clone().map(signed).collect();
@@ -229,6 +239,7 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
         try_forge(&mut clients, guest, Channel::Control, &of_round(round));
         clients.pass(Duration::from_millis(20));
     }
+
     assert!(clients.link(0, guest).is_none(), "the flood costs its sender the link");
     assert_followed(&clients);
 }

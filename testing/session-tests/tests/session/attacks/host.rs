@@ -43,6 +43,7 @@ fn the_host_writes_one_press_more_than_hands_can_make() {
     let max_presses =
         u32::try_from(time.as_millis()).expect("seconds") * PRESSES_PER_SECOND / 1_000;
     let max_presses = max_presses + PRESS_BURST;
+
     // The guest helps the host, with a commitment for a round that is longer.
     let returned = Replica { player: player(2), incarnation: 1 };
     let secret = Secret([9; 32]);
@@ -50,6 +51,7 @@ fn the_host_writes_one_press_more_than_hands_can_make() {
     let round =
         RoundDelta { commitments: vec![entries::commitment(&writer)], ..RoundDelta::new(ROUND) };
     tells(&mut clients, Delta { rounds: vec![round], ..Delta::default() });
+
     for (presses_in_all, seen) in [(max_presses + 1, 1), (max_presses, u64::from(max_presses))] {
         let count =
             writer.count(presses_in_all - 1 - 400, 400).expect("a minute has capacity for it");
@@ -63,6 +65,7 @@ fn the_host_writes_one_press_more_than_hands_can_make() {
 fn the_host_writes_presses_of_more_incarnations_than_a_player_can_have() {
     let mut clients = playing();
     let max_incarnations = u16::try_from(INCARNATIONS).expect("a few");
+
     for incarnation in 1..=max_incarnations {
         let own = Replica { player: player(2), incarnation };
         tells(&mut clients, entries::committed(counts(ROUND, vec![count(own, 1, 0)])));
@@ -89,6 +92,7 @@ fn the_host_calls_a_stage_that_cannot_be() {
     let term = Term { number: term(&clients).number, host: replica(0) };
     let starts_at = GameTime::from_micros(u64::MAX);
     let roster: Vec<PlayerId> = vec![player(1)];
+
     for (match_no, round, stage) in [
         (1, 255, Stage::Result),
         (1, 2, Stage::Round { starts_at, roster }),
@@ -115,11 +119,14 @@ fn the_host_calls_a_stage_that_never_ends_and_leaves() {
         let round = RoundId { match_no: 1, round_no };
         let record = StageRecord::new(round, term, 99, Settings::default(), stage);
         let stage = Some(StageRecord { next_at, ..record });
+
         clients.forge(1, 2, Channel::Control, &Message::Delta(Delta { stage, ..Delta::default() }));
         assert_eq!(state(&clients, 2).stage().map(|held| held.step), Some(99), "it is believed");
+
         clients.set_live_delivery(LiveDelivery::Once);
         clients.control(1, Control::Leave);
         clients.pass(SECOND);
+
         let phase = clients.snapshot(2).phase;
         assert!(!matches!(phase, Phase::Countdown { .. }), "{phase:?}");
         let next_at = state(&clients, 2).stage().and_then(|record| record.next_at);
@@ -174,12 +181,14 @@ fn a_new_host_says_that_the_game_is_as_old_as_a_number_can_be_and_leaves() {
     clients.set_live_delivery(LiveDelivery::Never);
     clients.control(0, Control::Leave);
     clients.pass(Duration::from_millis(100));
+
     for guest in [2, 3] {
         answers_with(&mut clients, 1, guest, GameTime::from_micros(u64::MAX));
     }
     clients.set_live_delivery(LiveDelivery::Once);
     clients.control(1, Control::Leave);
     clients.pass(5 * SECOND);
+
     let [host, guest] =
         [2, 3].map(|client| clients.session(client).game_time(clients.local(client)));
     let apart = guest.saturating_since(host).max(host.saturating_since(guest));
@@ -191,11 +200,13 @@ fn the_host_moves_a_guests_clock_by_a_minute() {
     // A second guest would agree that the host is silent.
     let mut clients = Clients::connected(2);
     clients.pass(SECOND);
+
     for _ in 0..4 {
         tells_another_time(&mut clients);
         assert_eq!(refusals(&clients, 1), [RefusalReason::ClockJump], "it is shown");
         clients.pass(SECOND);
     }
+
     let guest = clients.session(1).game_time(clients.local(1));
     let host = clients.session(0).game_time(clients.local(0));
     let apart = guest.saturating_since(host).max(host.saturating_since(guest));
@@ -208,11 +219,13 @@ fn a_guest_reads_the_clock_again_on_another_link_if_it_stays_another_one() {
     let mut clients = Clients::connected(2);
     clients.pass(SECOND);
     let before = clients.link(1, 0);
+
     for _ in 0..limits::REFUSALS {
         tells_another_time(&mut clients);
         clients.pass(SECOND);
     }
     assert_eq!(clients.link(1, 0), before);
+
     tells_another_time(&mut clients);
     assert_ne!(clients.link(1, 0), before);
 }
@@ -224,8 +237,10 @@ fn the_host_tells_one_guest_another_stage_than_the_others() {
     let settings = Settings::default();
     let term = term(&clients);
     let record = StageRecord::new(ROUND, term, 99, settings, Stage::Result);
+
     tells(&mut clients, Delta { stage: Some(record.clone()), ..Delta::default() });
     assert_eq!(clients.session(1).state().stage(), Some(&record));
+
     clients.pass(10 * SECOND);
     assert!(clients.events(1).contains(&Event::StartedOver), "it is shown");
     assert_eq!(state(&clients, 1), state(&clients, 0));
@@ -242,6 +257,7 @@ fn the_host_writes_a_press_that_nobody_made() {
     let seen = clients.session(0).state().whole().rounds.remove(0).counts;
     let seen = seen.into_iter().find(|count| count.replica == victim).expect("it has pressed");
     assert_eq!((seen.positive, seen.negative), (1, 0));
+
     for (positive, negative) in [(2, 0), (1, 1), (40, 40)] {
         tells(&mut clients, counts(ROUND, vec![Count { positive, negative, ..seen }]));
         assert_eq!(presses(&clients, 1, player(2)), 1);
@@ -269,16 +285,20 @@ fn the_host_commits_a_guest_to_its_own_chains() {
     let commitment = *writer.commitment();
     // The host signs with its own key, in its own name and in the guest's.
     let signature = ideal::sign(key(0), commitment.statement(ROUND));
+
     for key in [key(0), key(2)] {
         let mut clients = clients.clone();
         let signed_by = Some(SignedBy { key, signature });
         let commitments = vec![Commitment { signed_by, ..commitment }];
         let counts = writer.count(30, 30).into_iter().collect();
         let round = RoundDelta { commitments, counts, ..RoundDelta::new(ROUND) };
+
         tells(&mut clients, Delta { rounds: vec![round], ..Delta::default() });
+
         assert_eq!(presses(&clients, 1, player(2)), 1);
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
     }
+
     clients.pass(SECOND);
     assert_eq!(presses(&clients, 1, player(2)), 1);
 }
@@ -289,6 +309,7 @@ fn the_host_gives_a_guest_another_name() {
     let profile = game::profile("Dunce", 3).expect("letters are a name");
     let unsigned = StampedProfile { stamp: 1, profile, signed_by: None };
     let signature = ideal::sign(key(0), unsigned.statement(player(2)));
+
     for signed_by in [None, Some(SignedBy { key: key(0), signature })] {
         let mut clients = clients.clone();
         let profile = StampedProfile { signed_by, ..unsigned.clone() };
@@ -297,6 +318,7 @@ fn the_host_gives_a_guest_another_name() {
         assert_eq!(name.as_str(), "P2");
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
     }
+
     clients.pass(SECOND);
 }
 
@@ -304,6 +326,7 @@ fn the_host_gives_a_guest_another_name() {
 #[test]
 fn the_host_fills_a_guests_state_with_profiles() {
     let mut clients = playing();
+
     for (seat, (id, key)) in (100..).zip(nobodies_below(player(1)).take(limits::MEMBERS)) {
         let profile = game::profile("Nobody", 3).expect("letters are a name");
         let unsigned = StampedProfile { stamp: 0, profile, signed_by: None };
@@ -314,9 +337,11 @@ fn the_host_fills_a_guests_state_with_profiles() {
         tells(&mut clients, Delta { members, profiles: vec![(id, signed)], ..Delta::default() });
     }
     assert_eq!(state(&clients, 1).profile(player(1)), None, "the host has that much power");
+
     clients.vanish(0);
     clients.pass(5 * SECOND);
     assert!(clients.snapshot(1).is_host(), "the guest goes on");
+
     let newcomer = clients.join(config(50, Opening::Join), SECOND);
     clients.pass(SECOND);
     let met = clients.session(newcomer).state().host_term().map(|term| term.host.player);
@@ -334,15 +359,21 @@ fn the_host_reports_counts_that_it_never_proves() {
     let unproved = vec![early(1, 40), early(2, 40), early(3, 5_000)];
     let record = clients.session(0).state().stage().cloned().expect("a round runs");
     let message = Message::Broadcast { stage: record.tag(), proved: Default::default(), unproved };
+
     clients.forge(0, 1, Channel::Live, &message);
+
     let shown = |clients: &Clients, index| {
         clients.snapshot(1).player(player(index)).expect("a player").balanced
     };
-    assert_eq!((shown(&clients, 2), shown(&clients, 3)), (40, 0), "hands can't make 5,000");
+    assert_eq!(shown(&clients, 2), 40, "hands can't make 5,000");
+    assert_eq!(shown(&clients, 3), 0, "hands can't make 5,000");
     assert_eq!(shown(&clients, 1), 0, "a player knows its own count");
     let is_proved = |index| clients.snapshot(1).player(player(index)).expect("a player").is_proved;
-    assert!(!is_proved(2) && is_proved(1) && is_proved(4), "only the reported count is marked");
+    assert!(!is_proved(2), "only the reported count is marked");
+    assert!(is_proved(1), "only the reported count is marked");
+    assert!(is_proved(4), "only the reported count is marked");
     assert_eq!(presses(&clients, 1, player(2)), 0);
+
     clients.pass(16 * SECOND);
     assert!(matches!(clients.snapshot(1).phase, Phase::Result { .. }));
     assert_eq!(shown(&clients, 2), 0, "the result has only what is proved");
@@ -356,12 +387,14 @@ fn the_host_invents_presses_again_and_again() {
     let seen = seen.into_iter().find(|count| count.replica == replica(2)).expect("it has pressed");
     let invented = counts(ROUND, vec![Count { positive: 9, ..seen }]);
     let message = entries::live(clients.session(0).state(), &invented);
+
     // One lie is enough for the other guest to follow the successor, although the host then names another one.
     clients.forge(0, 2, Channel::Live, &message);
     for _ in 0..=limits::REFUSALS {
         clients.forge(0, 1, Channel::Live, &message);
     }
     clients.pass(SECOND);
+
     assert!(clients.snapshot(1).is_host(), "the successor has left it and taken over");
     assert!(!clients.snapshot(0).is_host());
     for client in 0..3 {
@@ -376,11 +409,13 @@ fn a_former_host_ends_the_game_of_its_guest() {
     let next = Term { number: term(&clients).number + 1, host: replica(3) };
     clients.block_paths();
     let link = clients.link(2, 0).expect("the guest is linked with the host");
+
     for message in [Message::Claim(entries::claim(next)), Message::Refused(Refusal::Removed)] {
         let bytes = peer::encode(&message).expect("a short message");
         clients.input(2, Input::Received { link, channel: Channel::Control, bytes });
     }
     assert!(!matches!(clients.snapshot(2).connection, Connection::Ended(_)));
+
     clients.pass(2 * limits::LINK_TIMEOUT + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE);
     assert_eq!(clients.snapshot(2).connection, Connection::Connected { server: true });
 }
@@ -401,7 +436,9 @@ fn the_host_says_that_another_player_hosts() {
                 Message::Delta(Delta { claim: Some(claim), ..Delta::default() }),
             ] {
                 let mut clients = playing();
+
                 clients.forge(0, 1, Channel::Control, &message);
+
                 assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "{message:?}");
                 assert_ne!(state(&clients, 1).host_term(), Some(term), "{message:?}");
             }

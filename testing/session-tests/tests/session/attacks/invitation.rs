@@ -139,10 +139,12 @@ fn a_lone_host_that_returns_by_the_old_invitation_keeps_the_new_one() {
     let (old, new) = replace_invitation(&mut clients);
     clients.control(1, Control::Leave);
     clients.pass(SECOND);
+
     let returned = clients.reload(0, Opening::Join, Duration::ZERO);
     clients.pass(SECOND);
     assert!(clients.snapshot(returned).is_host());
     assert_eq!(clients.snapshot(returned).invitation.code, new);
+
     let stranger = join(&mut clients, 5, old);
     assert_eq!(connection(&clients, stranger), Connection::Ended(Ending::Uninvited));
 }
@@ -157,6 +159,7 @@ fn to_stay_after_a_removal_on_a_second_link() {
     let are_linked =
         |clients: &Clients| [first, second].map(|client| clients.link(0, client).is_some());
     assert_eq!(are_linked(&clients), [true; 2]);
+
     clients.control(0, Control::Remove(player(7)));
     assert_eq!(are_linked(&clients), [false; 2]);
 }
@@ -178,8 +181,10 @@ fn the_next_host_knows_the_new_invitation() {
     clients.pass(SECOND);
     assert!(clients.snapshot(1).is_host());
     clients.control(1, Control::Settings(Settings::default().with_rounds(2)));
+
     let stranger = join(&mut clients, 5, old);
     assert_eq!(connection(&clients, stranger), Connection::Ended(Ending::Uninvited));
+
     let friend = join(&mut clients, 6, new);
     assert_eq!(connection(&clients, friend), Connection::Connected { server: true });
 }
@@ -208,10 +213,12 @@ fn to_pass_for_the_host_when_a_member_comes_back() {
         }
         let code = if has_old_invitation { old } else { InviteCode::from_random(5) };
         let attacker = clients.join(page(9, Opening::Create, code), Duration::ZERO);
+
         let returned = clients.reload(2, Opening::Join, Duration::ZERO);
         clients.pass(30 * SECOND);
         assert_eq!(clients.snapshot(returned).host, Some(player(2)), "{has_old_invitation}");
         assert_eq!(clients.snapshot(attacker).invitation.code, code);
+
         let friend = join(&mut clients, 7, new);
         assert_eq!(clients.snapshot(friend).host, Some(player(2)), "{has_old_invitation}");
     }
@@ -254,11 +261,13 @@ fn to_read_the_link_from_a_guest() {
         let host_term = Some(term(&clients));
         clients.greet(stranger, 1, &hello(key(index), 0, host_term));
         assert_eq!(clients.link(1, stranger).is_some(), index == 7, "it may be a new member");
+
         clients.forget(1);
         if clients.link(1, stranger).is_some() {
             let pull = Message::Pull { sections: vec![Section::Stage], everything: true };
             clients.forge(stranger, 1, Channel::Control, &pull);
         }
+
         assert_eq!(clients.link(1, stranger), None);
         assert!(clients.sent(1).iter().all(|sent| !matches!(sent.message, Message::Push { .. })));
     }
@@ -274,7 +283,9 @@ fn to_wait_at_a_guest_until_the_guest_hosts() {
     clients.greet(stranger, 1, &hello(key(7), 0, host_term));
     replace_invitation(&mut clients);
     assert!(clients.link(1, stranger).is_some());
+
     clients.control(0, Control::Leave);
+
     assert!(clients.snapshot(1).is_host());
     assert!(!state(&clients, 1).remembers(player(7)));
 }

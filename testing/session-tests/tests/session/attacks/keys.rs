@@ -124,7 +124,9 @@ fn to_replace_a_player_who_is_connected() {
     // Its address is free for a moment, and a link to a later incarnation would replace the player's.
     clients.drop_sockets(1);
     page.incarnation = 1;
+
     let attacker = clients.join_with_key_of(page, key(MALLORY));
+
     assert_refused(&clients, attacker, RefusalReason::FalseSignature, &before);
     assert!(clients.link(0, 1).is_some(), "the player stays connected");
 }
@@ -185,9 +187,11 @@ fn to_show_an_old_proof_again() {
     clients.pass(SECOND);
     clients.forget(0);
     let before = clients.session(0).state().clone();
+
     let attacker = clients.join_mute(config(1, Opening::Join));
     clients.forge(attacker, 0, Channel::Control, &Message::Hello(hello));
     clients.forge(attacker, 0, Channel::Control, &proof);
+
     assert_refused(&clients, attacker, RefusalReason::FalseSignature, &before);
 }
 
@@ -221,6 +225,7 @@ fn to_change_what_was_proved() {
     // The attacker's page has signed its own hello in answer to the host's.
     let proof = sent(&stage.clients, stage.attacker, link).1.expect("signed");
     let link = stage.clients.link(0, stage.attacker).expect("open");
+
     for message in [Message::Hello(changed), proof] {
         let bytes = seesaw_protocol::peer::encode(&message).expect("small");
         stage.clients.handle(0, Input::Received { link, channel: Channel::Control, bytes });
@@ -228,6 +233,7 @@ fn to_change_what_was_proved() {
     // The host's own signature, and the verification. The attacker's page hears nothing of it yet: it
     // would find that the host has signed another hello, and close the link.
     stage.clients.deliver(2);
+
     stage.assert_refused(RefusalReason::FalseSignature);
 }
 
@@ -268,6 +274,7 @@ fn to_fill_the_memory_behind_an_unverified_proof() {
     stage.say(&Message::Hello(hello));
     let link = stage.clients.link(0, stage.attacker).expect("open");
     let proof = seesaw_protocol::peer::encode(&false_proof()).expect("small");
+
     let mut kept = 0;
     for bytes in core::iter::once(proof).chain(core::iter::repeat(vec![0; MESSAGE_BYTES])) {
         kept += bytes.len();
@@ -279,5 +286,6 @@ fn to_fill_the_memory_behind_an_unverified_proof() {
         }
         assert!(kept < limits::UNVERIFIED_BYTES, "{kept} bytes are kept");
     }
+
     stage.assert_refused(RefusalReason::OutOfPlace);
 }

@@ -39,11 +39,13 @@ fn page(number: u8, opening: Opening) -> Config {
 fn players_with_real_keys_meet() {
     let mut clients = Clients::new();
     clients.set_signatures(ED25519);
+
     for number in 0..3 {
         let opening = if number == 0 { Opening::Create } else { Opening::Join };
         clients.join(page(number, opening), Duration::ZERO);
     }
     clients.pass(Duration::from_secs(1));
+
     for client in 0..3 {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.connection, Connection::Connected { server: true });
@@ -57,7 +59,9 @@ fn to_be_another_with_a_real_signature_of_ones_own_key() {
     clients.set_signatures(ED25519);
     clients.join(page(0, Opening::Create), Duration::ZERO);
     clients.pass(Duration::from_secs(1));
+
     let attacker = clients.join_with_key_of(page(1, Opening::Join), public(66));
+
     let is_refusal = |event: &Event| {
         matches!(event, Event::Refused { reason: RefusalReason::FalseSignature, .. })
     };

@@ -53,10 +53,13 @@ fn wait(clients: &mut Clients, from: usize, to: usize, time: Duration) {
 #[test]
 fn a_guest_looks_at_the_last_presses_before_it_closes_its_count() {
     let mut clients = at_the_finish();
-    let own = clients.snapshot(1).player(player(1)).map(|own| (own.negative, own.is_proved));
-    assert_eq!(own, Some((3, true)), "a player sees its own presses at once");
+    let own = clients.snapshot(1).player(player(1)).expect("it plays").clone();
+    assert_eq!(own.negative, 3, "a player sees its own presses at once");
+    assert!(own.is_proved, "a player sees its own presses at once");
+
     wait(&mut clients, 2, 0, SECOND);
     assert_eq!(presses(&clients, 0, player(1)), 1, "not even the host knows them");
+
     commits(&mut clients, 2, 0, (1, 0));
     assert_eq!(presses(&clients, 0, player(1)), 4, "the last hash lets everybody reveal");
 }
@@ -79,8 +82,10 @@ fn a_guest_chooses_its_last_presses_after_the_others_have_revealed_theirs() {
             commits(&mut clients, 2, 0, before);
         }
         wait(&mut clients, 2, 0, limits::REVEAL_AFTER);
+
         commits(&mut clients, 2, 0, chosen);
         clients.forge(2, 0, Channel::Control, &Message::Delta(final_count(2, chosen)));
+
         for client in [0, 1] {
             let snapshot = clients.snapshot(client);
             assert!(matches!(snapshot.phase, Phase::Result { .. }), "client {client}");
@@ -111,12 +116,15 @@ fn the_host_chooses_its_last_presses_after_its_guest_has_revealed() {
         honest.pass(SECOND / 2);
         let mut result = state(&honest, 0).stage().cloned().expect("there is a result");
         result.presses += 9;
+
         clients.vanish(2);
         wait(&mut clients, 0, 1, SECOND / 2);
         commits(&mut clients, 0, 1, before);
         assert!(state(&clients, 1).is_sealed(ROUND, player(1)));
+
         let delta = Delta { stage: Some(result), ..final_count(0, (5, 5)) };
         clients.forge(0, 1, Channel::Control, &Message::Delta(delta));
+
         assert_eq!(clients.snapshot(1).late, late, "{before:?}");
     }
 }
@@ -152,11 +160,14 @@ fn honest_last_presses_count_and_are_not_late() {
     ];
     for (what, event) in events {
         let mut clients = at_the_finish();
+
         event(&mut clients);
         clients.pass(SECOND / 2);
+
         let snapshot = clients.snapshot(2);
         assert!(matches!(snapshot.phase, Phase::Result { .. }), "{what}");
-        assert_eq!((presses(&clients, 2, player(1)), snapshot.late), (4, 0), "{what}");
+        assert_eq!(presses(&clients, 2, player(1)), 4, "{what}");
+        assert_eq!(snapshot.late, 0, "{what}");
     }
 }
 

@@ -27,12 +27,14 @@ fn the_host_enters_a_player_who_has_not_asked_to_join() {
     for request in [None, by_host, of_other_player] {
         let mut clients = playing();
         let members = vec![Member { player: player(7), seat: 3, request }];
+
         clients.forge(
             0,
             1,
             Channel::Control,
             &Message::Delta(Delta { members, ..Delta::default() }),
         );
+
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature]);
         assert!(!state(&clients, 1).remembers(player(7)));
     }
@@ -62,7 +64,9 @@ fn a_member_removes_a_player_in_the_name_of_the_host() {
     for signed_by in [own, of_other_player] {
         let mut clients = clients.clone();
         let removals = vec![Removal { player: victim, term, signed_by }];
+
         bring(&mut clients, member, Delta { removals, ..Delta::default() });
+
         assert_eq!(refusals(&clients, 0), [RefusalReason::FalseSignature]);
         assert!(state(&clients, 0).is_member(victim));
     }
@@ -83,13 +87,16 @@ fn a_member_removes_an_absent_player_unnoticed() {
     let mut clients = Clients::connected(4);
     clients.control(3, Control::Leave);
     let member = returning_guest(&mut clients);
+
     bring(&mut clients, member, removed_by(2, &[3]));
     clients.pass(2 * SECOND);
     // Anti-entropy may bring it again.
     clients.forge(0, 1, Channel::Control, &Message::Delta(removed_by(2, &[3])));
+
     for client in [0, 1] {
         assert_eq!(shown_removals(&clients, client), [("P2", "P3")], "client {client}");
     }
+
     let newcomer = clients.join(config(5, Opening::Join), SECOND);
     assert!(state(&clients, newcomer).is_removed(player(3)));
     assert_eq!(shown_removals(&clients, newcomer), [], "it is no news to a newcomer");

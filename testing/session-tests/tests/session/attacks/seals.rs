@@ -67,8 +67,10 @@ fn a_guest_begins_its_count_again_after_the_result() {
         counts: writer.count(40, 40).into_iter().collect(),
         ..RoundDelta::new(ROUND)
     };
+
     bring(&mut clients, guest, Delta { rounds: vec![round], ..Delta::default() });
     clients.pass(3 * SECOND);
+
     assert_contradicted(&clients, [0, 1], replica(2));
 }
 
@@ -101,13 +103,16 @@ fn a_guest_does_not_end_its_count_before_the_result() {
         }
         assert_eq!(matches!(clients.snapshot(0).phase, Phase::Podium { .. }), is_match_over);
         assert_eq!(clients.snapshot(0).late, 0);
+
         let guest = impostor(&mut clients, 2, 1);
         bring(&mut clients, guest, counts(ROUND, vec![count(replica(2), 40, 41)]));
         clients.pass(SECOND);
+
         for client in [0, 1] {
             assert_eq!(presses(&clients, client, player(2)), 81, "client {client}");
             assert_eq!(clients.snapshot(client).late, 80, "client {client}");
         }
+
         if !is_match_over {
             clients.control(1, Control::Hold);
             assert_eq!(clients.snapshot(1).late, 80, "a pause that is held is no other stage");
@@ -127,9 +132,11 @@ fn a_guest_brings_presses_of_a_round_while_the_next_one_runs() {
     clients.control(0, Control::Next);
     clients.pass(5 * SECOND);
     assert!(matches!(clients.snapshot(0).phase, Phase::Playing { .. }));
+
     let guest = impostor(&mut clients, 2, 1);
     bring(&mut clients, guest, counts(ROUND, vec![count(replica(2), 40, 41)]));
     clients.pass(16 * SECOND);
+
     for client in [0, 1] {
         assert!(matches!(clients.snapshot(client).phase, Phase::Result { .. }));
         assert_eq!(presses(&clients, client, player(2)), 81, "client {client}");
@@ -146,10 +153,12 @@ fn a_guest_brings_presses_after_a_result_of_the_second_match() {
     clients.pass(22 * SECOND);
     let snapshot = clients.snapshot(0);
     assert!(matches!(snapshot.phase, Phase::Result { .. }), "{:?}", snapshot.phase);
+
     let guest = impostor(&mut clients, 2, 1);
     let round = RoundId { match_no: 2, round_no: 1 };
     bring(&mut clients, guest, counts(round, vec![entries::count(round, replica(2), 40, 41)]));
     clients.pass(SECOND);
+
     for client in [0, 1] {
         assert_eq!(clients.snapshot(client).late, 81, "client {client}");
     }
@@ -165,8 +174,9 @@ fn tells_of_match(clients: &mut Clients, match_no: u16, ago: Duration) {
     let round = RoundId { match_no, round_no: 1 };
     let stage = Some(StageRecord { round, step: 99, next_at: None, stage, ..record });
     clients.forge(0, 1, Channel::Control, &Message::Delta(Delta { stage, ..Delta::default() }));
-    let held = state(clients, 1).stage().map(|held| (held.round, held.step));
-    assert_eq!(held, Some((round, 99)), "it is deceived");
+    let held = state(clients, 1).stage().cloned().expect("there is a match");
+    assert_eq!(held.round, round, "it is deceived");
+    assert_eq!(held.step, 99, "it is deceived");
 }
 
 /// The guest believes that the round is over, and closes its count or even reveals it. Later it learns the truth.
@@ -177,11 +187,13 @@ fn the_host_makes_an_honest_guest_contradict_itself() {
         tells_of_match(&mut clients, 1, ago);
         assert!(clients.session(1).writer(ROUND).is_some_and(Writer::is_closed), "it is deceived");
         assert_eq!(state(&clients, 1).is_sealed(ROUND, player(1)), is_sealed);
+
         for _ in 0..16 {
             clients.press(1, Direction::Left, 2);
             clients.pass(SECOND);
         }
         clients.pass(Duration::from_secs(3));
+
         for client in 0..3 {
             assert_eq!(state(&clients, client).contradicted(ROUND).next(), None, "client {client}");
             assert!(presses(&clients, client, player(1)) > 0, "client {client}");
@@ -199,12 +211,15 @@ fn the_host_shows_an_honest_guest_another_match_and_takes_it_back() {
             clients.control(0, Control::Hold);
             clients.pass(pause);
         }
+
         tells_of_match(&mut clients, 2, Duration::ZERO);
         clients.pass(10 * SECOND);
         assert!(clients.events(1).contains(&Event::StartedOver));
+
         clients.press(1, Direction::Left, 1);
         tells_of_match(&mut clients, 1, 16 * SECOND);
         clients.pass(10 * SECOND);
+
         for client in 0..3 {
             let contradicted = state(&clients, client).contradicted(ROUND).next();
             assert_eq!(contradicted, None, "client {client}, {pause:?}");
@@ -238,8 +253,10 @@ fn an_honest_guest_plays_a_round_that_it_has_played_with_another_group() {
     tells_of_match(&mut clients, 3, 17 * SECOND);
     let again = RoundId { match_no: 3, round_no: 1 };
     assert!(state(&clients, 1).is_sealed(again, player(1)), "it has played it");
+
     clients.pass(10 * SECOND);
     assert!(clients.events(1).contains(&Event::StartedOver));
+
     for control in [Control::EndMatch, Control::ToLobby, Control::Start, Control::EndMatch] {
         clients.control(0, control);
     }
@@ -247,7 +264,9 @@ fn an_honest_guest_plays_a_round_that_it_has_played_with_another_group() {
     clients.pass(limits::OWN_ENTRIES);
     clients.control(0, Control::Start);
     clients.pass(4 * SECOND);
+
     clients.press(1, Direction::Left, 1);
     clients.pass(SECOND);
+
     assert_eq!(state(&clients, 0).count(again, replica(1)), (0, 1));
 }

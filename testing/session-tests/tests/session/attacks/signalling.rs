@@ -28,10 +28,12 @@ fn assert_plays_on(clients: &mut Clients) {
 #[test]
 fn somebody_takes_a_players_address_when_its_socket_drops() {
     let mut clients = playing();
+
     clients.drop_sockets(2);
     let thief = clients.join_mute(config(2, Opening::Join));
     clients.pass(2 * SECOND);
     assert_eq!(clients.snapshot(2).connection, Connection::Connected { server: false });
+
     clients.vanish(thief);
     clients.pass(8 * SECOND);
     assert_eq!(
@@ -57,6 +59,7 @@ fn somebody_takes_all_addresses_while_the_server_restarts() {
 #[test]
 fn the_server_says_that_every_address_is_taken() {
     let mut clients = playing();
+
     for client in 0..3 {
         for socket in (1..4).map(SocketId) {
             clients.input(
@@ -65,7 +68,9 @@ fn the_server_says_that_every_address_is_taken() {
             );
         }
     }
+
     assert_plays_on(&mut clients);
+
     let newcomer = clients.join(config(7, Opening::Join), SECOND);
     clients.pass(SECOND);
     assert_eq!(clients.snapshot(newcomer).host, Some(player(0)), "the game can still be found");
@@ -96,7 +101,9 @@ fn an_offer_comes_from_another_player_of_the_game() {
         (Address::Host { game: GAME, index: 0 }, "an address that many can have", false),
     ] {
         let mut clients = Clients::connected(1);
+
         offer(&mut clients, 0, from, connection);
+
         assert_eq!(clients.open_links(0), usize::from(is_answered), "{connection}");
     }
 }
@@ -105,16 +112,19 @@ fn an_offer_comes_from_another_player_of_the_game() {
 #[test]
 fn strangers_have_the_host_make_connections_without_end() {
     let mut clients = Clients::connected(2);
+
     for index in 0..1_000 {
         offer(&mut clients, 0, Address::Player { game: GAME, player: player(1_000 + index) }, "c");
     }
     let burst = usize::try_from(limits::STRANGERS.burst).expect("small");
     assert_eq!(clients.open_links(0), 1 + burst);
+
     let guest = Address::Player { game: GAME, player: player(1) };
     for connection in 0..1_000 {
         offer(&mut clients, 0, guest, &connection.to_string());
     }
     assert!(clients.open_links(0) <= 2 + burst, "a later offer replaces the one before");
+
     clients.pass(SECOND);
     let returned = clients.reload(1, Opening::Join, SECOND);
     let newcomer = clients.join(config(7, Opening::Join), SECOND);
@@ -132,12 +142,14 @@ fn somebody_turns_players_away_at_a_host_address() {
     let mut clients = Clients::new();
     let attacker = clients.open(config(9, Opening::Create), SECOND);
     clients.set_version(attacker, PROTOCOL_VERSION + 1);
+
     for (index, opening) in [(0, Opening::Create), (1, Opening::Join), (2, Opening::Join)] {
         clients.join(config(index, opening), SECOND);
         clients.pass(SECOND);
     }
     let reloaded = clients.reload(2, Opening::Join, SECOND);
     clients.pass(SECOND);
+
     for client in [2, reloaded] {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
     }

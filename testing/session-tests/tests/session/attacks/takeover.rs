@@ -188,8 +188,10 @@ fn the_incumbent_believes_a_removal_that_a_former_host_has_signed_whoever_shows_
             clients.pass(SECOND);
             clients.control(host, Control::HandOver(player(next)));
         }
+
         let client = return_from_group_of(&mut clients, reloaded());
         clients.forge(client, 0, Channel::Control, &Message::Delta(removed_by(signer, &[0])));
+
         let is_removed = clients.snapshot(0).connection == Connection::Ended(Ending::Removed);
         assert_eq!(is_removed, is_believed, "signed by {signer}");
     }
@@ -207,10 +209,12 @@ fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
     clients.wake_up(2);
     clients.pass(10 * SECOND);
     assert_eq!(clients.snapshot(2).host, Some(player(1)));
+
     let former = clients.join_mute(game::Config { incarnation: 1, ..config(0, Opening::Join) });
     let term = Term { number: 1, host: Replica { incarnation: 1, ..replica(0) } };
     clients.greet(former, incumbent, &hello(key(0), 1, Some(term)));
     clients.forge(former, incumbent, Channel::Control, &Message::Refused(Refusal::Removed));
+
     assert_eq!(clients.snapshot(incumbent).connection, Connection::Ended(Ending::Removed));
 }
 
@@ -246,8 +250,10 @@ fn an_honest_rival_meets_a_host_whose_guest_has_not_answered_since_it_woke_up() 
         clients.vanish(1);
         clients.input(0, Input::Resumed);
         clients.pass(waited);
+
         let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
         clients.forge(2, 0, Channel::Control, &claim);
+
         assert_eq!(clients.snapshot(0).host, Some(player(host)), "after {waited:?}");
     }
 }
@@ -280,10 +286,12 @@ fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
     let claimed = next_term(&clients, replica(2));
     let digest =
         Digest { claim: Some(entries::claim(claimed)), sections: vec![(Section::Members, 7)] };
+
     clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
     let delta = Delta { members: vec![entries::member(player(7), 3)], ..Delta::default() };
     clients.forge(2, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
     assert!(clients.session(0).state().is_member(player(7)));
+
     clients.forge(2, 0, Channel::Control, &Message::Delta(delta));
     assert_eq!(refusals(&clients, 0), []);
 }

@@ -54,8 +54,10 @@ fn a_member_greets_the_host_with_a_term_that_nobody_has_claimed() {
     let invented = Term { number: before.number + 1, host: replica(1) };
     let signed_by = entries::sign(player(2), invented.statement());
     let claim = Some(Claim { term: invented, signed_by });
+
     let member = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
     clients.greet(member, 0, &Hello { claim, ..hello(key(2), 1, None) });
+
     assert_eq!(refusals(&clients, 0), [RefusalReason::FalseSignature]);
     assert_eq!(term(&clients), before);
 }
@@ -69,11 +71,13 @@ fn a_guest_says_what_only_the_host_may_say() {
     let reaction = Gesture::React(Reaction::try_from(0).expect("the first of six"));
     for to in [0, 1] {
         clients.forget(to);
+
         let presence = Message::Presence { pause: None, players: vec![] };
         clients.forge(2, to, Channel::Control, &presence);
         clients.forge(2, to, Channel::Control, &Message::HandOver);
         let gestures = Message::Gestures(vec![(player(0), reaction), (player(1), reaction)]);
         clients.forge(2, to, Channel::Live, &gestures);
+
         let snapshot = clients.snapshot(to);
         assert_eq!(snapshot.host, Some(player(0)), "client {to}");
         assert!(snapshot.players.iter().all(|player| player.connected), "client {to}");
@@ -90,9 +94,11 @@ fn a_guest_treats_another_guest_as_its_host() {
     clients.forget(1);
     let pause = clients.session(1).state().stage().and_then(StageRecord::pause_id);
     let pause = pause.expect("the podium is a pause");
+
     clients.forge(2, 1, Channel::Control, &Message::Vote { pause, vote: Vote::Ready });
     let reaction = Gesture::React(Reaction::try_from(0).expect("the first of six"));
     clients.forge(2, 1, Channel::Live, &Message::Gesture(reaction));
+
     assert!(clients.snapshot(1).players.iter().all(|player| !player.ready));
     assert!(!clients.events(1).iter().any(|event| matches!(event, Event::Reacted { .. })));
 }
@@ -102,6 +108,7 @@ fn a_guest_uses_up_the_numbers_of_terms() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let own = Replica { player: player(2), incarnation: 1 };
+
     for _ in 0..2_000 {
         if clients.link(0, guest).is_none() {
             break;
@@ -111,6 +118,7 @@ fn a_guest_uses_up_the_numbers_of_terms() {
         clients.forge(guest, 0, Channel::Control, &claim);
     }
     assert!(hosts(&clients, 0).number <= limits::TERMS.burst + 3, "{:?}", hosts(&clients, 0));
+
     let newcomer = clients.join(config(8, Opening::Join), Duration::ZERO);
     clients.vanish(guest);
     clients.pass(10 * SECOND);
@@ -125,8 +133,10 @@ fn a_guest_claims_the_last_term_that_a_number_has() {
     let own = Replica { player: player(2), incarnation: 1 };
     let last = Term { number: u32::MAX, host: own };
     clients.forget(0);
+
     clients.forge(guest, 0, Channel::Control, &Message::Claim(entries::claim(last)));
     assert_eq!(refusals(&clients, 0), [RefusalReason::HostOnly], "it counts as misconduct");
+
     let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
     try_forge(&mut clients, guest, Channel::Control, &Message::Digest(digest));
     assert!(clients.snapshot(0).is_host());
@@ -139,9 +149,11 @@ fn a_guest_floods_the_host_with_claims() {
     let guest = returning_guest(&mut clients);
     clients.forget(0);
     let claim = Message::Claim(entries::claim(Term { number: 1, host: replica(1) }));
+
     for _ in 0..200 {
         try_forge(&mut clients, guest, Channel::Control, &claim);
     }
+
     assert!(clients.link(0, guest).is_none());
     assert!(clients.sent(0).len() < 120, "{} messages", clients.sent(0).len());
     assert_eq!(told(&clients, 0).len(), 1, "it is told why");
