@@ -51,7 +51,8 @@ const TOKENS: usize = 1_024;
 ///
 /// assert_eq!(*node.value(), (5, 2));
 /// assert!(!page.needs_handoff());
-/// assert_eq!((node.slots().count(), node.tokens().count()), (0, 0), "no trace of the page");
+/// assert_eq!(node.slots().count(), 0, "no trace of the page");
+/// assert_eq!(node.tokens().count(), 0, "no trace of the page");
 /// # Ok::<(), Error>(())
 /// ```
 ///

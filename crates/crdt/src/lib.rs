@@ -26,7 +26,9 @@
 //! assert!(!ana.merge(&ben), "the repeated message contains nothing new");
 //!
 //! assert_eq!(ana, ben);
-//! assert_eq!((ana.positive(), ana.negative(), ana.value()), (7, 8, -1));
+//! assert_eq!(ana.positive(), 7);
+//! assert_eq!(ana.negative(), 8);
+//! assert_eq!(ana.value(), -1);
 //! # Ok::<(), Error>(())
 //! ```
 //!
@@ -171,7 +173,8 @@
 //!     sold
 //! }
 //! let tickets = Mutex::new(1);
-//! assert_eq!([sell(&tickets), sell(&tickets)], [true, false]);
+//! assert!(sell(&tickets));
+//! assert!(!sell(&tickets));
 //!
 //! let stock = PnCounter::from_iter([("printer", 1_u64, 0)]);
 //! let mut here = stock.clone();

@@ -22,7 +22,8 @@ use crate::lattice::Lattice;
 /// there.set(2, "Anne");
 /// assert!(here.merge(&there));
 /// assert!(!there.merge(&here));
-/// assert_eq!((here.value(), there.value()), (&"Anne", &"Anne"));
+/// assert_eq!(here.value(), &"Anne");
+/// assert_eq!(there.value(), &"Anne");
 /// assert!(!here.set(1, "Annika"), "a smaller stamp loses");
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

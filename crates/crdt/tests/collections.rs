@@ -8,14 +8,17 @@ use std::collections::BTreeMap;
 fn iteration_is_in_order_by_reference_and_by_value() {
     let counter = GCounter::from_iter([('b', 2_u64), ('a', 1)]);
     assert!((&counter).into_iter().eq([(&'a', 1), (&'b', 2)]));
-    assert_eq!((counter.iter().len(), counter.len(), counter.is_empty()), (2, 2, false));
+    assert_eq!(counter.iter().len(), 2);
+    assert_eq!(counter.len(), 2);
+    assert!(!counter.is_empty());
     assert!(GCounter::<char>::new().is_empty());
     assert_eq!(counter.clone().into_iter().len(), 2);
     assert!(counter.into_iter().eq([('a', 1), ('b', 2)]));
 
     let counter = PnCounter::from_iter([('c', 0_u64, 3), ('b', 2, 2), ('a', 1, 0)]);
     assert!((&counter).into_iter().eq([(&'a', 1, 0), (&'b', 2, 2), (&'c', 0, 3)]));
-    assert_eq!((counter.iter().len(), counter.clone().into_iter().len()), (3, 3));
+    assert_eq!(counter.iter().len(), 3);
+    assert_eq!(counter.clone().into_iter().len(), 3);
     assert!(counter.into_iter().eq([('a', 1, 0), ('b', 2, 2), ('c', 0, 3)]));
 
     let set = GSet::from_iter(['b', 'a']);
@@ -24,7 +27,8 @@ fn iteration_is_in_order_by_reference_and_by_value() {
 
     let mut set = TwoPhaseSet::from_iter(['c', 'b', 'a']);
     set.remove('b');
-    assert!(set.contains(&'a') && !set.contains(&'b'));
+    assert!(set.contains(&'a'));
+    assert!(!set.contains(&'b'));
     assert!((&set).into_iter().eq(&['a', 'c']));
     assert!(set.into_iter().eq(['a', 'c']));
 }
@@ -125,9 +129,11 @@ fn a_register_clones_only_a_value_that_wins() {
     let mut ours = Max::new(Counted(2));
     let theirs = Max::new(Counted(1));
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
+
     let mut ours = Min::new(Counted(1));
     let theirs = Min::new(Counted(2));
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
+
     let register = |stamp| LwwRegister::new(stamp, Counted(1));
     let mut ours = register(2);
     let theirs = register(1);

@@ -8,6 +8,7 @@ use std::thread;
 #[test]
 fn every_change_of_every_writer_counts_once() {
     let counter = ConcurrentCounter::new(8);
+
     thread::scope(|scope| {
         for index in 0..8_u64 {
             let mut writer = counter.writer().unwrap();
@@ -19,6 +20,7 @@ fn every_change_of_every_writer_counts_once() {
             });
         }
     });
+
     assert_eq!(counter.snapshot(), (280_000, 80_000));
 }
 
@@ -28,6 +30,7 @@ fn a_snapshot_is_not_torn_and_never_falls() {
     let counter = ConcurrentCounter::new(1);
     let mut writer = counter.writer().unwrap();
     let is_done = AtomicBool::new(false);
+
     thread::scope(|scope| {
         for _ in 0..2 {
             scope.spawn(|| {
@@ -45,6 +48,7 @@ fn a_snapshot_is_not_torn_and_never_falls() {
         }
         is_done.store(true, Ordering::Relaxed);
     });
+
     assert_eq!(counter.snapshot(), (300_000, 300_000));
 }
 
@@ -54,11 +58,13 @@ fn a_shard_has_one_writer_and_keeps_its_counts_for_the_next() {
     let mut writer = counter.clone().writer().unwrap();
     assert_eq!(writer.increment(3), Ok(3));
     assert!(counter.writer().is_none());
+
     drop(writer);
     let mut next = counter.writer().unwrap();
     assert_eq!(next.increment(2), Ok(5));
     assert_eq!(next.decrement(1), Ok(1));
     assert!(counter.shards().eq([(5, 1)]));
+
     assert!(ConcurrentCounter::new(0).writer().is_none());
 }
 

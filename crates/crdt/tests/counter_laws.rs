@@ -37,10 +37,12 @@ proptest! {
         for by in &by_b {
             b.increment('b', u64::from(*by))?;
         }
+
         let from_a = a.clone();
         let from_b = b.clone();
         a.merge(&from_b);
         b.merge(&from_a);
+
         prop_assert_eq!(&a, &b);
         prop_assert_eq!(a.value(), by_a.iter().chain(&by_b).copied().map(u128::from).sum::<u128>());
     }

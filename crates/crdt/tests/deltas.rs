@@ -11,6 +11,7 @@ proptest! {
         let mut counter = GCounter::new();
         let mut plain = GCounter::new();
         let mut receiver = GCounter::new();
+
         for (replica, by) in steps {
             let before = counter.clone();
             let delta = counter.increment_delta(replica, by)?;
@@ -18,6 +19,7 @@ proptest! {
             prop_assert_eq!(&delta, &counter.delta_since(&before));
             prop_assert_eq!(receiver.merge(&delta), by > 0);
         }
+
         prop_assert_eq!(&counter, &plain);
         prop_assert_eq!(&receiver, &plain);
     }
@@ -27,6 +29,7 @@ proptest! {
         let mut counter = PnCounter::new();
         let mut plain = PnCounter::new();
         let mut receiver = PnCounter::new();
+
         for (replica, up, by) in steps {
             let before = counter.clone();
             let delta = if up {
@@ -39,6 +42,7 @@ proptest! {
             prop_assert_eq!(&delta, &counter.delta_since(&before));
             prop_assert_eq!(receiver.merge(&delta), by > 0);
         }
+
         prop_assert_eq!(&counter, &plain);
         prop_assert_eq!(&receiver, &plain);
     }
@@ -49,6 +53,7 @@ proptest! {
         let mut grown_plain = GSet::new();
         let mut set = TwoPhaseSet::new();
         let mut plain = TwoPhaseSet::new();
+
         for (value, insert) in steps {
             let before = grown.clone();
             let delta = grown.insert_delta(value);
@@ -65,6 +70,7 @@ proptest! {
             };
             prop_assert_eq!(&delta, &set.delta_since(&before));
         }
+
         prop_assert_eq!(grown, grown_plain);
         prop_assert_eq!(set, plain);
     }

@@ -30,11 +30,13 @@ fn postcard_bytes_do_not_change() {
     assert_bytes(GCounter::from_iter([(1_u8, 3_u32), (2, 300)]), &[2, 1, 3, 2, 0xac, 2]);
     assert_bytes(PnCounter::from_iter([(1_u8, 2_u64, 4), (2, 0, 1)]), &[2, 1, 2, 4, 2, 0, 1]);
     assert_bytes(PnCounter::from_iter([(1_u8, 2_u32, 4), (2, 0, 1)]), &[2, 1, 2, 4, 2, 0, 1]);
+
     assert_bytes(GSet::from_iter([9_u8, 5]), &[2, 5, 9]);
     let mut set = TwoPhaseSet::new();
     set.insert(5_u8);
     set.remove(9);
     assert_bytes(set, &[1, 5, 1, 9]);
+
     assert_bytes(LwwRegister::new(7_u8, String::from("ana")), &[7, 3, b'a', b'n', b'a']);
     assert_bytes(Max::new(200_u8), &[200]);
     assert_bytes(Min::new(200_u8), &[200]);
@@ -103,6 +105,7 @@ proptest! {
             prop_assert_eq!(&merged, &counter);
             prop_assert!(counter.iter().all(|(_, p, n)| p > 0 || n > 0));
         }
+
         if let Ok(set) = postcard::from_bytes::<TwoPhaseSet<u8>>(&bytes) {
             prop_assert!(!set.clone().merge(&set));
             prop_assert!(set.iter().all(|value| set.contains(value)));
@@ -116,6 +119,8 @@ fn the_keys_of_a_handoff_counter_must_be_sorted_and_distinct() {
         let bytes = [1, 0, 0, 0, 0, 2, first, 0, second, 0, 0, 0, 0, 0, 8, 8];
         postcard::from_bytes::<HandoffCounter<u8, u64>>(&bytes).is_ok()
     };
+
     assert!(node_with_peers(2, 3));
-    assert!(!node_with_peers(3, 2) && !node_with_peers(2, 2));
+    assert!(!node_with_peers(3, 2));
+    assert!(!node_with_peers(2, 2));
 }

@@ -250,11 +250,13 @@ proptest! {
     #[test]
     fn every_count_is_handed_over_exactly_once(events in events()) {
         let mut world = World::new();
+
         for event in &events {
             world.apply(event)?;
         }
         // The last ones to come back are clients, so that no late message makes another slot.
         world.quiet_exchange()?;
+
         let made = world.made();
         for place in &world.places {
             let counter = &place.working.counter;
@@ -304,9 +306,15 @@ fn a_slot_that_a_late_view_has_made_stays_until_a_newer_view_comes() {
     let late = client.view(&"node", 0);
     hand_over(&mut client, &mut node);
     assert_eq!(node.tokens().count(), 0, "a node carries no token for itself");
-    let views = [late.clone(), late, client.view(&"node", 0)];
-    let merges = views.map(|view| (node.merge(&view), node.slots().count()));
-    assert_eq!(merges, [(Ok(true), 1), (Ok(false), 1), (Ok(true), 0)]);
+
+    assert_eq!(node.merge(&late), Ok(true));
+    assert_eq!(node.slots().count(), 1);
+
+    assert_eq!(node.merge(&late), Ok(false));
+    assert_eq!(node.slots().count(), 1);
+
+    assert_eq!(node.merge(&client.view(&"node", 0)), Ok(true));
+    assert_eq!(node.slots().count(), 0);
 }
 
 #[test]
@@ -316,8 +324,10 @@ fn the_slot_of_a_client_that_handed_over_elsewhere_and_left_expires_without_a_lo
     send(&client, &mut other);
     hand_over(&mut client, &mut node);
     send(&node, &mut other);
+
     assert_eq!(other.expire_slots(other.next_slot()), 1);
-    assert_eq!((*other.value(), other.slots().count()), (5, 0));
+    assert_eq!(*other.value(), 5);
+    assert_eq!(other.slots().count(), 0);
 }
 
 #[test]
@@ -333,9 +343,12 @@ fn a_merge_that_only_drops_a_token_is_a_change() {
 fn nodes_pass_each_others_amounts_on_without_a_slot() {
     let [mut first, mut second, mut third] = ["a", "b", "c"].map(|id| Single::new(id, 0));
     first.add(&5).expect("five is not too much");
+
     send(&first, &mut second);
     send(&second, &mut third);
-    assert_eq!((second.slots().count(), *third.value()), (0, 5));
+
+    assert_eq!(second.slots().count(), 0);
+    assert_eq!(*third.value(), 5);
 }
 
 /// The first trap. Nobody can tell the restored client from one that has counted again, so the
@@ -355,6 +368,7 @@ fn a_client_restored_from_a_state_saved_before_its_handoff_counts_twice() {
 #[test]
 fn a_client_that_saves_before_it_sends_counts_once() {
     let (mut node, mut client) = node_and_client();
+
     for _ in 0..3 {
         // It stops after each message, whether sent or received, and starts from its saved state.
         let saved = client.clone();
@@ -365,6 +379,7 @@ fn a_client_that_saves_before_it_sends_counts_once() {
         client = saved;
         send(&node, &mut client);
     }
+
     assert!(!client.needs_handoff());
     assert_eq!(*node.value(), 5);
 }
@@ -390,6 +405,7 @@ fn a_stale_state_of_another_client_is_refused() {
     hand_over(&mut client, &mut node);
     send(&node, &mut other);
     assert_eq!(*other.value(), 3);
+
     assert_eq!(other.merge(&stale), Err(Error::SameTier));
     assert_eq!(*other.value(), 3);
 }
@@ -422,12 +438,18 @@ fn a_node_carries_a_token_to_a_node_that_the_client_can_not_reach() {
     client.add(&5).unwrap();
     send(&client, &mut far);
     send(&far, &mut client); // and then the far node is out of reach
+
     send(&client, &mut near);
-    assert_eq!((*near.value(), near.tokens().count()), (0, 1));
+    assert_eq!(*near.value(), 0);
+    assert_eq!(near.tokens().count(), 1);
+
     send(&near, &mut far);
-    assert_eq!((*far.value(), far.slots().count()), (5, 0));
+    assert_eq!(*far.value(), 5);
+    assert_eq!(far.slots().count(), 0);
+
     send(&far, &mut near);
-    assert_eq!((*near.value(), near.tokens().count()), (5, 0));
+    assert_eq!(*near.value(), 5);
+    assert_eq!(near.tokens().count(), 0);
 }
 
 /// The relay speaks first, and the node must not take that for a sign that the token has arrived.
@@ -439,11 +461,14 @@ fn a_node_carries_a_token_to_a_relay() {
     client.add(&5).unwrap();
     send(&client, &mut relay);
     send(&relay, &mut client); // and then the relay is out of the client's reach
+
     send(&client, &mut node);
     send(&relay, &mut node);
     assert_eq!(node.tokens().count(), 1);
+
     send(&node, &mut relay);
-    assert_eq!((*relay.own(), relay.slots().count()), (5, 0));
+    assert_eq!(*relay.own(), 5);
+    assert_eq!(relay.slots().count(), 0);
 }
 
 #[test]
@@ -455,8 +480,10 @@ fn a_node_without_space_for_a_token_does_not_carry_it() {
     client.add(&5).unwrap();
     send(&client, &mut far);
     send(&far, &mut client);
+
     send(&client, &mut near);
     assert_eq!(near.tokens().count(), 0);
+
     send(&client, &mut far);
     assert_eq!(*far.value(), 5, "the client has kept it");
 }
@@ -486,11 +513,13 @@ fn a_client_without_a_slot_comes_again() {
     let mut node = node.with_limits(1, 1);
     let mut first = Single::new("first", 1);
     first.add(&1).unwrap();
+
     send(&first, &mut node);
     send(&client, &mut node);
     assert!(node.slots().map(|(id, _)| *id).eq(["first"]));
     send(&node, &mut client);
     assert_eq!(*client.own(), 5, "nothing was moved into a token");
+
     hand_over(&mut first, &mut node);
     hand_over(&mut client, &mut node);
     assert_eq!(*node.value(), 6);
@@ -503,10 +532,13 @@ fn a_client_without_space_for_a_token_answers_no_slot() {
     let mut other = Single::new("other", 0);
     send(&client, &mut other);
     send(&other, &mut client);
+
     client.add(&2).unwrap();
     send(&client, &mut node);
     send(&node, &mut client);
-    assert_eq!((*client.own(), client.tokens().count()), (2, 1));
+    assert_eq!(*client.own(), 2);
+    assert_eq!(client.tokens().count(), 1);
+
     send(&client, &mut other);
     hand_over(&mut client, &mut other);
     hand_over(&mut client, &mut node);
@@ -530,11 +562,13 @@ fn an_overflow_is_reported_and_changes_nothing() {
 fn the_view_for_a_client_does_not_grow_with_the_clients() {
     let mut node = Single::new("node", 0);
     let ids: Vec<&str> = (0..1_000).map(|index| &*format!("client {index}").leak()).collect();
+
     for id in &ids {
         let mut client = Single::new(*id, 1);
         client.add(&1).unwrap();
         send(&client, &mut node);
     }
+
     let size = |counter: &Single| {
         postcard::to_allocvec(&counter.view(&"client 7", 1)).expect("a vector has space").len()
     };
@@ -552,10 +586,12 @@ fn postcard_bytes_do_not_change() {
     node.merge(&client.view(&1, 0)).unwrap();
     client.merge(&node.view(&9, 1)).unwrap();
     let limits = [0x80, 8, 0x80, 8];
+
     let bytes = postcard::to_allocvec(&node).unwrap();
     let expected = [&[1, 0, 7, 8, 0, 0, 7, 8, 0, 0, 1, 1, 9, 0, 0, 0][..], &limits].concat();
     assert_eq!(bytes, expected);
     assert_eq!(postcard::from_bytes(&bytes), Ok(node));
+
     let view = client.view(&1, 0);
     let bytes = postcard::to_allocvec(&view).unwrap();
     let value = [0xb3, 2, 12, 7, 8, 0, 0];
@@ -585,9 +621,11 @@ proptest! {
 fn a_client_needs_a_handoff_until_its_token_is_acknowledged() {
     let (mut node, mut client) = node_and_client();
     assert!(client.needs_handoff(), "it has a count");
+
     send(&client, &mut node);
     send(&node, &mut client);
-    assert_eq!((*client.own(), client.needs_handoff()), (0, true), "it has a token");
+    assert_eq!(*client.own(), 0, "it has a token");
+    assert!(client.needs_handoff(), "it has a token");
 }
 
 #[test]
@@ -597,7 +635,10 @@ fn a_view_is_the_same_after_it_was_taken_apart() {
     send(&node, &mut client);
     let to_client = node.view(&"client", 1);
     let to_node = client.view(&"node", 0);
-    assert_eq!((to_client.tier(), to_node.tier(), client.tier()), (0, 1, 1));
+
+    assert_eq!(to_client.tier(), 0);
+    assert_eq!(to_node.tier(), 1);
+    assert_eq!(client.tier(), 1);
     for view in [to_client, to_node] {
         assert_eq!(HandoffView::from(HandoffParts::from(view.clone())), view);
     }
@@ -617,9 +658,12 @@ fn only_a_node_carries_tokens_and_it_shows_them_only_to_their_destination() {
     make_token(&mut far, &mut client);
     let mut near = Single::new("near", 0);
     let mut relay = Single::new("relay", 1);
+
     send(&client, &mut near);
     send(&client, &mut relay);
-    assert_eq!((near.tokens().count(), relay.tokens().count()), (1, 0));
+
+    assert_eq!(near.tokens().count(), 1);
+    assert_eq!(relay.tokens().count(), 0);
     assert_eq!(near.view(&"third", 0).tokens().count(), 0);
 }
 
@@ -634,7 +678,9 @@ fn a_node_carries_the_newest_token_of_a_client() {
     send(&client, &mut far);
     send(&far, &mut client);
     let second = client.view(&"near", 0);
+
     let changes = [&first, &first, &second, &first].map(|view| near.merge(view).unwrap());
+
     assert_eq!(changes, [true, false, true, false]);
     assert!(near.tokens().eq([(&"client", &"far", &2)]));
 }

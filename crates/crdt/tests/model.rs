@@ -81,6 +81,7 @@ fn replay<S: Subject>(events: Vec<Event<S::Operation>>) -> Verdict {
     let mut messages: Vec<Replica<S>> = Vec::new();
     let fresh = Replica { state: S::fresh(), known: BTreeSet::new() };
     let mut replicas = vec![fresh; usize::from(REPLICAS)];
+
     for event in events {
         match event {
             Event::Act { at, operation } => {
@@ -104,6 +105,7 @@ fn replay<S: Subject>(events: Vec<Event<S::Operation>>) -> Verdict {
             }
         }
     }
+
     converge(&mut replicas)?;
     for replica in &replicas {
         prop_assert_eq!(&replica.state, &replicas[0].state);
@@ -237,7 +239,8 @@ impl Subject for GSet<u8> {
     }
 
     fn read(&self) -> Vec<u8> {
-        assert_eq!((self.len(), self.is_empty()), (self.iter().count(), self.iter().count() == 0));
+        assert_eq!(self.len(), self.iter().count());
+        assert_eq!(self.is_empty(), self.iter().count() == 0);
         self.iter().copied().collect()
     }
 

@@ -55,6 +55,7 @@ proptest! {
             prop_assert!(p == 0 || p > held(*replica).0);
             prop_assert!(n == 0 || n > held(*replica).1);
         }
+
         let mut by_delta = here.clone();
         prop_assert_eq!(by_delta.merge(&delta), !delta.is_empty());
         prop_assert_eq!(here.merge(&there), !delta.is_empty());
@@ -80,6 +81,7 @@ proptest! {
         let others = BTreeSet::from_iter(theirs.clone());
         prop_assert!(set.iter().eq(&expected));
         prop_assert!(set.delta_since(&other).iter().eq(expected.difference(&others)));
+
         let mut extended = set.clone();
         extended.extend(theirs);
         prop_assert_eq!(set.merge(&other), !others.is_subset(&expected));
@@ -124,11 +126,20 @@ impl Ord for Key {
     }
 }
 
+#[derive(Debug, PartialEq)]
+struct Cost {
+    comparisons: usize,
+    clones: usize,
+}
+
 /// The comparisons and the clones that `work` takes.
-fn cost<T>(work: impl FnOnce() -> T) -> (usize, usize) {
-    let before = (COMPARISONS.get(), CLONES.get());
+fn cost<T>(work: impl FnOnce() -> T) -> Cost {
+    let before = Cost { comparisons: COMPARISONS.get(), clones: CLONES.get() };
     work();
-    (COMPARISONS.get() - before.0, CLONES.get() - before.1)
+    Cost {
+        comparisons: COMPARISONS.get() - before.comparisons,
+        clones: CLONES.get() - before.clones,
+    }
 }
 
 const SIZE: u32 = 10_000;
@@ -141,9 +152,9 @@ fn counter(keys: impl Iterator<Item = u32>, count: u64) -> PnCounter<Key> {
 fn a_merge_without_news_compares_each_key_once_and_clones_none() {
     let mut ours = counter(0..SIZE, 1);
     let theirs = counter(0..SIZE, 2);
-    assert_eq!(cost(|| ours.merge(&theirs)), (10_000, 0));
-    assert_eq!(cost(|| ours.merge(&theirs)), (10_000, 0));
-    assert_eq!(cost(|| ours.delta_since(&theirs)), (10_000, 0));
+    assert_eq!(cost(|| ours.merge(&theirs)), Cost { comparisons: 10_000, clones: 0 });
+    assert_eq!(cost(|| ours.merge(&theirs)), Cost { comparisons: 10_000, clones: 0 });
+    assert_eq!(cost(|| ours.delta_since(&theirs)), Cost { comparisons: 10_000, clones: 0 });
 }
 
 #[test]
@@ -152,35 +163,35 @@ fn a_merge_of_disjoint_states_is_linear_and_clones_each_new_key_once() {
     let odds = (0..SIZE).map(|key| 2 * key + 1);
     let mut ours = counter(evens, 1);
     let theirs = counter(odds, 1);
-    assert_eq!(cost(|| ours.merge(&theirs)), (20_000, 10_000));
+    assert_eq!(cost(|| ours.merge(&theirs)), Cost { comparisons: 20_000, clones: 10_000 });
     assert_eq!(ours.len(), 20_000);
-    assert_eq!(cost(|| counter(0..SIZE, 1).merge(&counter(SIZE..2 * SIZE, 1))).1, 10_000);
+    assert_eq!(cost(|| counter(0..SIZE, 1).merge(&counter(SIZE..2 * SIZE, 1))).clones, 10_000);
 }
 
 #[test]
 fn a_small_delta_takes_logarithmically_many_comparisons() {
     let mut ours = counter(0..SIZE, 1);
-    assert_eq!(cost(|| ours.merge(&counter(7_000..7_001, 2))), (28, 0));
-    assert_eq!(cost(|| ours.raise(Key(7_000), 3, 3)), (15, 0));
+    assert_eq!(cost(|| ours.merge(&counter(7_000..7_001, 2))), Cost { comparisons: 28, clones: 0 });
+    assert_eq!(cost(|| ours.raise(Key(7_000), 3, 3)), Cost { comparisons: 15, clones: 0 });
 }
 
 #[test]
 fn a_replica_finds_its_own_entry_at_once() {
     let mut ours = counter(0..SIZE, 1);
     ours.increment(Key(7_000), 1).unwrap();
-    assert_eq!(cost(|| ours.increment(Key(7_000), 1)), (1, 0));
-    assert_eq!(cost(|| ours.decrement(Key(7_000), 1)), (1, 0));
+    assert_eq!(cost(|| ours.increment(Key(7_000), 1)), Cost { comparisons: 1, clones: 0 });
+    assert_eq!(cost(|| ours.decrement(Key(7_000), 1)), Cost { comparisons: 1, clones: 0 });
 
     let mut ours = GCounter::<Key>::from_iter((0..SIZE).map(|key| (Key(key), 1)));
     ours.increment(Key(7_000), 1).unwrap();
-    assert_eq!(cost(|| ours.increment(Key(7_000), 1)), (1, 0));
+    assert_eq!(cost(|| ours.increment(Key(7_000), 1)), Cost { comparisons: 1, clones: 0 });
 }
 
 #[test]
 fn construction_from_any_order_takes_n_log_n_comparisons_and_no_clone() {
     // 7,919 is a prime, so that its multiples come in a mixed order.
     let mixed = (0..SIZE).map(|index| index * 7_919 % SIZE);
-    let (comparisons, clones) = cost(|| counter(mixed, 1));
+    let Cost { comparisons, clones } = cost(|| counter(mixed, 1));
     assert!(comparisons < 10_000 * 2 * 14, "{comparisons} comparisons");
     assert_eq!(clones, 0);
 }

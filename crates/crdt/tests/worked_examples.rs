@@ -14,6 +14,7 @@ fn three_replicas_that_count_3_2_and_5_converge_to_10() {
         counter
     });
     let links = [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)];
+
     for first in 0..links.len() {
         for direction in [1, links.len() - 1] {
             let mut replicas = start.clone();
@@ -24,6 +25,7 @@ fn three_replicas_that_count_3_2_and_5_converge_to_10() {
                 let message = replicas[from].clone();
                 replicas[to].merge(&message);
             }
+
             for replica in &replicas {
                 assert_eq!(replica.value(), 10);
                 assert_eq!(replica, &replicas[0]);
@@ -48,15 +50,19 @@ fn the_worked_example_of_the_game() {
     let mut a = press('A', 2, 4);
     let mut b = press('B', 5, 4);
     let mut c = PnCounter::new();
+
     assert!(c.merge(&b));
     assert!(a.merge(&c));
     assert!(b.merge(&a));
     assert!(c.merge(&b));
+
     for screen in [a, b, c] {
         assert_eq!(screen.counts(&'A'), (2, 4));
         assert_eq!(screen.counts(&'B'), (5, 4));
         assert_eq!(screen.counts(&'C'), (0, 0));
-        assert_eq!((screen.positive(), screen.negative(), screen.value()), (7, 8, -1));
+        assert_eq!(screen.positive(), 7);
+        assert_eq!(screen.negative(), 8);
+        assert_eq!(screen.value(), -1);
         assert!(screen.iter().eq([(&'A', 2, 4), (&'B', 5, 4)]));
     }
 }
@@ -67,9 +73,12 @@ fn a_delta_after_two_of_a_hundred_players_counted_has_two_entries() {
     let mut after = before.clone();
     after.increment(7, 1).unwrap();
     after.decrement(42, 2).unwrap();
+
     let delta = after.delta_since(&before);
+
     assert_eq!(delta.len(), 2);
-    assert_eq!((delta.counts(&7), delta.counts(&42)), ((11, 0), (0, 12)));
+    assert_eq!(delta.counts(&7), (11, 0));
+    assert_eq!(delta.counts(&42), (0, 12));
 }
 
 /// Two tabs that write under one id lose presses. With an id for each, every press is kept.
@@ -116,7 +125,8 @@ fn sums_exceed_the_maximum_of_one_count() {
 #[test]
 fn counting_zero_adds_no_entry() {
     let mut counter = PnCounter::new();
-    assert_eq!((counter.increment('a', 0), counter.decrement('a', 0)), (Ok(0), Ok(0)));
+    assert_eq!(counter.increment('a', 0), Ok(0));
+    assert_eq!(counter.decrement('a', 0), Ok(0));
     assert!(!counter.raise('a', 0, 0));
     assert_eq!(counter, PnCounter::default());
     assert!(counter.is_empty());
@@ -128,9 +138,12 @@ fn a_removal_that_arrives_before_its_addition_wins() {
     assert!(set.remove("mallory"));
     let mut late = TwoPhaseSet::new();
     assert!(late.insert("mallory"));
+
     assert!(set.merge(&late), "the addition changes the state, though not its values");
+
     assert!(!set.contains(&"mallory"));
-    assert!(set.added().eq(&["mallory"]) && set.removed().eq(&["mallory"]));
+    assert!(set.added().eq(&["mallory"]));
+    assert!(set.removed().eq(&["mallory"]));
     assert_eq!(set.iter().count(), 0);
 }
 

@@ -201,9 +201,12 @@ mod tests {
             let mut pair = [Position::new(digits[0].clone(), id(1)), Position::new(other, id(2))];
             pair.sort();
             let [low, high] = pair.each_ref().map(Some);
+
             for (low, high) in [(None, low), (low, high), (high, None)] {
                 let new = Position::decode(&Position::between(low, high, id(3), 1).encode(), id(3));
-                assert!(low.is_none_or(|low| *low < new) && high.is_none_or(|high| new < *high));
+
+                assert!(low.is_none_or(|low| *low < new));
+                assert!(high.is_none_or(|high| new < *high));
             }
         }
     }

@@ -23,7 +23,9 @@ pub struct HandoffClocks {
 /// let mut client = HandoffCounter::new("client", 1);
 /// client.add(&5_u64)?;
 /// let parts = HandoffParts::from(client.view(&"node", 0));
-/// assert_eq!((parts.id, parts.own, parts.source_clock), ("client", 5, 0));
+/// assert_eq!(parts.id, "client");
+/// assert_eq!(parts.own, 5);
+/// assert_eq!(parts.source_clock, 0);
 ///
 /// let mut node = HandoffCounter::new("node", 0);
 /// node.merge(&HandoffView::from(parts))?;

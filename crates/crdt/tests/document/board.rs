@@ -11,9 +11,11 @@ fn a_card_that_goes_to_another_list_can_double_or_return() {
         open: List<Register<String>>,
         done: List<Register<String>>,
     }
+
     let mut page = Page::<Columns>::new(1);
     let card = page.edit(|board| board.open.push("paint".into()));
     let finish = |board: &mut Columns| board.done.extend(board.open.remove(card));
+
     assert_eq!(race(&page, finish, finish).map(|it| it.done.len()), [2; 2]);
     assert_eq!(race(&page, finish, |it| it.open.remove(card)).map(|it| it.done.len()), [1; 2]);
 }

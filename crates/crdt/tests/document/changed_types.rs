@@ -40,10 +40,17 @@ struct Field<T> {
 #[test]
 fn a_state_opens_after_fields_were_added_removed_and_reordered() {
     let (mut old, [tea]) = shopping(["tea"]);
-    old.edit(|list| (list.title.set("Monday".into()), list.items[tea].is_done.set(true)));
+    old.edit(|list| {
+        list.title.set("Monday".into());
+        list.items[tea].is_done.set(true);
+    });
+
     let new: Page<Newer> = old.fork(2);
+
     let row = &new.state().items[tea];
-    assert_eq!((row.text.get().as_str(), *row.is_done.get(), row.shops.len()), ("tea", true, 0));
+    assert_eq!(row.text.get().as_str(), "tea");
+    assert!(*row.is_done.get());
+    assert_eq!(row.shops.len(), 0);
     assert!(!new.document.has_unreadable());
     assert_eq!(new.fork::<Shopping>(3).state(), old.state());
 }
@@ -54,14 +61,22 @@ fn an_older_page_keeps_the_fields_that_it_does_not_know() {
     let mut new: Page<Newer> = old.fork(2);
     new.edit(|list| {
         list.visits.add(3);
-        list.items.iter_mut().for_each(|(_, item)| _ = item.shops.insert("x".repeat(500)));
+        for (_, item) in list.items.iter_mut() {
+            item.shops.insert("x".repeat(500));
+        }
     });
+
     old.pull(&new);
     old.edit(|list| list.items[tea] = item("mate"));
-    old.edit(|list| (list.items.move_to(tea, 1), *list = list.clone()));
+    old.edit(|list| {
+        list.items.move_to(tea, 1);
+        *list = list.clone();
+    });
     old.edit(|list| list.items.remove(milk));
+
     let new: Page<Newer> = old.fork(3);
-    assert_eq!((new.state().visits.value(), new.state().items[tea].shops.len()), (3, 1));
+    assert_eq!(new.state().visits.value(), 3);
+    assert_eq!(new.state().items[tea].shops.len(), 1);
     assert_eq!(texts(old.state()), ["mate"]);
     assert!(old.tree().size() < 700, "a row takes its unknown fields with it");
 }
@@ -71,10 +86,17 @@ fn a_value_of_another_type_is_reported_and_kept_until_it_is_replaced() {
     let mut new = Page::<Field<Register<(u8, u8)>>>::new(1);
     new.edit(|it| it.field.set((1, 2)));
     let mut old: Page<Field<Register<u8>>> = new.fork(2);
-    old.edit(|it| (it.other.add(1), *it = it.clone()));
-    assert_eq!((*old.state().field.get(), old.document.has_unreadable()), (0, true));
+
+    old.edit(|it| {
+        it.other.add(1);
+        *it = it.clone();
+    });
+    assert_eq!(*old.state().field.get(), 0);
+    assert!(old.document.has_unreadable());
+
     new.pull(&old);
     assert_eq!(*new.state().field.get(), (1, 2));
+
     old.edit(|it| it.field.set(0));
     assert!(!old.document.has_unreadable());
 }
@@ -84,10 +106,13 @@ fn a_key_of_another_type_is_reported_and_kept() {
     let mut new = Page::<Set<u16>>::new(1);
     new.edit(|set| *set = Set::from_iter([1, 1_000]));
     let mut old: Page<Set<u8>> = new.fork(2);
-    assert!(old.state().iter().eq(&[1]) && old.document.has_unreadable());
+    assert!(old.state().iter().eq(&[1]));
+    assert!(old.document.has_unreadable());
+
     old.edit(Set::clear);
     new.pull(&old);
     assert!(new.state().iter().eq(&[1_000]));
+
     new.edit(Set::clear);
     old.pull(&new);
     assert!(!old.document.has_unreadable());
@@ -105,7 +130,9 @@ fn the_fingerprint_follows_the_names_and_kinds_of_the_fields_alone() {
     fn of<T: Shared>() -> u64 {
         Document::<T>::fingerprint()
     }
+
     assert_eq!(of::<Shopping>(), of::<Reordered<ReorderedItem>>());
+
     let all = [
         of::<Shopping>(),
         of::<Newer>(),

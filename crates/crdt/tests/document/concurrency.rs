@@ -12,14 +12,17 @@ pub(super) fn race<T: Shared + Clone + PartialEq + Debug, R, S>(
     one: impl Fn(&mut T) -> R,
     other: impl Fn(&mut T) -> S,
 ) -> [T; 2] {
-    [(8, 9), (9, 8)].map(|writers| {
-        let mut ana = start.fork::<T>(writers.0);
-        let mut ben = start.fork::<T>(writers.1);
+    [(8, 9), (9, 8)].map(|(anas_writer, bens_writer)| {
+        let mut ana = start.fork::<T>(anas_writer);
+        let mut ben = start.fork::<T>(bens_writer);
+
         ana.edit(&one);
         ben.edit(&other);
         ana.merge(&ben.delta);
         ben.merge(&ana.delta);
-        assert_eq!((ana.state(), ana.tree()), (ben.state(), ben.tree()));
+
+        assert_eq!(ana.state(), ben.state());
+        assert_eq!(ana.tree(), ben.tree());
         ana.state().clone()
     })
 }
@@ -39,10 +42,12 @@ fn a_write_replaces_every_value_that_its_page_has_seen() {
     }
     let [ana, ben, cleo] = &mut pages;
     let one_value = cleo.tree().size();
+
     cleo.pull(ana);
     cleo.pull(ben);
     cleo.edit(|register| register.set(0));
     ana.merge(&cleo.delta);
+
     assert_eq!(*ana.state().get(), 0);
     assert_eq!(ana.tree().size(), one_value + 2 * 6, "two more writers, and no more values");
 }
@@ -92,13 +97,18 @@ fn two_resets_of_a_counter_leave_zero_and_a_concurrent_addition_stays() {
 #[test]
 fn a_lost_delta_does_not_make_a_counter_count_twice() {
     let [mut ana, mut ben] = [1, 2].map(Page::<Map<u8, Counter>>::new);
+
     for step in 0..3 {
         // The second key keeps the dots of the first one apart, so that no delta repeats a removal.
-        ana.edit(|map| (map.entry(0).add(1), map.entry(step + 1).add(1)));
+        ana.edit(|map| {
+            map.entry(0).add(1);
+            map.entry(step + 1).add(1);
+        });
         if step != 1 {
             ben.merge(&ana.delta);
         }
     }
+
     assert_eq!(ben.state().get(&0), Some(&3.into()));
 }
 
@@ -114,8 +124,14 @@ fn a_move_keeps_a_concurrent_edit_and_a_removal_beats_both() {
     let (page, [tea, _]) = shopping(["tea", "milk"]);
     let rename = |list: &mut Shopping| list.items[tea].text.set("mate".into());
     let lower = |list: &mut Shopping| list.items.move_to(tea, 1);
+
     assert_eq!(race(&page, rename, lower).each_ref().map(texts), [["milk", "mate"]; 2]);
-    let lists = race(&page, |list| (rename(list), lower(list)), |list| list.items.remove(tea));
+
+    let both = |list: &mut Shopping| {
+        rename(list);
+        lower(list);
+    };
+    let lists = race(&page, both, |list| list.items.remove(tea));
     assert_eq!(lists.each_ref().map(texts), [["milk"]; 2]);
 }
 
@@ -127,9 +143,11 @@ fn a_row_fits_between_rows_that_were_pushed_at_the_same_time() {
         other.edit(|list| list.items.push(item("old")));
         page.pull(&other);
     }
+
     for index in (1..5).rev() {
         page.edit(|list| list.items.insert(index, item("new")));
     }
+
     assert_eq!(texts(page.fork(9).state()), ["old", "new"].repeat(5)[..9]);
 }
 

@@ -31,20 +31,29 @@ struct Keywords {
 #[test]
 fn rows_are_inserted_moved_and_removed() {
     let (mut page, [tea, milk]) = shopping(["tea", "milk"]);
+
     let rice = page.edit(|list| list.items.insert(1, item("rice")));
     page.edit(|list| list.items.insert(99, item("salt")));
     assert_eq!(texts(page.state()), ["tea", "rice", "milk", "salt"]);
-    assert!(page.edit(|list| list.items.move_to(tea, 2) && list.items.move_to(rice, 99)));
+
+    page.edit(|list| {
+        assert!(list.items.move_to(tea, 2));
+        assert!(list.items.move_to(rice, 99));
+    });
     assert_eq!(texts(page.state()), ["milk", "tea", "salt", "rice"]);
     assert_eq!(page.state().items.index_of(tea), Some(1));
+
     assert_eq!(page.edit(|list| list.items.remove(milk)), Some(item("milk")));
     page.edit(|list| list.items.retain(|item| item.text.get() != "salt"));
     assert!(page.state().items.ids().eq([tea, rice]));
+
     page.edit(|list| {
-        let rows = list.items.iter_mut().enumerate();
-        rows.for_each(|(index, (_, item))| item.text.set(index.to_string()));
+        for (index, (_, item)) in list.items.iter_mut().enumerate() {
+            item.text.set(index.to_string());
+        }
     });
     assert_eq!(texts(page.fork(2).state()), ["0", "1"]);
+
     page.edit(|list| list.items.clear());
     assert_eq!(page.state(), &Shopping::default());
 }
@@ -52,8 +61,10 @@ fn rows_are_inserted_moved_and_removed() {
 #[test]
 fn a_map_and_a_set_read_like_those_of_the_standard_library() {
     let mut page = Page::<Map<String, Set<u8>>>::new(1);
+
     page.edit(|map| {
-        assert!(map.entry("b".into()).insert(2) && !map.entry("b".into()).insert(2));
+        assert!(map.entry("b".into()).insert(2));
+        assert!(!map.entry("b".into()).insert(2));
         assert_eq!(map.insert("a".into(), Set::from_iter([3, 1, 4])), None);
         map.entry("c".into());
     });
@@ -61,13 +72,16 @@ fn a_map_and_a_set_read_like_those_of_the_standard_library() {
         map.get_mut("a").unwrap().retain(|value| *value < 4);
         map.retain(|_, set| !set.is_empty());
     });
+
     assert_eq!(format!("{:?}", page.state()), r#"{"a": {1, 3}, "b": {2}}"#);
-    assert!(page.state().get("a").unwrap().contains(&3) && !page.state().contains_key("c"));
+    assert!(page.state().get("a").unwrap().contains(&3));
+    assert!(!page.state().contains_key("c"));
 }
 
 #[test]
 fn the_ids_that_an_edit_returns_last_also_in_nested_lists() {
     let mut page = Page::<Map<u8, Outline<RowId>>>::new(1);
+
     let (outer, inner) = page.edit(|map| {
         let list = &mut map.entry(0).children;
         let outer = list.push(Outline::default());
@@ -76,6 +90,7 @@ fn the_ids_that_an_edit_returns_last_also_in_nested_lists() {
         list[outer].value.set(inner);
         (outer, inner)
     });
+
     let other: Page<Map<u8, Outline<RowId>>> = page.fork(2);
     let row = &other.state().get(&0).unwrap().children[outer];
     assert!(row.children.ids().eq([inner]));
@@ -96,6 +111,7 @@ fn an_edit_that_changes_nothing_has_an_empty_delta() {
             list.items.remove(id);
         },
     ];
+
     for edit in edits {
         page.edit(edit);
         assert!(page.delta.is_empty(), "{:?}", page.delta);
@@ -113,11 +129,13 @@ fn an_edit_that_fails_or_panics_changes_nothing() {
         list.items.remove(milk);
         leaked = list.items.push(item("rice"));
     };
+
     let failed = page.document.edit(1, NO_LIMIT, |list| {
         damage(list);
         Err::<(), _>(Error::Overflow)
     });
     assert_eq!(failed, Err(Error::Overflow));
+
     let panicking = || {
         page.edit(|list| {
             damage(list);
@@ -125,8 +143,12 @@ fn an_edit_that_fails_or_panics_changes_nothing() {
         })
     };
     assert!(catch_unwind(AssertUnwindSafe(panicking)).is_err());
+
     assert_eq!(page.try_edit(before.tree().size(), damage), Err(Error::TooLarge));
-    assert_eq!((page.state(), page.tree()), (before.state(), before.tree()));
+
+    assert_eq!(page.state(), before.state());
+    assert_eq!(page.tree(), before.tree());
+
     page.edit(|list| list.items.extend((0..20).map(|_| item("salt"))));
     assert_eq!(page.state().items.get(leaked), None);
 }
@@ -143,13 +165,21 @@ fn an_edit_of_a_row_that_is_gone_fails_and_does_not_panic() {
             list.items[tea].text.set("tea".into());
         },
     ];
+
     for edit in edits {
-        let result = page.try_edit(NO_LIMIT, |list| (list.items.push(item("rice")), edit(list)));
-        assert_eq!((result, page.state()), (Err(Error::Gone), &Shopping::default()));
+        let result = page.try_edit(NO_LIMIT, |list| {
+            list.items.push(item("rice"));
+            edit(list);
+        });
+        assert_eq!(result, Err(Error::Gone));
+        assert_eq!(page.state(), &Shopping::default());
     }
+
     assert_eq!(page.state().items[tea].text.get(), "", "a view may still show the row");
-    let result = page.edit(|list| (list.items.remove(tea), list.items.move_to(tea, 0)));
-    assert_eq!(result, (None, false));
+    page.edit(|list| {
+        assert_eq!(list.items.remove(tea), None);
+        assert!(!list.items.move_to(tea, 0));
+    });
 }
 
 #[test]
@@ -169,9 +199,15 @@ fn a_merge_beyond_the_limit_changes_nothing() {
     let (mut ana, [tea]) = shopping(["tea"]);
     let mut ben: Page<Shopping> = ana.fork(2);
     let before = ben.clone();
-    ana.edit(|list| (list.items.remove(tea), list.items.push(item("green tea"))));
+    ana.edit(|list| {
+        list.items.remove(tea);
+        list.items.push(item("green tea"));
+    });
+
     assert_eq!(ben.document.merge(&ana.delta, ana.tree().size() - 1), Err(Error::TooLarge));
-    assert_eq!((ben.state(), ben.tree()), (before.state(), before.tree()));
+    assert_eq!(ben.state(), before.state());
+    assert_eq!(ben.tree(), before.tree());
+
     assert_eq!(ben.document.merge(&ana.delta, ana.tree().size()), Ok(Some(ana.delta.clone())));
     assert_eq!(ben.document.merge(&ana.delta, 0), Ok(None));
 }
@@ -181,7 +217,8 @@ fn a_register_holds_floats_and_maps() {
     let mut page = Page::<Register<(f64, BTreeMap<u8, f32>)>>::new(1);
     page.edit(|register| register.set((f64::NAN, BTreeMap::from([(1, 0.5)]))));
     let (number, map) = page.state().get();
-    assert!(number.is_nan() && map[&1] == 0.5);
+    assert!(number.is_nan());
+    assert_eq!(map[&1], 0.5);
 }
 
 #[test]
@@ -193,8 +230,10 @@ fn a_value_that_does_not_survive_its_encoding_fails_the_edit() {
         Nothing,
         Number(u8),
     }
+
     let result = Page::<Register<_>>::new(1).try_edit(NO_LIMIT, |it| it.set(Untagged::Number(1)));
     assert_eq!(result, Err(Error::Encoding));
+
     let mut page = Page::<Set<_>>::new(1);
     assert_eq!(page.try_edit(NO_LIMIT, |it| it.insert(Untagged::Number(1))), Err(Error::Encoding));
     assert!(page.state().is_empty());
@@ -226,10 +265,16 @@ fn sixty_four_lists_nest_and_no_more() {
 #[test]
 fn the_derive_takes_tuples_units_generics_and_any_name_of_a_field() {
     let mut page = Page::<Shapes<Counter, 3>>::new(1);
-    page.edit(|it| (it.1.add(1), it.2.visit.entry(0).r#type.add(2)));
+
+    page.edit(|it| {
+        it.1.add(1);
+        it.2.visit.entry(0).r#type.add(2);
+    });
+
     let other: Page<Shapes<Counter, 4>> = page.fork(2);
     let Shapes(Unit, counter, keywords) = other.state();
-    assert_eq!((counter.value(), keywords.visit.get(&0).unwrap().r#type.value()), (1, 2));
+    assert_eq!(counter.value(), 1);
+    assert_eq!(keywords.visit.get(&0).unwrap().r#type.value(), 2);
 }
 
 #[test]
@@ -237,10 +282,14 @@ fn a_note_replaces_those_that_were_seen_and_the_greatest_concurrent_one_wins() {
     let mut ana = Document::<Shopping>::default();
     let mut ben = Document::<Shopping>::default();
     assert_eq!(ana.note(), None);
-    let deltas = (ana.set_note(1, b"b"), ben.set_note(2, b"a"));
-    ana.merge(&deltas.1, NO_LIMIT).unwrap();
-    ben.merge(&deltas.0, NO_LIMIT).unwrap();
-    assert_eq!((ana.note(), bytes(ana.tree())), (Some(&b"b"[..]), bytes(ben.tree())));
+
+    let anas_delta = ana.set_note(1, b"b");
+    let bens_delta = ben.set_note(2, b"a");
+    ana.merge(&bens_delta, NO_LIMIT).unwrap();
+    ben.merge(&anas_delta, NO_LIMIT).unwrap();
+    assert_eq!(ana.note(), Some(&b"b"[..]));
+    assert_eq!(bytes(ana.tree()), bytes(ben.tree()));
+
     ana.merge(&ben.set_note(2, b"0"), NO_LIMIT).unwrap();
     ana.edit(1, NO_LIMIT, |list| Ok::<_, Error>(std::mem::take(list))).unwrap();
     assert_eq!(ana.note(), Some(&b"0"[..]));
@@ -270,5 +319,6 @@ fn a_list_is_printed_with_the_ids_of_its_rows_which_differ_as_text() {
 fn a_move_of_the_last_row_beyond_the_end_writes_nothing() {
     let (ana, [_, jam]) = shopping(["tea", "jam"]);
     let mut ben = ana.fork::<Shopping>(2);
-    assert!(ben.edit(|list| list.items.move_to(jam, 9)) && ben.delta.is_empty());
+    assert!(ben.edit(|list| list.items.move_to(jam, 9)));
+    assert!(ben.delta.is_empty());
 }

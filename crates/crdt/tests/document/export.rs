@@ -28,9 +28,11 @@ fn a_state_is_ordinary_json_which_replaces_another_state() {
         })
     };
     let mut page = Page::<Poll>::new(1);
+
     for number in [2, 3, 3] {
         page.edit(|state| *state = serde_json::from_str(&poll(number).to_string()).unwrap());
         page = page.fork(page.writer + 1);
+
         assert_eq!(json!(page.state()), poll(number));
         assert_eq!(json!(sent(page.state())), poll(number), "a binary format works too");
     }

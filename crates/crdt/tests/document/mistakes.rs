@@ -74,7 +74,9 @@ fn each_wrong_field_gets_one_error_with_its_name_and_the_type_to_use() {
          fn open() -> document::Document<Outer> {{ Default::default() }}",
         fields.collect::<String>()
     );
+
     let errors = errors(&library().unwrap(), &source).unwrap();
+
     assert_eq!(errors.len(), 1 + MISTAKES.len(), "{errors:#?}");
     assert!(errors[0].contains("use `Register<Colour>`"), "{errors:#?}");
     for (index, (_, advice)) in MISTAKES.iter().enumerate() {
@@ -89,6 +91,7 @@ fn the_derive_ignores_dependencies_that_are_off() {
     let package = Path::new(env!("CARGO_TARGET_TMPDIR")).join("model");
     fs::create_dir_all(&package).unwrap();
     let head = "[package]\nname = 'model'\n[lib]\npath = 'lib.rs'\n[workspace]\n[dependencies]";
+
     for other in [
         "seesaw-room = { version = '0.1', optional = true }",
         "room = { package = 'seesaw-room', version = '0.1', optional = true }",

@@ -139,19 +139,41 @@ impl Replica {
         let insertions = Model(log, &self.known).standing(InsertKey(key), RemoveKey(key));
         let first = insertions.into_iter().min_by_key(|&index| log[index].writer);
         let operation = match dice.below(12) {
-            0 => page.edit(|it| (it.register.set(value), Write(None)).1),
-            1 => page.edit(|it| (it.counter.add(1), Add(None)).1),
-            2 => page.edit(|it| (it.set.insert(key), InsertValue(key)).1),
-            3 => page.edit(|it| (it.set.remove(&key), RemoveValue(key)).1),
-            4 => page.edit(|it| (it.map.remove(&key), RemoveKey(key)).1),
-            5 | 6 if first.is_some() => page.edit(|it| (it.map.entry(key).add(1), Add(first)).1),
-            5..8 => page.edit(|it| (it.map.insert(key, Counter::new()), InsertKey(key)).1),
+            0 => page.edit(|it| {
+                it.register.set(value);
+                Write(None)
+            }),
+            1 => page.edit(|it| {
+                it.counter.add(1);
+                Add(None)
+            }),
+            2 => page.edit(|it| {
+                it.set.insert(key);
+                InsertValue(key)
+            }),
+            3 => page.edit(|it| {
+                it.set.remove(&key);
+                RemoveValue(key)
+            }),
+            4 => page.edit(|it| {
+                it.map.remove(&key);
+                RemoveKey(key)
+            }),
+            5 | 6 if first.is_some() => page.edit(|it| {
+                it.map.entry(key).add(1);
+                Add(first)
+            }),
+            5..8 => page.edit(|it| {
+                it.map.insert(key, Counter::new());
+                InsertKey(key)
+            }),
             _ => {
                 let (operation, ids) = page.edit(|it| edit_list(&mut it.list, value, dice));
                 assert!(page.state().list.ids().eq(ids));
                 operation
             }
         };
+
         log.push(Entry { operation, writer: page.writer, past: self.known.clone() });
         self.known.insert(value);
         self.deltas.push(page.delta.clone());
@@ -186,6 +208,7 @@ fn run(mut dice: Dice) {
     let replica = |writer| Replica { page: Page::new(writer), known: [].into(), deltas: vec![] };
     let mut replicas = [0, 7, u64::MAX].map(replica);
     let mut log = Vec::new();
+
     for _ in 0..60 {
         let one = dice.below(3);
         let other = replicas[dice.below(3)].clone();
@@ -197,6 +220,7 @@ fn run(mut dice: Dice) {
         }
         Model(&log, &replica.known).check(replica.page.state());
     }
+
     let mut deltas: Vec<_> = replicas.iter().flat_map(|it| &it.deltas).collect();
     let mut by_deltas = Page::<State>::new(1);
     let mut by_states = Page::<State>::new(1);
@@ -206,7 +230,9 @@ fn run(mut dice: Dice) {
     for replica in &replicas {
         by_states.merge(replica.page.tree());
     }
-    assert_eq!((by_deltas.state(), by_deltas.tree()), (by_states.state(), by_states.tree()));
+
+    assert_eq!(by_deltas.state(), by_states.state());
+    assert_eq!(by_deltas.tree(), by_states.tree());
     Model(&log, &(0..log.len()).collect()).check(by_deltas.state());
 }
 

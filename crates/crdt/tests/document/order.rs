@@ -34,7 +34,9 @@ fn the_run_of_an_author_goes_on_after_a_restart() {
         }
         page
     });
+
     ana.sync(&mut ben);
+
     assert_eq!(numbers(&ana), [1, 1, 1, 2, 2, 2]);
 }
 
@@ -54,11 +56,16 @@ fn insert_runs(mut dice: Dice) {
             assert_eq!(page.state().index_of(run[0]), Some(place));
             (page, run)
         });
-        runs.iter().for_each(|(page, _)| _ = all.pull(page));
+
+        for (page, _) in &runs {
+            all.pull(page);
+        }
+
         let ids: Vec<_> = all.state().ids().collect();
         for (_, run) in runs {
             assert!(ids.windows(run.len()).any(|it| it == run), "{run:?} in {ids:?}");
         }
+
         all.edit(|list| list.retain(|_| dice.below(3) > 0));
     }
 }
@@ -66,9 +73,15 @@ fn insert_runs(mut dice: Dice) {
 #[test]
 fn two_sorts_neither_double_rows_nor_bring_removed_ones_back() {
     let (page, [c, a, d, b]) = shopping(["c", "a", "d", "b"]);
-    for list in race(&page, sort, |it| (it.items.remove(d), sort(it))) {
+    let remove_and_sort = |it: &mut Shopping| {
+        it.items.remove(d);
+        sort(it);
+    };
+
+    for list in race(&page, sort, remove_and_sort) {
         assert!(list.items.ids().eq([a, b, c]));
     }
+
     for list in race(&page, sort, |it| it.items[c].text.set("e".into())) {
         assert_eq!(texts(&list), ["a", "b", "e", "d"]);
     }
@@ -84,20 +97,28 @@ fn of_two_different_sorts_one_wins_as_a_whole() {
 #[test]
 fn two_pages_that_each_sort_a_new_row_in_have_a_sorted_list() {
     let (page, _) = shopping(["a", "c", "e"]);
-    let add = |text| move |it: &mut Shopping| (it.items.push(item(text)), sort(it));
+    let add = |text| {
+        move |it: &mut Shopping| {
+            it.items.push(item(text));
+            sort(it);
+        }
+    };
     assert_eq!(race(&page, add("b"), add("d")).map(|it| texts(&it).concat()), ["abcde"; 2]);
 }
 
 #[test]
 fn a_swap_moves_two_rows_or_none() {
     let (mut page, ids) = shopping(["a", "b", "c", "d"]);
+
     for (one, other) in (0..16).map(|pair| (pair / 4, pair % 4)) {
         let swap = |it: &mut Shopping| assert!(it.items.swap(ids[one], ids[other]));
         let mut expected = ids;
         expected.swap(one, other);
         assert!(race(&page, swap, swap).iter().all(|list| list.items.ids().eq(expected)));
     }
-    assert!(!page.edit(|it| it.items.swap(ids[0], Default::default())) && page.delta.is_empty());
+
+    assert!(!page.edit(|it| it.items.swap(ids[0], Default::default())));
+    assert!(page.delta.is_empty());
 }
 
 proptest! {

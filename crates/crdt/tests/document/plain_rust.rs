@@ -66,6 +66,7 @@ fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
     let mut before = page.clone();
     let mut wanted = String::new();
     let limit = if dice.below(8) == 0 { page.tree().size() } else { NO_LIMIT };
+
     let result = page.document.edit(page.writer, limit, |folder| {
         for _ in 0..=dice.below(8) {
             meddle(folder, spare, dice);
@@ -73,17 +74,20 @@ fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
         wanted = content(folder);
         if dice.below(8) == 0 { Err(Error::Gone) } else { Ok(()) }
     });
+
     if let Ok(((), delta)) = result {
         assert_eq!(content(page.state()), wanted);
         before.merge(&delta);
     }
-    assert_eq!((page.state(), page.tree()), (before.state(), before.tree()));
+    assert_eq!(page.state(), before.state());
+    assert_eq!(page.tree(), before.tree());
 }
 
 fn run(mut dice: Dice) {
     // The third page is another document, whose ids are those of the first page.
     let mut pages = [1, 2, 1].map(Page::<Folder>::new);
     let mut spare = Folder::default();
+
     for _ in 0..40 {
         let page = &mut pages[dice.below(3)];
         edit(page, &mut spare, &mut dice);

@@ -102,6 +102,7 @@ fn cut_and_paste_on_an_old_page_does_not_restore_an_unknown_field_that_was_clear
         title: Register<String>,
         tags: Set<u8>,
     }
+
     let mut new = Page::<List<New>>::new(1);
     let id = new.edit(|list| list.push(New { title: "tea".into(), ..New::default() }));
     new.edit(|list| list[id].tags.insert(7));
@@ -140,5 +141,6 @@ fn an_edit_of_one_key_does_not_decode_the_whole_map_again() {
         page.edit(|map| map.entry(0).set(Counted(2)));
         DECODED.load(Relaxed)
     };
+
     assert_eq!(decoded_in_map_of(50), decoded_in_map_of(1));
 }

@@ -9,7 +9,8 @@ type Marks = List<Register<u8>>;
 fn assert_size_is_close<T: delta_crdt::Shared>(page: &Page<T>) {
     let size = page.tree().size();
     let encoded = bytes(page.tree()).len();
-    assert!(encoded <= size && size < 2 * encoded, "{size} for {encoded} bytes");
+    assert!(encoded <= size, "{size} for {encoded} bytes");
+    assert!(size < 2 * encoded, "{size} for {encoded} bytes");
 }
 
 #[test]
@@ -18,6 +19,7 @@ fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
     let mut dice = Dice(2);
     let row = || Item { text: "x".repeat(60).into(), is_done: true.into() };
     let mut ids = Vec::new();
+
     for writer in 0..20 {
         ana.writer = writer << 58;
         ana.edit(|list| ids.extend((0..1_000).map(|_| list.items.push(row()))));
@@ -29,8 +31,10 @@ fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
     });
     assert!(ana.tree().size() < 1 << 20, "{}", ana.tree().size());
     assert_size_is_close(&ana);
+
     let mut ben: Page<Shopping> = ana.fork(2);
     assert!(ana.tree().delta_since(&ben.tree().summary()).is_empty());
+
     let changes: [&dyn Fn(&mut Shopping); 3] = [
         &|list| list.items[ids[0]].is_done.set(false),
         &|list| _ = list.items.remove(ids[1]),
@@ -39,32 +43,44 @@ fn ten_thousand_rows_fit_into_a_mebibyte_and_one_change_costs_little() {
     for change in changes {
         ana.edit(change);
         assert!(bytes(&ana.delta).len() < 70, "{:?}", ana.delta);
+
         let there = ana.pull(&ben);
         let back = ben.pull(&ana);
-        assert!(there < 4_000 && back < 4_000, "{there} and {back} bytes");
+        assert!(there < 4_000, "{there} and {back} bytes");
+        assert!(back < 4_000, "{there} and {back} bytes");
         assert!(ana.tree() == ben.tree());
     }
+
     ana.edit(|list| list.items.clear());
-    assert!(bytes(&ana.delta).len() < 300 && ana.tree().size() < 300);
+    assert!(bytes(&ana.delta).len() < 300);
+    assert!(ana.tree().size() < 300);
 }
 
 #[test]
 fn a_writer_that_left_nothing_costs_about_five_bytes() {
     let mut page = Page::<Register<usize>>::new(0);
     let mut dice = Dice(3);
+
     for load in 1..=4_000 {
         page.writer = (0xfeed_beef << 32) + dice.below(1 << 31) as u64 * 2;
         page.edit(|register| register.set(load));
     }
-    assert!(bytes(page.tree()).len() < 5 * 4_000 && bytes(&page.tree().summary()).len() < 20_000);
+
+    assert!(bytes(page.tree()).len() < 5 * 4_000);
+    assert!(bytes(&page.tree().summary()).len() < 20_000);
     assert_size_is_close(&page);
 }
 
 #[test]
 fn a_counter_does_not_grow_with_its_additions() {
     let mut page = Page::<Counter>::new(1);
-    (0..1_000).for_each(|_| page.edit(|counter| counter.add(1)));
-    assert!(page.state().value() == 1_000 && page.tree().size() < 20);
+
+    for _ in 0..1_000 {
+        page.edit(|counter| counter.add(1));
+    }
+
+    assert_eq!(page.state().value(), 1_000);
+    assert!(page.tree().size() < 20);
 }
 
 #[test]
@@ -73,6 +89,7 @@ fn a_replica_that_hears_only_news_keeps_one_range_for_a_writer() {
     let mut host = ana.tree().clone();
     let mut guest = ana.tree().clone();
     let mut group = ana.delta.clone();
+
     for step in 0..100 {
         ana.edit(|list| list.items[tea].text.set(step.to_string()));
         group.absorb(&ana.delta);
@@ -80,13 +97,18 @@ fn a_replica_that_hears_only_news_keeps_one_range_for_a_writer() {
             guest.absorb(&host.absorb(&std::mem::take(&mut group)).unwrap());
         }
     }
+
     assert_eq!(&guest, ana.tree());
 }
 
 /// The bytes that an empty row takes on average, after `count` insertions.
 fn bytes_of_a_row(count: usize, index: impl Fn(usize) -> usize) -> usize {
     let mut page = Page::<Marks>::new(1);
-    page.edit(|list| (0..count).for_each(|len| _ = list.insert(index(len), Register::default())));
+    page.edit(|list| {
+        for len in 0..count {
+            list.insert(index(len), Register::default());
+        }
+    });
     page.tree().size() / count
 }
 
@@ -104,11 +126,13 @@ fn positions_do_not_grow_when_writers_insert_in_turns() {
     for (place, turn) in places.into_iter().flat_map(|place| [(place, 1), (place, 3)]) {
         let mut page = Page::<Marks>::new(9);
         page.edit(|list| list.extend([Register::default(), Register::default()]));
+
         let sizes = Vec::from_iter((0..600).map(|step| {
             page.writer = 1 + step / turn % 2;
             page.edit(|list| list.insert(place(list.len()), Register::default()));
             page.delta.size()
         }));
+
         assert!(sizes.iter().all(|&size| size <= sizes[0] + 2), "{sizes:?}");
     }
 }
@@ -118,6 +142,7 @@ fn positions_stay_short_while_three_writers_churn_a_list() {
     let mut page = Page::<Marks>::new(1);
     let mut dice = Dice(5);
     page.edit(|list| list.extend((0..20).map(|_| Register::default())));
+
     let sizes = Vec::from_iter((0..2_000).map(|_| {
         page.writer = 1_000_000 + dice.below(3) as u64;
         page.edit(|list| {
@@ -126,6 +151,7 @@ fn positions_stay_short_while_three_writers_churn_a_list() {
         });
         page.tree().size()
     }));
+
     let late_row = sizes[1_000..].iter().sum::<usize>() / 1_000 / 20;
     assert!(late_row < 40, "{late_row}");
 }
@@ -135,6 +161,7 @@ fn positions_stay_short_however_often_rows_move() {
     let mut page = Page::<Marks>::new(1);
     let mut dice = Dice(4);
     let ids: [RowId; 10] = page.edit(|list| [0; 10].map(|_| list.push(Register::default())));
+
     page.edit(|list| {
         for _ in 0..20_000 {
             let id = ids[dice.below(10)];
@@ -148,5 +175,6 @@ fn positions_stay_short_however_often_rows_move() {
             list.move_to(id, 4);
         }
     });
+
     assert!(page.tree().size() < 10 * 30, "{}", page.tree().size());
 }

@@ -37,7 +37,10 @@ fn golden_page() -> Page<Everything> {
         [(); 2].map(|()| it.list.push(Everything::default()))[1]
     });
     let mut ben: Page<Everything> = ana.fork(300);
-    ben.edit(|it| (it.list.move_to(row, 0), it.list[row].text.set("b".into())));
+    ben.edit(|it| {
+        it.list.move_to(row, 0);
+        it.list[row].text.set("b".into());
+    });
     ben
 }
 
@@ -86,16 +89,20 @@ proptest! {
     #[test]
     fn the_state_depends_on_the_tree_alone(trees in vec((tree(), 0..120_usize), 1..5)) {
         let mut page = Page::<Everything>::new(1);
+
         for (tree, limit) in &trees {
             let mut before = page.tree().clone();
             if let Ok(Some(news)) = page.document.merge(tree, *limit) {
                 before.merge(&sent(&news));
             }
+
             let fresh: Page<Everything> = page.fork(2);
-            prop_assert_eq!((page.tree(), page.tree().size()), (&before, fresh.tree().size()));
+            prop_assert_eq!(page.tree(), &before);
+            prop_assert_eq!(page.tree().size(), fresh.tree().size());
             prop_assert_eq!(page.state(), fresh.state());
             prop_assert_eq!(page.document.has_unreadable(), fresh.document.has_unreadable());
         }
+
         page.edit(|it| *it = it.clone());
         prop_assert!(page.delta.is_empty());
     }
@@ -105,21 +112,25 @@ proptest! {
 fn the_encoding_is_that_of_the_golden_vector() {
     let page = golden_page();
     let mut stored = Page::<Everything>::new(1);
+
     stored.merge(&decode(GOLDEN).unwrap());
     assert_eq!(stored.state(), page.state());
     assert_eq!(bytes(stored.tree()), bytes(&GOLDEN));
+
     // An edit may choose any digits for a position. The golden ones have no runs.
     let mut with_runs = GOLDEN.to_vec();
     with_runs.splice(74..76, [4, 32, 217, 4, 1]);
     with_runs.splice(38..40, [3, 1, 3, 33]);
     with_runs.splice(33..35, [3, 1, 3, 1]);
     assert_eq!(bytes(page.tree()), bytes(&with_runs));
+
     assert!(LABELS.iter().all(|label| GOLDEN.windows(4).any(|it| it == label.to_le_bytes())));
     assert_eq!(
         bytes(&page.tree().summary()),
         [17, 1, 2, 1, 28, 171, 2, 8, 3, 1, 111, 255, 229, 171, 7, 33, 245, 190]
     );
     assert_eq!(Document::<Everything>::fingerprint(), 12_874_365_652_926_803_333);
+
     let json = serde_json::to_string(page.tree()).unwrap();
     assert_eq!(&serde_json::from_str::<Tree>(&json).unwrap(), page.tree());
 }
@@ -138,10 +149,13 @@ fn another_format_and_impossible_trees_are_refused() {
     for (what, encoded) in refused {
         assert_eq!(decode::<Tree>(encoded), None, "{what}");
     }
+
     assert!(decode::<Tree>(&[1, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 0]).is_some());
     assert_eq!(assemble(&[(1, None), (2, Some((1, 0, vec![])))]), None, "an orphan");
+
     let runs = |count| [vec![1, 0], [6, 0, 0, 0, 0, 0, 0, 0, 0].repeat(count)].concat();
-    assert!(decode::<Summary>(&runs(128)).is_some() && decode::<Summary>(&runs(129)).is_none());
+    assert!(decode::<Summary>(&runs(128)).is_some());
+    assert!(decode::<Summary>(&runs(129)).is_none());
 }
 
 #[test]
@@ -149,8 +163,11 @@ fn a_writer_whose_numbers_are_all_seen_gets_an_error() {
     let mut page = golden_page();
     page.merge(&decode(&[1, 1, 1, 0xf8, 0xff, 0xff, 0xff, 0x3f]).unwrap());
     page.writer = 1;
+
     let result = page.try_edit(NO_LIMIT, |it| it.list.push(Everything::default()));
-    assert_eq!((result, page.state()), (Err(Error::Overflow), &Everything::default()));
+
+    assert_eq!(result, Err(Error::Overflow));
+    assert_eq!(page.state(), &Everything::default());
 }
 
 #[test]
@@ -159,6 +176,8 @@ fn a_chain_of_20_000_rows_overflows_no_stack() {
     let mut page = Page::<Everything>::new(2);
     page.merge(&assemble(&(1..=20_000).map(row).collect::<Vec<_>>()).unwrap());
     assert!(page.document.has_unreadable());
+
     page.edit(|it| it.list.clear());
-    assert!(page.tree().size() < 10 && !page.document.has_unreadable());
+    assert!(page.tree().size() < 10);
+    assert!(!page.document.has_unreadable());
 }

@@ -14,13 +14,16 @@ fn a_removed_row_returns_to_its_place_and_earlier_steps_find_it() {
     let mut ben: Page<Shopping> = ana.fork(2);
     ben.edit(|list| list.items.insert(0, item("jam")));
     ana.pull(&ben);
+
     for expected in ["jam milk mate rice", "jam milk tea rice"] {
         assert!(ana.undo());
         ben.merge(&ana.delta);
         assert_eq!(texts(ben.state()).join(" "), expected);
     }
+
     while ana.undo() {}
     assert_eq!(texts(ana.state()), ["jam"]);
+
     while ana.redo() {}
     assert_eq!(texts(ana.state()), ["jam", "milk", "rice"]);
 }
@@ -35,7 +38,9 @@ fn a_row_returns_between_rows_that_differ_from_it_only_in_their_ids() {
         ana.pull(&other);
     }
     ana.edit(|list| list.items.retain(|it| it.text.get() != "b"));
+
     ana.undo();
+
     assert_eq!(texts(ana.state()), ["a", "b", "c"]);
 }
 
@@ -48,10 +53,12 @@ fn the_last_row_goes_although_another_has_ticked_it_and_returns_with_the_tick() 
     ben.edit(|list| [eggs, tea].map(|id| list.items[id].is_done.set(true)));
     ben.edit(|list| list.items.move_to(tea, 0));
     ana.pull(&ben);
+
     for _ in 0..2 {
         ana.undo();
         ben.merge(&ana.delta);
         assert_eq!(texts(ben.state()), ["milk", "eggs"]);
+
         ana.redo();
         ben.merge(&ana.delta);
         let ticks = Vec::from_iter(ben.state().items.iter().map(|(_, it)| *it.is_done.get()));
@@ -68,9 +75,12 @@ fn a_new_row_goes_with_the_new_keys_above_and_below_it() {
     let mut ben = ana.fork::<Polls>(2);
     ben.edit(|polls| polls.entry(0)[row].entry(7).add(10));
     ana.pull(&ben);
+
     ana.undo();
     ben.merge(&ana.delta);
-    assert!(ana.state().is_empty() && ana.tree() == ben.tree());
+    assert!(ana.state().is_empty());
+    assert_eq!(ana.tree(), ben.tree());
+
     ana.redo();
     assert_eq!(json!(ana.state()), json!({ "0": [{ "7": 11 }] }));
 }
@@ -95,8 +105,11 @@ fn no_earlier_key_goes_in_place_of_a_key_that_stays() {
     let mut ben = ana.fork::<Map<u8, Item>>(2);
     ben.edit(|items| items.entry(1).is_done.set(true));
     ana.pull(&ben);
-    assert!(ana.undo() && ana.delta.is_empty());
+
+    assert!(ana.undo());
+    assert!(ana.delta.is_empty());
     assert_eq!(ana.state(), ben.state());
+
     assert!(ana.undo());
     assert_eq!(Vec::from_iter(ana.state().keys()), [&1]);
 }
@@ -108,8 +121,10 @@ fn the_first_voter_takes_back_only_the_own_vote() {
     let mut ben = ana.fork::<Map<u8, Counter>>(2);
     ben.edit(|votes| votes.entry(0).add(10));
     ana.pull(&ben);
+
     ana.undo();
     assert_eq!(ana.state().get(&0), Some(&10.into()));
+
     ana.redo();
     assert_eq!(ana.state().get(&0), Some(&11.into()));
 }
@@ -123,7 +138,9 @@ fn a_concurrent_write_is_shown_after_an_undo_whichever_had_won() {
         ana.edit(|it| it.set(2));
         ben.edit(|it| it.set(3));
         ana.pull(&ben);
+
         while ana.undo() {}
+
         assert_eq!(*ana.state().get(), 3);
     }
 }
@@ -132,28 +149,40 @@ fn a_concurrent_write_is_shown_after_an_undo_whichever_had_won() {
 fn only_an_edit_that_changes_something_is_a_step_and_ends_the_redo() {
     let (mut ana, [tea]) = shopping(["tea"]);
     ana.undo();
+
     ana.edit(|list| list.items.len());
     assert_eq!(ana.try_edit(1_000, |list| list.items[tea].is_done.set(true)), Err(Error::Gone));
-    assert_eq!((ana.document.can_undo(), ana.document.can_redo()), (false, true));
+    assert!(!ana.document.can_undo());
+    assert!(ana.document.can_redo());
+
     ana.edit(|list| list.title.set("Monday".into()));
-    assert_eq!((ana.document.can_undo(), ana.document.can_redo()), (true, false));
+    assert!(ana.document.can_undo());
+    assert!(!ana.document.can_redo());
 }
 
 #[test]
 fn a_removal_frees_its_room_and_an_undo_that_does_not_fit_can_be_tried_again() {
     let (mut ana, _) = shopping([&"x".repeat(1_000)]);
     ana.edit(|list| list.items.clear());
+
     assert_eq!(ana.document.undo(1, 500), Err(Error::TooLarge));
-    assert!(ana.tree().size() < 10 && ana.state().items.is_empty());
-    assert!(ana.undo() && ana.state().items.len() == 1);
+    assert!(ana.tree().size() < 10);
+    assert!(ana.state().items.is_empty());
+
+    assert!(ana.undo());
+    assert_eq!(ana.state().items.len(), 1);
 }
 
 #[test]
 fn the_oldest_steps_make_way_but_never_the_last_one() {
     for (edits, bytes, steps) in [(1_010, 1, 1_000), (6, 1_000_000, 4), (2, 4_200_000, 1)] {
         let mut page = Page::<List<Register<String>>>::new(1);
-        (0..edits).for_each(|_| _ = page.edit(|list| list.push("x".repeat(bytes).into())));
+        for _ in 0..edits {
+            page.edit(|list| list.push("x".repeat(bytes).into()));
+        }
+
         while page.undo() {}
+
         assert_eq!(page.state().len(), edits - steps);
     }
 }
@@ -175,9 +204,12 @@ fn an_undo_and_a_redo_do_not_lift_the_bound_of_the_memory() {
     let mut page = Page::<List<Register<String>>>::new(1);
     for _ in 0..3 {
         page.edit(|list| list.push("x".repeat(1_500_000).into()));
-        assert!(page.undo() && page.redo());
+        assert!(page.undo());
+        assert!(page.redo());
     }
+
     while page.undo() {}
+
     assert_eq!(page.state().len(), 1);
 }
 
@@ -190,7 +222,9 @@ fn an_undo_of_many_values_spares_each_one_that_another_has_written() {
         ana.edit(|list| rows.map(|row| list[row].set(2)));
         ben.edit(|list| [1, 2, 4, 5].map(|at| list[rows[at]].set(3)));
         ana.pull(&ben);
+
         ana.undo();
+
         assert_eq!(json!(ana.state()), json!([1, 3, 3, 1, 3, 3]));
     }
 }

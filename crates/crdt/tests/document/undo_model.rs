@@ -9,7 +9,11 @@ use super::plain_rust::{Folder, content, meddle};
 use super::{Dice, Page};
 
 fn edit(page: &mut Page<Folder>, spare: &mut Folder, dice: &mut Dice) {
-    page.edit(|folder| (0..=dice.below(8)).for_each(|_| meddle(folder, spare, dice)));
+    page.edit(|folder| {
+        for _ in 0..=dice.below(8) {
+            meddle(folder, spare, dice);
+        }
+    });
 }
 
 /// While nobody else writes, an undo gives exactly the state before, whoever has made that state.
@@ -18,13 +22,16 @@ fn run_alone(mut dice: Dice) {
     let mut spare = Folder::default();
     for _ in 0..4 {
         for mut other in [1, 2, 4].map(|writer| page.fork(writer)) {
-            (0..3).for_each(|_| edit(&mut other, &mut spare, &mut dice));
+            for _ in 0..3 {
+                edit(&mut other, &mut spare, &mut dice);
+            }
             page.pull(&other);
         }
     }
     let mut watcher = page.fork::<Folder>(9);
     let mut states = vec![content(page.state())];
     let mut at = 0;
+
     for _ in 0..60 {
         match dice.below(5) {
             0 | 1 => {
@@ -44,8 +51,10 @@ fn run_alone(mut dice: Dice) {
             }
         }
         watcher.merge(&page.delta);
+
         assert_eq!(content(page.state()), states[at]);
-        assert_eq!((page.state(), page.tree()), (watcher.state(), watcher.tree()));
+        assert_eq!(page.state(), watcher.state());
+        assert_eq!(page.tree(), watcher.tree());
     }
 }
 
@@ -116,11 +125,26 @@ fn edit_row(list: &mut List<Row>, fresh: usize, dice: &mut Dice) -> Option<(usiz
     let from = *row.value.get();
     let tag = row.tags.iter().next().copied();
     let operation = match (dice.below(12), tag) {
-        (0, _) => (list.remove(id), Operation::Remove).1,
-        (1..5, _) => (row.value.set(fresh), Operation::Replace { from, to: fresh }).1,
-        (5..8, _) => (row.count.add(1), Operation::Add(1)).1,
-        (8..10, Some(tag)) => (row.tags.remove(&tag), Operation::Untag(tag)).1,
-        _ => (row.tags.insert(fresh), Operation::Tag(fresh)).1,
+        (0, _) => {
+            list.remove(id);
+            Operation::Remove
+        }
+        (1..5, _) => {
+            row.value.set(fresh);
+            Operation::Replace { from, to: fresh }
+        }
+        (5..8, _) => {
+            row.count.add(1);
+            Operation::Add(1)
+        }
+        (8..10, Some(tag)) => {
+            row.tags.remove(&tag);
+            Operation::Untag(tag)
+        }
+        _ => {
+            row.tags.insert(fresh);
+            Operation::Tag(fresh)
+        }
     };
     Some((name, operation))
 }
@@ -135,6 +159,7 @@ fn run_together(mut dice: Dice) {
     let mut ana = ben.fork::<List<Row>>(2);
     let mut rows = BTreeMap::from_iter((0..FIRST_ROWS).map(|name| (name, Plain::default())));
     let mut inverses = Vec::new();
+
     for fresh in FIRST_ROWS..80 {
         let turn = dice.below(3);
         if turn == 0 {
@@ -148,6 +173,7 @@ fn run_together(mut dice: Dice) {
             inverses.extend(apply(&mut rows, name, it).filter(|_| turn == 1).map(|it| (name, it)));
         }
         ana.sync(&mut ben);
+
         let shown = ana.state().iter().map(|(_, Row { name, value, count, tags })| {
             let tags = tags.iter().copied().collect();
             (*name.get(), Plain { value: *value.get(), count: count.value(), tags })

@@ -49,7 +49,10 @@ fn old_page() -> Page<Board<Old>> {
             card.steps.push(i64::try_from(writer).expect("it is small").into());
         };
         let mut new = first.fork::<Board<New>>(writer);
-        new.edit(|board| (fill(&mut board.open[id]), fill(board.named.entry(0))));
+        new.edit(|board| {
+            fill(&mut board.open[id]);
+            fill(board.named.entry(0));
+        });
         old.pull(&new);
     }
     old
@@ -91,6 +94,7 @@ fn a_value_that_is_inserted_again_keeps_the_fields_that_its_page_does_not_know()
         |it| it.done.extend(it.named.remove(&0)),
         |it| it.named = it.named.values().map(|card| (1, card.clone())).collect(),
     ];
+
     for change in moves {
         for mut old in [old_page(), outdated_page()] {
             old.edit(change);
@@ -104,6 +108,7 @@ fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
     fn rebuilt(card: &Old) -> Old {
         Old { title: card.title.get().clone().into(), tags: Set::new() }
     }
+
     let edits: [fn(&mut Board<Old>); 10] = [
         |it| _ = it.done.push(rebuilt(&take(&mut it.open))),
         |it| it.open = it.open.iter().map(|(_, card)| rebuilt(card)).collect(),
@@ -113,13 +118,18 @@ fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
         |it| it.archive.extend(it.named.values().map(|card| Archived { card: card.clone() })),
         |it| it.pinned = it.named.entry(0).clone(),
         |it| *it.named.entry(0) = take(&mut it.open),
-        |it| it.open.iter_mut().for_each(|(_, card)| mem::swap(card, it.named.entry(0))),
+        |it| {
+            for (_, card) in it.open.iter_mut() {
+                mem::swap(card, it.named.entry(0));
+            }
+        },
         |it| {
             let one = take(&mut it.open);
             let other = it.named.remove(&0).unwrap_or_default();
             it.done.push(Old { title: one.title, tags: other.tags });
         },
     ];
+
     for (index, edit) in edits.into_iter().enumerate() {
         let mut old = outdated_page();
         assert_eq!(old.try_edit(NO_LIMIT, edit), Err(Error::Outdated), "{index}");
@@ -135,13 +145,19 @@ fn an_outdated_page_notices_unknown_fields_below_a_removed_row_and_in_an_old_clo
     let column = new.edit(|it| it.push(List::from_iter([New::default()])));
     let mut old = new.fork::<List<List<Old>>>(2);
     old.document.mark_outdated();
+
     for price in [1, 2] {
         let clone = old.state()[column].clone();
-        new.edit(|it| it[column].iter_mut().for_each(|(_, card)| card.price.set(price)));
+        new.edit(|it| {
+            for (_, card) in it[column].iter_mut() {
+                card.price.set(price);
+            }
+        });
         old.pull(&new);
         let replaced = old.try_edit(NO_LIMIT, |it| *it = List::from_iter([clone]));
         assert_eq!(replaced, Err(Error::Outdated));
     }
+
     old.edit(|it| it.remove(column).map(|cards| it.push(cards)));
 }
 
@@ -150,9 +166,13 @@ fn an_outdated_page_overwrites_and_removes_rows_and_rebuilds_those_that_it_knows
     let mut old = outdated_page();
     old.edit(|board| *board.named.entry(0) = Old { title: "tea".into(), tags: Set::new() });
     assert_cards_are_whole(&old);
+
     old.edit(|board| board.done.push(Old::default()));
     old.edit(|board| board.archive.push(Archived { card: take(&mut board.done) }));
-    old.edit(|board| (board.open.clear(), board.named.clear()));
+    old.edit(|board| {
+        board.open.clear();
+        board.named.clear();
+    });
 }
 
 #[test]
@@ -168,8 +188,13 @@ fn unknown_fields_survive_a_cut_and_a_later_paste() {
 #[test]
 fn an_undo_brings_unknown_fields_back() {
     let mut old = old_page();
-    old.edit(|board| (board.open.clear(), board.named.clear()));
+    old.edit(|board| {
+        board.open.clear();
+        board.named.clear();
+    });
+
     assert!(old.undo());
+
     assert_cards_are_whole(&old);
 }
 
