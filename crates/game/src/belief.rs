@@ -188,10 +188,15 @@ mod tests {
 
     #[test]
     fn commitments_and_seals_are_of_members_and_of_rounds_that_have_begun() {
-        assert_eq!(believed(entries(ROUND, [1, 2])), (entries(ROUND, [1, 2]), false));
+        let (admitted, is_blamed) = believed(entries(ROUND, [1, 2]));
+        assert_eq!(admitted, entries(ROUND, [1, 2]));
+        assert!(!is_blamed);
+
         let (mut admitted, _) = believed(entries(ROUND, [2, 3]));
         let RoundDelta { commitments, seals, .. } = admitted.rounds.remove(0);
-        assert_eq!((commitments.len(), seals.len()), (1, 1), "player 3 is no member");
+        assert_eq!(commitments.len(), 1, "player 3 is no member");
+        assert_eq!(seals.len(), 1, "player 3 is no member");
+
         let later = RoundId { round_no: 2, ..ROUND };
         assert_eq!(believed(entries(later, [1, 2])).0, Delta::default());
     }

@@ -132,9 +132,12 @@ mod tests {
         let mut changes = Changes { counts: Keys::from_iter(keys), ..Changes::default() };
         changes.sealed.insert(key(1, 1));
         changes.commitments.insert(key(1, 2));
+
         let control = changes.take_control();
+
         assert_eq!(control.counts, Keys::from_iter([key(1, 1), key(1, 2)]));
-        assert_eq!((control.sealed.len(), control.commitments.len()), (1, 1));
+        assert_eq!(control.sealed.len(), 1);
+        assert_eq!(control.commitments.len(), 1);
         let rest =
             Changes { counts: Keys::from_iter([key(1, 3), key(2, 1)]), ..Changes::default() };
         assert_eq!(changes, rest);

@@ -83,6 +83,7 @@ mod tests {
     fn a_released_call_does_what_its_action_does() {
         let direction = Direction::Left;
         let react = || Control::React(Reaction::try_from(0).unwrap());
+
         assert_same(
             |it| it.input(Input::Press { direction, at: it.now }),
             |it| it.session.act(it.now, Action::Press { direction, at: it.now }),
@@ -106,14 +107,17 @@ mod tests {
                 Driven::handle_input(it, now, seesaw_room::Input::path_changed(link, is_relayed));
             },
         ];
+
         for (way, report) in reports.into_iter().enumerate() {
             for is_relayed in [false, true] {
                 let mut guest = Script::<Session>::guest(2, 3);
                 let host = guest.link(0);
+
                 report(&mut guest.session, guest.now, host, !is_relayed);
                 report(&mut guest.session, guest.now, host, is_relayed);
                 guest.silent.push(host);
                 guest.pass(limits::RELAYED_TIMEOUT - SECOND);
+
                 assert_eq!(guest.is_open(host), is_relayed, "way {way}");
             }
         }

@@ -38,6 +38,7 @@ mod tests {
     fn a_newcomer_believes_the_first_half_of_all_numbers() {
         let now = Instant::from_micros(0);
         let takes = |number| MatchRateLimit::new(now).try_raise(now, None, number);
-        assert!(takes(limits::FIRST_MATCH) && !takes(limits::FIRST_MATCH + 1));
+        assert!(takes(limits::FIRST_MATCH));
+        assert!(!takes(limits::FIRST_MATCH + 1));
     }
 }

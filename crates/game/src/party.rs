@@ -224,7 +224,8 @@ mod tests {
 
     #[test]
     fn the_final_doubles_the_largest_pot() {
-        assert_eq!([pot(RoundKind::Final, 90, 150), pot(RoundKind::Final, 90, 0)], [300, 180]);
+        assert_eq!(pot(RoundKind::Final, 90, 150), 300);
+        assert_eq!(pot(RoundKind::Final, 90, 0), 180);
         assert_eq!(pot(RoundKind::LeaderLate, 90, 150), 90);
     }
 
@@ -241,8 +242,10 @@ mod tests {
             let shares = shares_of(&Vec::from_iter(1..=players), pot);
             assert!(shares.is_sorted_by(|worse, better| worse < better), "{shares:?}");
         }
+
         let class = shares_of(&Vec::from_iter((1..=30).rev()), 1_500);
-        assert_eq!((&class[..8], class[29]), (&[750, 375, 188, 94, 47, 25, 24, 23][..], 1));
+        assert_eq!(class[..8], [750, 375, 188, 94, 47, 25, 24, 23]);
+        assert_eq!(class[29], 1);
     }
 
     #[test]
@@ -262,7 +265,8 @@ mod tests {
         assert_eq!(shares_of(&[0, 2, 0, 1], 90), [0, 60, 0, 30]);
         assert_eq!(shares(&[Tally { positive: 3, negative: 0 }], 0), [1]);
         let crowd = shares_of(&Vec::from_iter(1..=128), 8_256);
-        assert_eq!((crowd[0], crowd[127]), (1, 4_128));
+        assert_eq!(crowd[0], 1);
+        assert_eq!(crowd[127], 4_128);
         assert_eq!(shares_of(&[0, 0], 0), [0, 0]);
     }
 }

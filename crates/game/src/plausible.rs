@@ -75,8 +75,12 @@ mod tests {
             is_possible(&record(match_no, round, Stage::Round { starts_at, roster }))
         };
         let latest = NOW + limits::START_AHEAD;
-        assert!(round(1, 1, latest, players(PLAYERS)) && round(1, last, NOW, vec![]));
-        assert!(!round(0, 1, NOW, vec![]) && !round(1, 0, NOW, vec![]));
+
+        assert!(round(1, 1, latest, players(PLAYERS)));
+        assert!(round(1, last, NOW, vec![]));
+
+        assert!(!round(0, 1, NOW, vec![]));
+        assert!(!round(1, 0, NOW, vec![]));
         assert!(!round(1, last + 1, NOW, vec![]));
         assert!(!round(1, 1, latest + MICRO, vec![]));
         assert!(!round(1, 1, NOW, players(PLAYERS + 1)));
@@ -89,9 +93,13 @@ mod tests {
         let at = |record: &StageRecord, at| {
             is_possible(&StageRecord { next_at: Some(at), ..record.clone() })
         };
-        assert!(at(&result, latest) && !at(&result, latest + MICRO));
+
+        assert!(at(&result, latest));
+        assert!(!at(&result, latest + MICRO));
+
         let running = record(1, 1, Stage::Round { starts_at: NOW, roster: vec![] });
-        assert!(is_possible(&running) && !at(&running, NOW));
+        assert!(is_possible(&running));
+        assert!(!at(&running, NOW));
     }
 
     #[test]
@@ -99,7 +107,9 @@ mod tests {
         let teams = |number| players(number).into_iter().map(|player| (player, Team::ALL[0]));
         let lobby =
             |number| StageRecord { teams: teams(number).collect(), ..record(1, 0, Stage::Lobby) };
-        assert!(is_possible(&lobby(PLAYERS)) && !is_possible(&lobby(PLAYERS + 1)));
+
+        assert!(is_possible(&lobby(PLAYERS)));
+        assert!(!is_possible(&lobby(PLAYERS + 1)));
     }
 
     #[test]

@@ -9,7 +9,8 @@
 //! let b = PlayerId::from_random(2);
 //! let tallies = [(a, Tally { positive: 2, negative: 4 }), (b, Tally { positive: 5, negative: 4 })];
 //! let outcome = rules::outcome_of(tallies);
-//! assert_eq!((outcome.winners, outcome.pot), (vec![b], 7));
+//! assert_eq!(outcome.winners, [b]);
+//! assert_eq!(outcome.pot, 7);
 //! ```
 
 use alloc::vec::Vec;
@@ -307,8 +308,10 @@ mod tests {
     fn tied_players_each_get_the_whole_pot() {
         let outcome = outcome_of([(A, tally(3, 4)), (B, tally(4, 3)), (C, tally(9, 1))]);
         assert_eq!(outcome, Outcome { winners: vec![A, B], pot: 8 });
+
         let twice = after(&[[(3, 4), (4, 3), (9, 1)]; 2]);
-        assert_eq!((points(&twice), leaders(&twice)), (vec![16, 16, 0], vec![A, B]));
+        assert_eq!(points(&twice), [16, 16, 0]);
+        assert_eq!(leaders(&twice), [A, B]);
     }
 
     #[test]
@@ -341,7 +344,8 @@ mod tests {
         let left = Team::Left;
         let right = Team::Right;
         let scores = team_scores([(left, tally(5, 5)), (left, tally(2, 9)), (right, tally(4, 4))]);
-        assert_eq!(scores.map(|score| (score.heads, score.balanced)), [(2, 7), (1, 4)]);
+        assert_eq!(scores.map(|score| score.heads), [2, 1]);
+        assert_eq!(scores.map(|score| score.balanced), [7, 4]);
         assert_eq!(teams_won(scores.map(|score| per_head([score]))), [false, true]);
         assert_eq!(teams_won([3, 3]), [true, true]);
         assert_eq!(teams_won(team_scores([]).map(|score| per_head([score]))), [false, false]);
@@ -354,8 +358,11 @@ mod tests {
         };
         let left = [(3, 100), (3, 101), (3, 102)];
         let right = [(3, 101), (3, 101), (3, 101)];
-        assert_eq!([sum(left), sum(right)], [101_000_000; 2]);
+
+        assert_eq!(sum(left), 101_000_000);
+        assert_eq!(sum(right), 101_000_000);
         assert_eq!(sum([(3, 1), (6, 1), (0, 0)]), 500_000, "players came and went");
+
         let largest = [TeamScore { heads: 128, balanced: u64::MAX }; 11];
         assert_eq!(per_head(largest), 11 * (1 << 24) * 1_000_000 / 128);
     }

@@ -72,22 +72,29 @@ mod tests {
         let lights = lights(1, 1, 15);
         let mut fouls = Fouls::default();
         let stop = lights.stops().next().unwrap();
+
         assert!(fouls.judge(lights, stop.red - MICRO), "amber is only a warning");
         assert!(!fouls.judge(lights, stop.red));
         assert_eq!(fouls.held_for(stop.green), Some(Fouls::COST));
+
         assert!(!fouls.judge(lights, stop.green + Fouls::COST - MICRO));
         assert!(fouls.judge(lights, stop.green + Fouls::COST));
-        assert_eq!((fouls.presses(), fouls.cost()), (1, Fouls::COST));
+
+        assert_eq!(fouls.presses(), 1);
+        assert_eq!(fouls.cost(), Fouls::COST);
     }
 
     #[test]
     fn each_stop_costs_two_seconds_at_most() {
         let lights = lights(1, 1, 15);
         let mut fouls = Fouls::default();
+
         for stop in lights.stops().take(2) {
             assert!((0..5).all(|_| !fouls.judge(lights, stop.red)));
             assert_eq!(fouls.held_for(stop.green), Some(Fouls::MAX_COST));
         }
-        assert_eq!((fouls.presses(), fouls.cost()), (10, 2 * Fouls::MAX_COST));
+
+        assert_eq!(fouls.presses(), 10);
+        assert_eq!(fouls.cost(), 2 * Fouls::MAX_COST);
     }
 }

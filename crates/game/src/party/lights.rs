@@ -158,11 +158,16 @@ pub(super) mod tests {
     fn amber_warns_of_red() {
         let lights = lights(1, 1, 15);
         for Stop { amber, red, green } in lights.stops() {
-            let at = |time| (lights.at(time).light, lights.at(time).left);
-            assert_eq!(at(amber - MICRO), (Light::Green, MICRO));
-            assert_eq!(at(amber), (Light::Amber, AMBER));
-            assert_eq!(at(red), (Light::Red, green - red));
-            assert_eq!(at(green).0, Light::Green);
+            assert_eq!(lights.at(amber - MICRO).light, Light::Green);
+            assert_eq!(lights.at(amber - MICRO).left, MICRO);
+
+            assert_eq!(lights.at(amber).light, Light::Amber);
+            assert_eq!(lights.at(amber).left, AMBER);
+
+            assert_eq!(lights.at(red).light, Light::Red);
+            assert_eq!(lights.at(red).left, green - red);
+
+            assert_eq!(lights.at(green).light, Light::Green);
         }
     }
 }

@@ -55,7 +55,9 @@ pub(super) fn writer(replica: Replica, secret: u8) -> Writer {
 /// The entries of a player who has pressed so often in a round.
 fn presses(round: RoundId, index: u64, times: u32) -> Delta {
     let mut writer = writer_in(round, replica(index), 1);
-    (0..times).for_each(|_| writer.press(Direction::Left));
+    for _ in 0..times {
+        writer.press(Direction::Left);
+    }
     writer.entries()
 }
 

@@ -107,6 +107,7 @@ proptest! {
         let here = merged(&entries());
         prop_assert!(is_within_bounds(&here));
         prop_assert_eq!(&merged(&shuffled), &here, "in another order");
+
         let cut = cut.min(shuffled.len());
         let one = merged(&shuffled[..cut]);
         let other = merged(&shuffled[cut..]);
@@ -140,6 +141,7 @@ fn the_lowest_seats_and_the_latest_rounds_are_kept() {
 fn a_press_of_an_incarnation_over_the_bound_is_not_counted() {
     let incarnation = |at: usize| u16::try_from(at).expect("small");
     let mut state = GameState::default();
+
     for at in 0..=INCARNATIONS {
         let replica = Replica { player: player(1), incarnation: incarnation(at) };
         let mut writer = Writer::new(ROUND, replica, &Secret([1; 32]), Duration::ZERO);
@@ -148,6 +150,7 @@ fn a_press_of_an_incarnation_over_the_bound_is_not_counted() {
         let changes = state.merge(&writer.entries()).changes;
         assert_eq!(changes.is_empty(), at == INCARNATIONS, "incarnation {at}");
     }
+
     assert_eq!(state.counts(ROUND).count(), INCARNATIONS);
 }
 
@@ -157,12 +160,15 @@ fn a_replica_that_hears_too_much_backwards_holds_the_same() {
     let entries = entries();
     let mut forwards = GameState::default();
     let mut backwards = GameState::default();
+
     for (first, last) in entries.iter().zip(entries.iter().rev()) {
         forwards.merge(first);
         backwards.merge(last);
     }
+
     assert_eq!(forwards, backwards);
     assert!(forwards.remembers(player(0)), "it has the lowest seat");
+
     let members = vec![Member { player: player(CROWD), seat: 550, request: signed_by() }];
     assert!(forwards.merge(&Delta { members, ..Delta::default() }).changes.is_empty());
 }

@@ -164,8 +164,10 @@ fn counts_are_of_rounds_that_have_begun() {
         admitted.map(|delta| !delta.rounds.is_empty())
     };
     let closed = Err(RefusalReason::ClosedRound);
+
     let control = [1, 2, 3].map(|round| admits(round, Delivery::Control));
     assert_eq!(control, [Ok(true), Ok(true), closed]);
+
     let answer = [1, 2, 3].map(|round| admits(round, Delivery::Answer));
     assert_eq!(answer, [Ok(true), Ok(true), Ok(false)], "the guest has only answered");
 }
@@ -175,12 +177,13 @@ fn counts_are_of_rounds_that_have_begun() {
 fn a_guest_brings_entries_of_members_only() {
     let brought = Member { player: replica(5, 0).player, seat: 4, request: None };
     let signed_by = SignedBy { key: seesaw_proof::ideal::key(1), signature: [0; 64].into() };
-    let removal = |(bits, number, host)| {
-        let term = Term { number, host: replica(host, 0) };
-        Removal { player: replica(bits, 0).player, term, signed_by }
-    };
-    // The last three are of a stranger, by a stranger, and in a term that has not begun.
-    let removals = [(4, 0, 5), (5, 1, 1), (6, 0, 2), (3, 0, 6), (3, 2, 2)].map(removal).to_vec();
+    let removal = |player, term| Removal { player: replica(player, 0).player, term, signed_by };
+    let by_brought = removal(4, Term { number: 0, host: replica(5, 0) });
+    let of_brought = removal(5, Term { number: 1, host: replica(1, 0) });
+    let of_stranger = removal(6, Term { number: 0, host: replica(2, 0) });
+    let by_stranger = removal(3, Term { number: 0, host: replica(6, 0) });
+    let in_future_term = removal(3, Term { number: 2, host: replica(2, 0) });
+    let removals = vec![by_brought, of_brought, of_stranger, by_stranger, in_future_term];
     let commitment = |bits| Commitment {
         replica: replica(bits, 0),
         most_presses: 0,
@@ -190,7 +193,9 @@ fn a_guest_brings_entries_of_members_only() {
     let commitments = vec![commitment(4), commitment(5), commitment(6)];
     let rounds = vec![RoundDelta { commitments, ..RoundDelta::new(ROUND) }];
     let delta = Delta { members: vec![brought], removals, rounds, ..Delta::default() };
+
     let admitted = admit(&state(Stage::Result), START, delta.clone(), Delivery::CatchUp);
+
     let mut expected = delta;
     expected.removals.truncate(2);
     expected.rounds[0].commitments.pop();

@@ -138,8 +138,10 @@ proptest! {
     ) {
         let mut shuffled: Vec<&Delta> = order.iter().map(|&at| &deltas[at]).collect();
         shuffled.extend(deltas.iter().rev());
+
         let there = merged(shuffled);
         let here = merged(&deltas);
+
         prop_assert_eq!(there.digest(), here.digest());
         prop_assert_eq!(there.whole(), here.whole());
     }
@@ -153,9 +155,11 @@ proptest! {
         let x = merged(&a);
         let y = merged(&b);
         let z = merged(&c);
+
         let left = merged([&merged([&x.whole(), &y.whole()]).whole(), &z.whole()]);
         let right = merged([&x.whole(), &merged([&y.whole(), &z.whole()]).whole()]);
         prop_assert_eq!(left.whole(), right.whole(), "associative");
+
         let mut same = x.clone();
         prop_assert!(same.merge(&x.whole()).changes.is_empty(), "idempotent");
         prop_assert_eq!(&same, &x);
@@ -189,8 +193,10 @@ proptest! {
     ) {
         let mut here = merged(&base);
         let mut there = merged(&base);
+
         let changes = here.merge(&new).changes;
         let MergeOutcome { changes: onward, refuted } = there.merge(&here.delta(&changes));
+
         prop_assert_eq!(here.whole(), there.whole());
         prop_assert_eq!(refuted, 0, "a refuted count is not passed on");
         // The keys can differ: a later entry of one delta can undo what an earlier one changed.
@@ -205,11 +211,13 @@ proptest! {
         let mut here = merged(&base);
         let there = merged(&base);
         prop_assert!(here.differing(&here.digest(), &there.digest()).is_empty());
+
         here.merge(&new);
         let mut pulled = there;
         for section in pulled.differing(&pulled.digest(), &here.digest()) {
             pulled.merge(&here.delta(&here.section(section)));
         }
+
         prop_assert_eq!(pulled.whole(), here.whole());
     }
 }
@@ -223,12 +231,14 @@ fn a_delta_for_a_hundred_players_in_which_two_moved_has_two_entries() {
         writer.press(game::Direction::Right);
         state.merge(&writer.entries());
     }
+
     let mut changes = Changes::default();
     for index in [3, 77] {
         writers[index].press(game::Direction::Left);
         changes.extend(&state.merge(&writers[index].entries()).changes);
     }
     let delta = state.delta(&changes);
+
     assert_eq!(delta.rounds[0].counts.len(), 2);
     let message = seesaw_protocol::peer::Message::Delta(delta);
     let bytes = seesaw_protocol::peer::encode(&message).expect("small");
@@ -269,6 +279,7 @@ fn nobody_but_its_owner_can_raise_a_count_or_seal_it() {
     let seen = writer.count(3, 0).expect("few presses");
     let other = signed_writer(writer.round(), 1, 2);
     let refused = MergeOutcome { refuted: 1, ..MergeOutcome::default() };
+
     for forged in [
         seesaw_protocol::delta::Count { positive: 4, ..seen },
         seesaw_protocol::delta::Count { negative: 1, ..seen },
@@ -281,6 +292,7 @@ fn nobody_but_its_owner_can_raise_a_count_or_seal_it() {
         assert_eq!(outcome, refused, "{forged:?}");
         assert_eq!(after, state);
     }
+
     let mut after = state.clone();
     let seal = |seal| entries(&writer, |delta| delta.seals.extend(seal));
     assert_eq!(after.merge(&seal(other.seal(3, 0))), refused);
@@ -295,9 +307,12 @@ fn what_its_player_has_not_signed_yet_stays_at_home() {
     let mut writer = Writer::new(round, replica, &Secret([1; 32]), Duration::ZERO);
     writer.press(game::Direction::Left);
     let mut state = GameState::default();
+
     let changes = state.merge(&writer.entries()).changes;
     assert_eq!(state.count(round, replica), (0, 1), "the player sees it");
-    assert!(state.delta(&changes).is_empty() && state.whole().is_empty());
+    assert!(state.delta(&changes).is_empty());
+    assert!(state.whole().is_empty());
+
     writer.sign(signed_by(1).expect("it is signed"));
     let signed = state.merge(&writer.entries()).changes;
     assert_eq!(state.delta(&signed).rounds[0].counts.len(), 1, "the press is sent now");
@@ -312,15 +327,15 @@ fn presses_after_the_seal_leave_the_whole_count_out() {
         members: vec![Member { player, seat: 0, request: None }],
         ..Delta::default()
     });
+
     writer.close();
     writer.reveal();
     writer.press(game::Direction::Left);
     state.merge(&writer.entries());
     let presses = |state: &GameState| state.tallies(round).get(&player).map(|tally| tally.positive);
-    assert_eq!(
-        (state.count(round, writer.commitment().replica), presses(&state)),
-        ((3, 0), Some(3))
-    );
+    assert_eq!(state.count(round, writer.commitment().replica), (3, 0));
+    assert_eq!(presses(&state), Some(3));
+
     state.merge(&entries(&writer, |delta| delta.counts.extend(writer.count(3, 1))));
     assert_eq!(presses(&state), None);
     assert_eq!(state.contradicted(round).next(), Some(writer.commitment().replica));

@@ -42,6 +42,7 @@ fn every_part_fits_into_a_message() {
         profiles: players().take(79).map(|player| (player, profile.clone())).collect(),
         ..Delta::default()
     };
+
     for delta in delta.into_parts(limits::ENTRIES_PER_MESSAGE) {
         assert!(peer::encode(&Message::Push { delta, last: true }).is_ok());
     }

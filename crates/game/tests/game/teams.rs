@@ -71,10 +71,12 @@ proptest! {
         more in 1..100_u64,
     ) {
         prop_assume!(!players.is_empty());
+
         let mut better = players.clone();
         let (team, tally) = index.get_mut(&mut better);
         tally.positive += more;
         tally.negative += more;
+
         let team = *team as usize;
         prop_assert!(won(&better)[team] || !won(&players)[team]);
     }
@@ -85,12 +87,16 @@ proptest! {
     ) {
         let players = (1..).map(PlayerId::from_random).zip(wishes);
         let wishes: Vec<_> = players.map(|(player, (team, by))| (player, team, by)).collect();
+
         let dealt = deal(&wishes);
+
         prop_assert_eq!(dealt.len(), wishes.len());
         for &(player, wish, _) in &wishes {
             let team = dealt.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
-            prop_assert!(team.is_some() && (wish.is_none() || wish == team));
+            prop_assert!(team.is_some());
+            prop_assert!(wish.is_none() || wish == team);
         }
+
         let size = |team| dealt.iter().filter(|&&(_, other)| other == team).count();
         let chosen = |team| wishes.iter().filter(|&&(_, wish, _)| wish == Some(team)).count();
         let [left, right] = Team::ALL.map(size);

@@ -101,11 +101,15 @@ mod tests {
         let [known, stranger] = [1, 2].map(PlayerId::from_random);
         let mut absences = Absences::new();
         assert_eq!(absences.time_away_before(stranger, first), Duration::MAX);
+
         absences.record_newcomer(known);
-        assert!(absences.knows(known) && !absences.knows(stranger));
+        assert!(absences.knows(known));
+        assert!(!absences.knows(stranger));
         assert_eq!(absences.time_away_before(known, first), Duration::ZERO);
+
         absences.record_departure(known, second(14));
         assert_eq!(absences.time_away_before(known, first), Duration::from_secs(6));
+
         // It comes back while the round runs, and nobody notices that twice.
         absences.record_arrival(known, Some(first.round), first.starts_at);
         absences.record_arrival(known, Some(next.round), next.starts_at);

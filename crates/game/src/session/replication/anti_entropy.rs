@@ -204,13 +204,17 @@ mod tests {
         let next = |peer: &mut AntiEntropy, now| peer.next_comparison(now, Duration::ZERO);
         let mut peer = AntiEntropy::default();
         assert_eq!(next(&mut peer, START), START);
+
         peer.record_summary_sent(START);
         assert_eq!(next(&mut peer, START), START + limits::DIGEST_INTERVAL);
+
         peer.record_summary_received(true, true);
         assert_eq!(next(&mut peer, START), START + limits::SETTLED_DIGEST_INTERVAL);
+
         peer.record_change();
         let later = START + 2 * limits::DIGEST_INTERVAL;
         assert_eq!(next(&mut peer, later), later + limits::DIGEST_INTERVAL, "deltas come first");
+
         peer.record_summary_sent(later);
         assert_eq!(next(&mut peer, later), later + limits::DIGEST_INTERVAL, "it has not answered");
     }
@@ -220,10 +224,12 @@ mod tests {
         let mut peer = AntiEntropy::default();
         peer.set_catching_up(true);
         assert_eq!(peer.record_push(true, 3), None, "nothing was asked for");
+
         assert!(peer.record_comparison(true));
         assert!(!peer.record_comparison(true));
         let parts = [false, false, true].map(|is_last| peer.record_push(is_last, 3));
         assert_eq!(parts, [Some(Delivery::CatchUp); 3]);
+
         assert!(peer.record_comparison(true));
         let parts = [false; 4].map(|is_last| peer.record_push(is_last, 3));
         assert_eq!(

@@ -161,13 +161,16 @@ mod tests {
     fn on_a_congested_channel_counts_wait_and_seals_do_not() {
         let mut queue = DeltaQueue::new(at(0));
         queue.set_congested(true);
+
         queue.extend(&count(1));
         queue.extend(&count(2));
         assert_eq!(due(&mut queue, 0), ([0, 0], None));
+
         let mut seal = Changes::default();
         seal.sealed.insert(key(1));
         queue.extend(&seal);
         assert_eq!(due(&mut queue, 1), ([1, 0], None), "with the count that it makes final");
+
         queue.set_congested(false);
         assert_eq!(due(&mut queue, 2), ([0, 1], None));
     }
@@ -179,8 +182,13 @@ mod tests {
             queue.extend(&Changes { stage: true, ..Changes::default() });
             queue.take_due(at(ms), INTERVAL).control.is_some()
         };
+
         assert!((0..=limits::URGENT.burst).all(|_| is_sent(0)));
-        assert!(!is_sent(0) && !is_sent(19) && is_sent(20) && !is_sent(21));
+        assert!(!is_sent(0));
+        assert!(!is_sent(19));
+        assert!(is_sent(20));
+        assert!(!is_sent(21));
+
         queue.make_control_due();
         assert!(queue.take_due(at(21), INTERVAL).control.is_some());
     }
@@ -190,12 +198,16 @@ mod tests {
         let mut commitment = Changes::default();
         commitment.commitments.insert(key(1));
         let mut queue = DeltaQueue::new(at(0));
+
         queue.extend(&commitment);
         assert!(queue.take_due(at(0), INTERVAL).control.is_some());
+
         queue.extend(&commitment);
         let due = queue.take_due(at(19), INTERVAL);
-        assert!(due.control.is_none() && due.next_due_at == Some(at(20)));
+        assert!(due.control.is_none());
+        assert_eq!(due.next_due_at, Some(at(20)));
         drop(due);
+
         assert!(queue.take_due(at(20), INTERVAL).control.is_some());
     }
 
@@ -209,7 +221,9 @@ mod tests {
         };
         let mut queue = DeltaQueue::new(Instant::from_micros(0));
         queue.extend(&Changes { stage: true, ..profiles(&[me, other]) });
+
         queue.retain_written_by(me);
+
         assert_eq!(queue.take_all(), profiles(&[me]));
     }
 }

@@ -41,8 +41,10 @@ fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own(
         let mut out = Outbox::default();
         let [from, to] = [from, to].map(|index| index.map(|index| owners.room.link(index)));
         let (replication, view) = owners.replication();
+
         replication.merge(&renaming(writer), from, &view, &mut out);
         replication.flush(&view, &mut out);
+
         assert_eq!(
             out.take_messages(),
             Vec::from_iter(to.map(|to| (to, Message::Delta(renaming(writer)))))
@@ -84,10 +86,12 @@ fn a_guest_that_stays_ahead_of_its_host_starts_over() {
     let hosts = owners.replication.state().digest();
     owners.merge(&removal(2));
     let (replication, view) = owners.replication();
+
     for _ in 1..limits::DIGESTS_AHEAD {
         assert_eq!(replication.receive_digest(link, &hosts, &view, out), None);
         assert!(replication.receive_push(link, true, false, &view).is_ok(), "it has pulled");
     }
+
     assert_eq!(replication.receive_digest(link, &hosts, &view, out), Some(StartedOver));
     assert_eq!(*replication.state(), GameState::default());
 }
@@ -101,8 +105,10 @@ fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
     writer.press(crate::Direction::Left);
     let (replication, view) = owners.replication();
     replication.merge(&writer.entries(), Some(host), &view, out);
+
     replication.resend_own_counts(ROUND, &view, out);
     replication.flush(&view, out);
+
     assert_eq!(out.take_messages().len(), 1);
 }
 

@@ -207,6 +207,7 @@ mod tests {
         let react = Gesture::React(Reaction::try_from(0).expect("the first of six"));
         let [ana, ben] = [1, 2].map(PlayerId::from_random);
         let mut gestures = Gestures::new(Instant::from_micros(0));
+
         for (player, gesture) in
             [(ana, warm_up(1)), (ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))]
         {
@@ -214,6 +215,7 @@ mod tests {
         }
         let send_queue = [(ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))];
         assert_eq!(gestures.send_queue, send_queue);
+
         for _ in 0..3 * PLAYERS {
             gestures.enqueue(ben, react);
         }

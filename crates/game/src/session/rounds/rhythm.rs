@@ -89,6 +89,7 @@ mod tests {
         let is_mechanical = |regular_intervals| {
             Rhythm { intervals: 100, regular_intervals, ..Rhythm::default() }.is_mechanical()
         };
-        assert!(!is_mechanical(75) && is_mechanical(76));
+        assert!(!is_mechanical(75));
+        assert!(is_mechanical(76));
     }
 }

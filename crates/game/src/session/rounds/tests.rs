@@ -55,6 +55,7 @@ fn counting_down() -> (Rounds, Owners) {
 fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
     let (mut rounds, mut owners) = counting_down();
     assert_eq!(settle(&mut rounds, &mut owners), [Event::Wrote(ROUND)]);
+
     let mut press_after = |time| {
         owners.room.now = owners.room.now + time;
         rounds.press(Direction::Left, owners.room.now, &owners.rounds_context())
@@ -68,6 +69,7 @@ fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
         [Event::Wrote(ROUND)],
         "the guest's hash is missing"
     );
+
     owners.room.now = owners.room.now + limits::TALLY;
     let events = settle(&mut rounds, &mut owners);
     assert!(
@@ -87,9 +89,11 @@ fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
 fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_again() {
     let (mut rounds, owners) = counting_down();
     assert_eq!(rounds.call_requested(&Control::CloseDoor(false), &owners.rounds_context()), None);
-    let before = rounds.step;
+    assert_eq!(rounds.step, 1);
+
     rounds.begin_hosting();
-    assert_eq!((before, rounds.step), (1, 0));
+
+    assert_eq!(rounds.step, 0);
 }
 
 #[test]

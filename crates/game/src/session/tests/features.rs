@@ -18,6 +18,7 @@ fn a_guest_gets_an_extension_only_after_it_has_announced_the_feature() {
     let is_extension =
         |it: &Command| matches!(it, Command::Send { bytes, .. } if bytes[0] == wire::EXTENSION);
     assert!(!script.commands.iter().any(is_extension));
+
     let bytes = wire::encode(&Notice::Understands(Feature::CompleteCounts));
     script.input(Input::Received { link: script.link(1), channel: Channel::Control, bytes });
     assert!(script.commands.iter().any(is_extension));
@@ -60,13 +61,17 @@ fn a_repeated_announcement_gets_no_answer_and_a_flood_of_them_ends_the_link() {
     let mut script = Script::host(2);
     script.merge(&calling(record(1, Stage::Result)));
     let guest = script.link(1);
+
     let answers = [(); 2].map(|()| {
         script.clear();
         announce(&mut script, guest);
         script.sent(guest).len()
     });
     assert_eq!(answers, [1, 0]);
-    (0..100).for_each(|_| announce(&mut script, guest));
+
+    for _ in 0..100 {
+        announce(&mut script, guest);
+    }
     assert_eq!(script.refusals(), [RefusalReason::Flood]);
 }
 
@@ -75,6 +80,8 @@ fn a_repeated_announcement_gets_no_answer_and_a_flood_of_them_ends_the_link() {
 fn the_notices_of_the_host_are_no_flood() {
     let mut script = Script::guest(1, 2);
     let host = script.link(0);
-    (0..100).for_each(|_| announce(&mut script, host));
+    for _ in 0..100 {
+        announce(&mut script, host);
+    }
     assert_eq!(script.refusals(), []);
 }

@@ -50,10 +50,12 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
     let mut script = Script::host(2);
     let guest = script.link(1);
     script.silent.push(guest);
+
     script.input(Input::Resumed);
     // This message has waited while the page slept.
     script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
     assert!(!may_call_automatically(&mut script));
+
     script.silent.clear();
     script.pass(limits::PING_RETRY);
     assert!(may_call_automatically(&mut script));
@@ -66,7 +68,9 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
         script.input(Input::Press { direction: Direction::Right, at: script.now });
     }
     script.clear();
+
     script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+
     let sent = script.sent(script.link(2));
     let [Message::Delta(delta), Message::Claim(_), ..] = sent.as_slice() else {
         panic!("{sent:?}")
@@ -80,6 +84,7 @@ fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
     let crowded = limits::CROWDED;
     let mut others = (0..).map(PlayerId::from_random);
     let steps = [(crowded, true), (crowded + 1, false), (crowded + PLAYERS, true)];
+
     for (newcomer, (remembered, closes)) in (1..).zip(steps) {
         let missing = remembered - 1 - script.session.state().remembered();
         let member = |player| Member { player, seat: 1, request: None };
@@ -87,7 +92,9 @@ fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
         script.merge(&Delta { members, ..Delta::default() });
         script.control(Control::CloseDoor(false));
         script.clear();
+
         script.connect(Side::Answerer, &hello(newcomer, None));
+
         assert_eq!(script.snapshot().door_closed, closes, "{remembered} players");
         assert_eq!(script.events.contains(&Event::Crowded), closes);
     }
@@ -116,9 +123,11 @@ fn a_session_knows_which_replica_is_on_which_link() {
 #[test]
 fn a_host_forgets_the_oldest_of_too_many_lone_terms() {
     let mut script = Script::host(1);
-    (0..)
-        .take(limits::LONE_TERMS + 1)
-        .for_each(|it| script.replication().record_lone_term(term(it, 1)));
+
+    for number in (0..).take(limits::LONE_TERMS + 1) {
+        script.replication().record_lone_term(term(number, 1));
+    }
+
     assert_eq!([0, 1].map(|it| script.replication().is_lone(term(it, 1))), [false, true]);
 }
 
@@ -138,10 +147,14 @@ fn a_former_host_neither_forwards_to_its_new_host_nor_waits_for_its_catch_up() {
     let mut script = Script::host(3).in_round();
     let link = script.link(1);
     script.replication().set_catching_up(link, true);
-    (1..=3).for_each(|times| script.merge(&presses(ROUND, 2, times)));
+    for times in 1..=3 {
+        script.merge(&presses(ROUND, 2, times));
+    }
     script.clear();
+
     script.receive(link, Message::Claim(claim(term(2, 1))));
     script.pass(limits::LIVE_INTERVAL);
+
     assert_eq!(count!(script.sent(link), Message::Delta(_) | Message::Counts { .. }), 0);
     assert!(!script.replication().is_catching_up(link));
 }
@@ -151,9 +164,12 @@ fn a_player_that_hosts_again_numbers_its_calls_from_one() {
     let mut script = Script::host(2).in_round();
     script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
     script.lose(1);
+
     script.control(Control::EndMatch);
+
     let podium = script.session.state().stage().unwrap();
-    assert_eq!((podium.term, podium.step), (term(3, 0), 1));
+    assert_eq!(podium.term, term(3, 0));
+    assert_eq!(podium.step, 1);
 }
 
 #[test]

@@ -34,7 +34,8 @@ fn meet(round: RoundId, after: Duration) -> Option<StageRecord> {
 #[test]
 fn a_round_that_is_called_again_does_not_keep_the_deadline_of_its_result() {
     let called = meet(ROUND, Duration::ZERO).unwrap();
-    assert_eq!((called.stage.is_pause(), called.next_at), (false, None));
+    assert!(!called.stage.is_pause());
+    assert_eq!(called.next_at, None);
 }
 
 #[test]

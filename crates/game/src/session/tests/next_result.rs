@@ -38,7 +38,9 @@ fn presses_are_not_late_because_a_guest_has_revealed_its_count_of_an_earlier_rou
         if has_hidden_press {
             script.input(Input::Press { direction: Direction::Left, at: script.now });
         }
+
         script.merge(&calling(StageRecord { presses: 4, step: 9, ..record(2, Stage::Result) }));
+
         assert_eq!(script.snapshot().late, 0);
     }
 }
@@ -48,10 +50,14 @@ fn a_corrected_round_is_named_once_and_not_in_the_next_match() {
     let mut script = Script::host(1);
     let corrected =
         |script: &Script| Vec::from_iter(script.session.caveats().corrected.iter().map(|it| it.0));
+
     script.merge(&presses(NEXT_ROUND, 0, 1));
     script.skip_to(NEXT_ROUND, Stage::Result);
-    (1..=3).for_each(|times| script.merge(&presses(ROUND, 0, times)));
+    for times in 1..=3 {
+        script.merge(&presses(ROUND, 0, times));
+    }
     assert_eq!(corrected(&script), [ROUND]);
+
     script.merge(&presses(NEXT_MATCH, 0, 1));
     script.skip_to(NEXT_MATCH, Stage::Result);
     assert_eq!(corrected(&script), []);
@@ -60,15 +66,18 @@ fn a_corrected_round_is_named_once_and_not_in_the_next_match() {
 #[test]
 fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     let mut script = Script::host(2);
+
     script.skip_to(ROUND, Stage::Result);
     script.pass(limits::FINAL_PATIENCE);
     assert!(!script.session.is_result_provisional());
+
     script.merge(&presses(NEXT_ROUND, 1, 1));
     script.skip_to(NEXT_ROUND, Stage::Result);
     script.clear();
     script.pass(SECOND);
     assert!(script.session.is_result_provisional());
     assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
+
     script.control(Control::Next);
     assert!(!script.session.is_result_provisional());
 }
@@ -100,6 +109,7 @@ fn a_result_misses_the_players_of_the_last_call_of_its_own_round() {
         script.skip_to_round(ROUND, players);
         finish_round(&mut script);
     }
+
     for (round, missing) in [(ROUND, &[player(2)][..]), (NEXT_ROUND, &[])] {
         script.skip_to(round, Stage::Result);
         script.pass(limits::FINAL_PATIENCE + SECOND);
@@ -133,9 +143,11 @@ fn a_host_does_not_report_the_complete_counts_of_an_earlier_match() {
     let mut script = Script::host(3);
     script.notice(1, &Notice::Understands(Feature::CompleteCounts));
     script.receive(script.link(2), Message::Bye);
+
     for round in [ROUND, NEXT_MATCH] {
         script.merge(&presses(round, 2, 0));
         script.skip_to(round, Stage::Result);
+
         let report = wire::encode(&Notice::CompleteCounts([(round, player(2))].into()));
         let is_report =
             |it: &Command| matches!(it, Command::Send { bytes, .. } if bytes[..] == report);

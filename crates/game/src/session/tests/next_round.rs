@@ -18,6 +18,7 @@ fn the_unproved_counts_of_a_round_are_not_shown_in_the_next() {
     for (round, count) in [(ROUND, 5), (NEXT_ROUND, 2)] {
         script.skip_to_round(round, 3);
         assert_eq!(script.snapshot().pot, 0);
+
         let stage = script.session.state().stage().unwrap().tag();
         let replica = PlacedReplica::at(2, 0);
         let unproved = [LiveCount { replica, positive: count, negative: count }].into();
@@ -35,7 +36,9 @@ fn a_late_count_is_passed_on_but_not_as_a_count_of_the_round_that_runs() {
         script.skip_to_round(NEXT_ROUND, players);
         script.pass(SECOND / 10);
         script.clear();
+
         script.merge(&presses(ROUND, 1, 3));
+
         let sent = script.sent(script.link(2));
         assert!(matches!(sent[..], [Message::Delta(_)]), "{sent:?}");
     }
@@ -65,6 +68,7 @@ fn an_absence_allows_more_presses_only_in_the_round_that_follows_it() {
     let mut earlier = presses(ROUND, 1, 0);
     let max_presses = pace::max_presses(script.snapshot().round_length());
     earlier.rounds[0].counts[0].negative = u32::try_from(max_presses + 1).unwrap();
+
     script.receive(guest, Message::Delta(earlier));
     assert_eq!(script.refusals(), [RefusalReason::TooFast]);
 

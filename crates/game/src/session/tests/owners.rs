@@ -21,11 +21,9 @@ impl Owners {
         let room = testing::Owners::new(me, players);
         let state = Delta { stage: Some(record(0, Stage::Lobby)), ..founding(players) };
         let mut replication = Replication::new(player(me), Some(&state), room.now);
-        room.view()
-            .peers
-            .links()
-            .into_iter()
-            .for_each(|link| replication.add_link(link, &room.view()));
+        for link in room.view().peers.links() {
+            replication.add_link(link, &room.view());
+        }
         Self { room, replication }
     }
 

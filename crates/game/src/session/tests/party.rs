@@ -48,18 +48,22 @@ fn party_of(players: usize) -> Script {
 #[test]
 fn a_match_has_graded_shares_until_a_guest_comes_that_does_not_know_them() {
     assert_eq!(party_of(CROWD - 1).snapshot().settings, party());
+
     let mut script = party_of(CROWD);
     script.control(Control::EndMatch);
     assert!(script.snapshot().settings.graded());
+
     script.clear();
     let older = Hello { nonce: Hello::marked_nonce([0; 16]), ..hello(20, None) };
     let link = script.connect(Side::Answerer, &older);
     assert!(script.is_open(link));
     assert_eq!(settings_in(&script.sent(link)).last(), Some(&party()));
     assert_eq!(settings_in(&script.sent(script.link(1))), [party()]);
+
     script.lose(20);
     script.control(Control::CloseDoor(true));
     assert_eq!(script.snapshot().settings, party(), "the points do not change once more");
+
     script.control(Control::Rematch(party()));
     assert!(script.snapshot().settings.graded());
 }
@@ -70,12 +74,16 @@ fn a_guest_is_told_to_update_when_the_host_chooses_what_it_can_not_play() {
     let current = Hello { nonce: Hello::marked_nonce([0; 16]), ..hello(2, None) };
     let old = script.link(1);
     let new = script.connect(Side::Answerer, &current);
+
     script.control(Control::Settings(Settings::default().with_rounds(5)));
-    assert!(script.is_open(old) && has_stage(&script.sent(old)));
+    assert!(script.is_open(old));
+    assert!(has_stage(&script.sent(old)));
+
     script.clear();
     script.control(Control::Settings(party()));
     assert_eq!(script.sent(old), [UPDATE]);
-    assert!(script.is_open(new) && has_stage(&script.sent(new)));
+    assert!(script.is_open(new));
+    assert!(has_stage(&script.sent(new)));
 }
 
 #[test]
@@ -103,17 +111,23 @@ fn a_host_gets_no_stage_that_it_can_not_decode() {
     let mut script = Script::guest(1, 2);
     script.merge(&calling(StageRecord { settings: party(), step: 2, ..record(0, Stage::Lobby) }));
     let link = script.link(0);
+
     script.receive(link, Message::Pull { sections: Vec::from([Section::Stage]), everything: true });
+
     let sent = script.sent(link);
-    assert!(matches!(sent.last(), Some(Message::Push { last: true, .. })) && !has_stage(&sent));
+    assert!(matches!(sent.last(), Some(Message::Push { last: true, .. })));
+    assert!(!has_stage(&sent));
 }
 
 #[test]
 fn a_round_without_graded_shares_is_scored_by_places() {
     let tally = |count| Tally { positive: count, negative: count };
     let tallies = LiteMap::from_iter([(player(0), tally(10)), (player(1), tally(20))]);
+
     let outcome = party::score(&mut LiteMap::new(), &tallies, RoundKind::Plain, 0);
-    assert_eq!((outcome.winners, outcome.pot), (Vec::from([player(1)]), 30));
+
+    assert_eq!(outcome.winners, [player(1)]);
+    assert_eq!(outcome.pot, 30);
 }
 
 #[test]
@@ -134,10 +148,12 @@ fn the_pot_of_a_final_is_not_doubled_again_at_its_result() {
     script.control(Control::ToLobby);
     script.control(Control::Settings(party().with_rounds(1)));
     let mut script = script.in_round();
+
     for direction in [Direction::Left, Direction::Right] {
         script.input(Input::Press { direction, at: script.now });
     }
     assert_eq!(script.snapshot().pot, 2);
+
     script.pass(script.snapshot().round_length() + limits::TALLY);
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert_eq!(script.snapshot().pot, 2);

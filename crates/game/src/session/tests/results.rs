@@ -20,11 +20,13 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     let mut script = script.in_round();
     script.pass(script.snapshot().round_length() + limits::TALLY);
     script.clear();
+
     script.pass(limits::FINAL_PATIENCE - MICRO);
     script.merge(&renaming(1));
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert!(script.session.is_result_provisional());
     assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
+
     script.pass(MICRO);
     assert!(!script.session.is_result_provisional());
     assert!(count!(script.sent(script.link(1)), Message::SealHash { .. }) > 0);
@@ -57,9 +59,12 @@ fn a_guest_takes_no_hash_of_other_scores_for_a_declaration() {
     let nonce = Hello::latest_nonce([0; 16]);
     let host = script.connect(Side::Offerer, &Hello { nonce, ..hello(0, Some(term(9, 0))) });
     script.receive(host, Message::Delta(calling(record(1, Stage::Result))));
+
     script.receive(host, Message::SealHash { round: ROUND, hash: Some(SealHash::of_scores(&[])) });
     script.pass(SECOND);
-    assert!(!script.session.is_host() && script.session.is_result_provisional());
+
+    assert!(!script.session.is_host());
+    assert!(script.session.is_result_provisional());
 }
 
 #[test]

@@ -39,10 +39,14 @@ fn a_warm_up_is_passed_on_only_in_the_lobby_and_not_for_a_display() {
 fn a_host_passes_gestures_on_in_one_bounded_message_an_interval() {
     let mut script = Script::host(8);
     let reaction = Message::Gesture(Gesture::React(Reaction::try_from(0).unwrap()));
+
     for guest in 1..8 {
-        (0..8).for_each(|_| script.receive(script.link(guest), reaction.clone()));
+        for _ in 0..8 {
+            script.receive(script.link(guest), reaction.clone());
+        }
     }
     script.pass(2 * limits::GESTURE_INTERVAL);
+
     let lengths = script.sent(script.link(1)).into_iter().filter_map(|message| match message {
         Message::Gestures(gestures) => Some(gestures.len()),
         _ => None,
@@ -55,7 +59,11 @@ fn a_host_passes_gestures_on_in_one_bounded_message_an_interval() {
 fn a_repeated_vote_is_not_reported_again() {
     let mut script = Script::host(3);
     let pause = script.session.state().stage().and_then(StageRecord::pause_id).unwrap();
-    (0..2).for_each(|_| script.receive(script.link(1), Message::Vote { pause, vote: Vote::Ready }));
+
+    for _ in 0..2 {
+        script.receive(script.link(1), Message::Vote { pause, vote: Vote::Ready });
+    }
+
     assert_eq!(count!(script.sent(script.link(2)), Message::Presence { .. }), 1);
 }
 
@@ -80,7 +88,8 @@ fn the_time_until_a_deadline_is_rounded_up_and_shown_until_a_second_after_it() {
 #[test]
 fn the_lobby_marks_the_host_and_ranks_nobody() {
     let snapshot = Script::guest(1, 2).snapshot();
-    assert!(snapshot.players.iter().map(|it| (it.host, it.rank)).eq([(true, 0), (false, 0)]));
+    assert!(snapshot.players.iter().map(|it| it.host).eq([true, false]));
+    assert!(snapshot.players.iter().map(|it| it.rank).eq([0, 0]));
     assert_eq!(snapshot.round_length(), 15 * SECOND);
 }
 
@@ -105,10 +114,13 @@ fn a_player_whose_other_page_has_sealed_neither_presses_nor_seals() {
     other.close();
     other.reveal();
     script.merge(&other.entries());
+
     script.input(Input::Press { direction: Direction::Left, at: script.now });
     script.pass(15 * SECOND + limits::SEAL_GRACE);
+
     let own = script.session.writer(ROUND).unwrap();
-    assert_eq!((own.presses(), own.is_closed()), ((0, 0), false));
+    assert_eq!(own.presses(), (0, 0));
+    assert!(!own.is_closed());
 }
 
 #[test]
@@ -153,6 +165,7 @@ fn a_team_counts_those_who_pressed_and_in_the_running_round_its_whole_roster() {
         |round| scores::team_scores(session.state(), &one_team(Stage::Result), round, &tallies);
     let of =
         |tallies: &[Tally]| rules::team_scores(tallies.iter().map(|&tally| (Team::Left, tally)));
+
     assert_eq!(scores(ROUND), of(&[Tally::default(), Tally::default(), tally]));
     assert_eq!(scores(RoundId { round_no: 2, ..ROUND }), of(&[tally]));
 }
@@ -163,11 +176,14 @@ fn players_who_all_want_one_team_are_dealt_again_only_in_a_lobby_of_several() {
     let on_the_right = |stage, team, players: &[_]| {
         let mut record = one_team(stage);
         record.teams.truncate(players.len());
-        record.teams.iter_mut().for_each(|(_, held)| *held = team);
+        for (_, held) in &mut record.teams {
+            *held = team;
+        }
         let teams = stages::assign_teams(session.state(), &record, players);
         teams.iter().filter(|(it, team)| players.contains(it) && *team == Team::Right).count()
     };
     let two = [player(0), player(1)];
+
     assert_eq!(on_the_right(Stage::Lobby, Team::Left, &two), 1);
     assert_eq!(on_the_right(Stage::Result, Team::Left, &two), 0);
     assert_eq!(Team::ALL.map(|team| on_the_right(Stage::Lobby, team, &two[..1])), [0, 1]);
@@ -178,10 +194,12 @@ fn a_match_is_one_sided_from_a_quarter_between_teams_and_above_a_tenth_between_p
     let mut snapshot = Script::guest(1, 2).snapshot();
     snapshot.phase = Phase::Podium { winners: [player(0)].into() };
     snapshot.players[1].total_balanced = 100;
+
     for (best, is_one_sided) in [(110, false), (111, true)] {
         snapshot.players[0].total_balanced = best;
         assert_eq!(snapshot.was_one_sided(), is_one_sided, "{best}");
     }
+
     for (scores, is_one_sided) in [([0, 0], false), ([100, 124], false), ([100, 125], true)] {
         let team = |match_per_head| TeamSnapshot { match_per_head, ..TeamSnapshot::default() };
         snapshot.teams = Some(scores.map(team));

@@ -10,7 +10,9 @@ use seesaw_room::Saved;
 fn a_session_in_format_14_opens_whole() {
     let bytes = include_bytes!("../../../tests/released/session-14.bin");
     let (_, game, ana) = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).expect("its head");
+
     let saved = Saved::decode(bytes, game, ana).expect("every released format is read");
+
     let name = |player| saved.state.profiles.iter().find(|(of, _)| *of == player);
     let counts = saved.state.rounds.iter().flat_map(|round| &round.counts);
     let counts = counts.map(|count| {
@@ -21,7 +23,8 @@ fn a_session_in_format_14_opens_whole() {
     counts.sort_unstable();
     assert_eq!(counts, [("Ana", 7, 7), ("Ben", 4, 4)]);
     assert_eq!(saved.state.claim.map(|claim| claim.term.host.player), Some(ana));
-    assert_eq!((saved.state.members.len(), saved.presence.len()), (2, 2));
+    assert_eq!(saved.state.members.len(), 2);
+    assert_eq!(saved.presence.len(), 2);
     assert!(saved.followed.is_empty());
 }
 

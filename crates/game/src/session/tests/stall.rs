@@ -35,10 +35,13 @@ fn a_stalled_page_closes_nothing_and_still_notices_a_dead_peer_afterwards() {
         script.silent.push(link);
         let attempts = [7, 8].map(|it| script.attempt(Side::Answerer, address(it)));
         script.input(Input::LinkUp { link: attempts[1] });
+
         stall_page(&mut script, 12);
         assert_eq!(count!(script.commands, Command::Close { .. } | Command::CloseSocket { .. }), 0);
+
         script.pass(limits::PING_TIMEOUT);
         assert!(!script.is_open(link));
+
         script.pass(limits::LINK_TIMEOUT);
         assert_eq!(attempts.map(|it| script.is_open(it)), [false; 2]);
     }
@@ -58,7 +61,11 @@ fn the_pings_that_waited_for_a_stalled_host_are_no_flood() {
     let mut script = Script::host(2).in_round();
     let link = script.link(1);
     stall_page(&mut script, 8);
-    (0..300).for_each(|nonce| script.receive(link, Message::Ping { nonce, round_trip_ms: None }));
+
+    for nonce in 0..300 {
+        script.receive(link, Message::Ping { nonce, round_trip_ms: None });
+    }
+
     assert_eq!(count!(script.sent(link), Message::Pong { .. }), 300);
 }
 
@@ -88,8 +95,11 @@ fn a_stalled_host_does_not_time_out_on_a_missing_count() {
     let mut script = Script::host(2);
     script.merge(&writer(replica(1), 1).entries());
     script.merge(&calling(record(1, Stage::Result)));
+
     stall_page(&mut script, 13);
-    assert!(script.session.is_linked_with(replica(1)) && script.session.is_result_provisional());
+
+    assert!(script.session.is_linked_with(replica(1)));
+    assert!(script.session.is_result_provisional());
 }
 
 #[test]
@@ -102,10 +112,10 @@ fn a_stalled_new_host_still_waits_for_the_other_guests() {
 
 #[test]
 fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
-    assert!(Input::Tick.shows_listening() && seesaw_room::Input::Tick.shows_listening());
-    assert!(
-        !Input::Unloading.shows_listening() && !seesaw_room::Input::Unloading.shows_listening()
-    );
+    assert!(Input::Tick.shows_listening());
+    assert!(seesaw_room::Input::Tick.shows_listening());
+    assert!(!Input::Unloading.shows_listening());
+    assert!(!seesaw_room::Input::Unloading.shows_listening());
 }
 
 #[test]

@@ -25,7 +25,9 @@ fn a_result_takes_the_counts_without_a_seal_along_and_nothing_else_does() {
         let (mut state, _) = pressed();
         state.merge(&calling(record(1, stage)));
         let mut changes = Changes { stage: is_new, ..Changes::default() };
+
         state.add_accompanying_counts(&mut changes);
+
         assert_eq!(changes.counts.len(), counts);
     }
 }

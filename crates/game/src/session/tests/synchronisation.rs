@@ -28,10 +28,12 @@ fn the_groups_of_a_large_game_hear_of_a_press_within_half_an_interval() {
     let heard = |script: &Script| -> Vec<_> {
         (2..51).map(|it| count!(script.sent(script.link(it)), Message::Broadcast { .. })).collect()
     };
+
     press(&mut script);
     // Three groups have two gaps, each of a sixth of the interval.
     script.pass(live_interval(51) / 3 - MICRO);
     assert!(heard(&script).contains(&0));
+
     script.pass(MICRO);
     assert_eq!(heard(&script), [1; 49]);
     assert_eq!(count!(script.sent(congested), Message::Broadcast { .. }), 0);
@@ -43,11 +45,13 @@ fn a_host_of_more_than_eight_proves_the_count_of_a_player_in_every_tenth_broadca
         let mut script = Script::host(players).in_round();
         let mut writer = writer(replica(3), 3);
         script.merge(&writer.entries());
+
         for _ in 0..20 {
             writer.press(Direction::Left);
             script.merge(&writer.entries());
             script.pass(limits::LIVE_INTERVAL);
         }
+
         let proved = script.sent(script.link(1)).into_iter().flat_map(|message| match message {
             Message::Broadcast { proved, .. } => proved,
             _ => Default::default(),
@@ -59,11 +63,15 @@ fn a_host_of_more_than_eight_proves_the_count_of_a_player_in_every_tenth_broadca
 #[test]
 fn a_player_that_hosts_again_does_not_broadcast_what_waited_in_its_former_term() {
     let mut script = Script::host(9).in_round();
-    (0..2).for_each(|_| press(&mut script));
+    for _ in 0..2 {
+        press(&mut script);
+    }
     script.clear();
+
     script.receive(script.link(2), Message::Claim(claim(term(2, 2))));
     script.lose(2);
     assert!(script.session.is_host());
+
     script.pass(limits::LIVE_INTERVAL);
     assert_eq!(count!(script.sent(script.link(1)), Message::Broadcast { .. }), 0);
 }
@@ -73,12 +81,14 @@ fn only_live_messages_wait_for_the_next_broadcast() {
     let mut script = Script::host(9).in_round();
     press(&mut script);
     press(&mut script);
+
     let due = script.now + limits::LIVE_INTERVAL;
     let crate::Session { game, room } = &mut script.session;
     let awaits = |now| {
         game.replication.awaits_broadcast(&View { now, ..room.view() }, room.requested_wake())
     };
     assert_eq!([due - MICRO, due].map(awaits), [true, false]);
+
     // The profile is known to be genuine, so no answer of the shell makes the session advance.
     room.merge(game, &renaming(1));
     script.receive(script.link(1), Message::Delta(renaming(1)));
@@ -93,10 +103,13 @@ fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
         [LiveCount { replica: PlacedReplica::at(3, 0), positive: 5, negative: 5 }].into();
     let broadcast = Message::Broadcast { stage, proved: Default::default(), unproved };
     let other = script.connect_guest(1);
+
     script.receive(other, broadcast.clone());
     assert_eq!(script.snapshot().pot, 0);
+
     script.receive(script.link(0), broadcast);
     assert!(script.snapshot().pot > 0);
+
     script.merge(&removal(3));
     assert_eq!(script.snapshot().pot, 0);
 }
@@ -120,13 +133,16 @@ fn only_a_guest_of_a_large_game_pulls_the_running_counts_seldom() {
         (Script::guest(1, 8), 0, true),
         (Script::host(9), 1, true),
     ];
+
     for (script, peer, pulls_again) in cases {
         let mut script = script.in_round();
         let link = script.link(peer);
+
         let pulls = [Duration::ZERO, limits::COUNTS_INTERVAL - MICRO, MICRO].map(|wait| {
             script.pass(wait);
             pulls_counts(&mut script, link)
         });
+
         assert_eq!(pulls, [true, pulls_again, true]);
     }
 }
@@ -190,7 +206,9 @@ fn a_lobby_that_a_lone_host_has_called_is_dropped() {
         term: term(0, 1),
         ..record(0, Stage::Lobby)
     });
+
     script.receive(link, Message::Push { delta, last: true });
+
     assert_eq!(script.snapshot().match_no, 1);
 }
 
@@ -222,8 +240,12 @@ fn many_changes_are_saved_once_an_interval() {
     let mut script = Script::guest(1, 2).in_round();
     script.pass(2 * limits::SAVE_INTERVAL);
     script.clear();
-    (0..5).for_each(|_| press(&mut script));
+
+    for _ in 0..5 {
+        press(&mut script);
+    }
     script.pass(limits::SAVE_INTERVAL);
+
     assert_eq!(count!(script.commands, Command::Save(_)), 2);
 }
 
@@ -235,13 +257,16 @@ fn a_guest_that_starts_over_keeps_its_name_and_plays_at_the_times_of_its_host() 
     let starts_at = script.session.game_time(script.now) + SECOND;
     let round = Stage::Round { starts_at, roster: [0, 1].map(player).into() };
     hosts.merge(&calling(StageRecord { step: 2, ..record(1, round) }));
+
     for _ in 1..limits::DIGESTS_AHEAD {
         script.receive(host, Message::Digest(hosts.digest()));
         script.receive(host, Message::Push { delta: Delta::default(), last: true });
     }
     script.receive(host, Message::Digest(hosts.digest()));
     let state = script.session.state();
-    assert!(state.stage().is_none() && state.profile(player(1)).is_some());
+    assert!(state.stage().is_none());
+    assert!(state.profile(player(1)).is_some());
+
     script.receive(host, Message::Push { delta: hosts.whole(), last: true });
     assert_eq!(script.session.playing_time().map(|it| it.start), Some(starts_at));
 }
@@ -252,6 +277,7 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
     script.pass(script.snapshot().round_length() - limits::HIDDEN_FINISH);
     press(&mut script);
     script.verifies = false;
+
     let link = script.link(0);
     let result = StageRecord { step: 2, ..record(1, Stage::Result) };
     script.receive(link, Message::Delta(Delta { stage: Some(result), ..renaming(0) }));
@@ -260,7 +286,9 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
         Message::Pull { sections: [Section::Counts(ROUND)].into(), everything: true },
     );
     script.clear();
+
     script.input(Input::Verified { link, are_valid: true });
+
     let sent = script.sent(link);
     let [Message::Push { delta, .. }, ..] = &sent[..] else { panic!("{sent:?}") };
     assert_eq!(delta.rounds[0].counts[0].negative, 1);

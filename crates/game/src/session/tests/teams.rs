@@ -21,6 +21,7 @@ fn proposed_teams_stand_until_a_player_chooses_the_other_team() {
         script.control(Control::Profile(Profile { team: Some(team), ..profile("Ana") }));
         script.snapshot().players.iter().filter_map(|it| it.team).collect()
     };
+
     assert_eq!(choose(Left), proposed);
     assert_eq!(choose(Right)[0], Right);
 }
