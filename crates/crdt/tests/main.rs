@@ -9,7 +9,6 @@ mod encoding;
 mod handoff;
 mod laws;
 mod model;
-mod released_api;
 mod released_example;
 mod walks;
 mod worked_examples;
