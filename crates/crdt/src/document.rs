@@ -12,7 +12,7 @@
 //! let mut ana = Document::<Shopping>::default();
 //! let mut ben = Document::<Shopping>::default();
 //!
-//! // An edit returns its delta. Ana is writer 1.
+//! // An edit returns its delta. Each replica needs a writer id of its own: Ana has 1, and Ben 2.
 //! let (tea, delta) = ana.edit(1, LIMIT, |list| Ok::<_, Error>(list.items.push("tea".into())))?;
 //! ben.merge(&delta, LIMIT)?;
 //! assert_eq!(ben.state().items[tea].get(), "tea");
@@ -99,6 +99,9 @@ impl<T: Shared> Document<T> {
     }
 
     /// Merges a delta or a whole state, and returns the part of it that was new, if any.
+    ///
+    /// That part omits what the document already had. Forward such parts in order, or a register
+    /// may be empty at the receiver until the earlier parts arrive.
     ///
     /// Concurrent edits that each keep a limit can exceed it together. So give merges a higher
     /// limit than edits.

@@ -5,6 +5,7 @@ mod changed_types;
 mod concurrency;
 mod editing;
 mod export;
+mod missing_deltas;
 mod mistakes;
 mod model;
 mod order;

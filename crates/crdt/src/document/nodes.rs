@@ -39,18 +39,6 @@ impl ByDot {
         self.0.tail(self.seek(span.first())).take_while(move |node| span.contains(node.dot))
     }
 
-    /// Narrows a span to the dots around `dot` that have no node.
-    pub(crate) fn gap(&self, mut span: Span, dot: Dot) -> Span {
-        let at = self.seek(dot);
-        if let Some(before) = self.0.before(at).filter(|node| span.contains(node.dot)) {
-            span.start = before.dot.number + 1;
-        }
-        if let Some(after) = self.0.get(at).filter(|node| span.contains(node.dot)) {
-            span.end = after.dot.number;
-        }
-        span
-    }
-
     /// Returns whether the dot is new. If not, nothing changes.
     pub(crate) fn insert(&mut self, node: Node) -> bool {
         let at = self.seek(node.dot);

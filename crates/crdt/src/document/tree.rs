@@ -165,11 +165,20 @@ impl Tree {
                 news.push(node.clone());
             }
         }
-        for &dot in &diff.revoked {
-            // With the removed dots around each removal, that of many rows is a single span.
-            if let Some(span) = self.seen.span_of(dot) {
-                news.see(self.nodes.gap(span, dot));
-            }
+
+        // With the nodes below them, the removal of many rows is a single span. Dots that an earlier
+        // merge has removed must stay out: a receiver may lack the values that replaced them.
+        let mut removed = Dots::default();
+        for node in &diff.removed {
+            removed.insert(Span::of(node.dot));
+        }
+        for span in diff.revoked.iter().filter_map(|&dot| removed.span_of(dot)) {
+            news.see(span);
+        }
+
+        // The whole tree has those values, and is far shorter if a much-edited list was cleared.
+        if self.size() < news.size() / 2 {
+            return self.clone();
         }
         news
     }
