@@ -172,3 +172,20 @@ fn a_guest_that_is_turned_away_says_by_whom() {
 
     assert_eq!(warnings[0], alloc::format!(r#""Ana" refused this page ({})"#, Refusal::Removed));
 }
+
+#[test]
+fn a_successor_logs_its_suspicion_once_and_then_who_confirmed_it() {
+    let mut script = Script::guest(1, 3).urgent();
+    let witness = script.connect_guest(2);
+    script.silent.push(script.link(0));
+
+    let suspicions = logged(|| script.pass(SECOND));
+    let warnings = warned(|| script.receive(witness, Message::Suspect(term(1, 0))));
+
+    assert_eq!(suspicions.len(), 1, "{suspicions:?}");
+    assert!(suspicions[0].starts_with(r#"suspecting the host "Ana": no message for 0."#));
+    assert_eq!(
+        warnings[0],
+        r#"the host "Ana" is lost: neither this page nor "Ana" hears it (rule 3)"#
+    );
+}

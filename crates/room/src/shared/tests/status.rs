@@ -7,6 +7,7 @@ use seesaw_protocol::kept::{Refusal, Request, Response};
 
 use super::keeping::{MemoryStore, Tab};
 use super::*;
+use crate::logging::tests::logged;
 use crate::shared::limits::IDLE_INTERVAL;
 
 impl Script {
@@ -126,4 +127,22 @@ fn a_page_that_is_hidden_writes_at_once_and_goes_on() {
     ana.add("oil", server);
     assert_eq!(ana.session.kept(), Kept::OnServer);
     assert_eq!(ana.errors(), []);
+}
+
+#[test]
+fn an_outage_of_the_server_is_logged_when_it_begins_and_when_it_ends() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+    let mut logged_about_requests = |is_down| {
+        server.is_down = is_down;
+        let mut lines = logged(|| ana.pass(3 * IDLE_INTERVAL, server));
+        lines.retain(|line| line.contains("request"));
+        lines
+    };
+
+    let during = logged_about_requests(true);
+    let after = logged_about_requests(false);
+
+    assert_eq!(during, ["the room is not synced with the server: a request got no response"]);
+    assert_eq!(after, ["the server responds to requests for the room again"]);
 }

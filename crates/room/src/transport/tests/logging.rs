@@ -9,14 +9,17 @@ use crate::logging::tests::{logged, warned};
 const ANSWER: &str = "a=candidate:1 1 udp 1 10.0.0.2 9 typ host\r\n\
     a=candidate:2 1 udp 1 192.0.2.2 9 typ srflx raddr 10.0.0.2 rport 9\r\n";
 
-fn gather_local_candidate(page: &mut Page) {
-    let candidate = Candidate {
+fn local_candidate() -> Candidate {
+    Candidate {
         candidate: "candidate:1 1 udp 1 10.0.0.1 9 typ host".into(),
         sdp_mid: None,
         sdp_m_line_index: None,
         username_fragment: None,
-    };
-    page.input(Input::Gathered { link: LINK, candidate });
+    }
+}
+
+fn gather_local_candidate(page: &mut Page) {
+    page.input(Input::Gathered { link: LINK, candidate: local_candidate() });
 }
 
 #[test]
@@ -106,5 +109,27 @@ fn a_link_that_either_end_restricts_to_the_relay_never_warns() {
         let warnings = warned(|| page.pass(limits::ATTEMPT_TIMEOUT));
 
         assert_eq!(warnings, [""; 0]);
+    }
+}
+
+#[test]
+fn a_link_without_a_relay_logs_why_it_is_down() {
+    let never_opened = "link 1 found no WebRTC path, and has no relay. \
+        ICE candidates of this page: local; of the other page: local";
+    let lost = "link 1 is down: its WebRTC connection failed or was closed, and it has no relay";
+    for (has_opened, line) in [(false, never_opened), (true, lost)] {
+        let mut page = Page::new(WebRtc::Available);
+        page.command(Command::MakeOffer { link: LINK });
+        let answer = Description { kind: "answer".into(), sdp: "v=0".into() };
+        page.command(Command::TakeAnswer { link: LINK, answer });
+        gather_local_candidate(&mut page);
+        page.command(Command::TakeCandidate { link: LINK, candidate: local_candidate() });
+        if has_opened {
+            page.input(Input::LinkUp { link: LINK });
+        }
+
+        let lines = logged(|| page.input(Input::LinkDown { link: LINK }));
+
+        assert_eq!(lines, [line]);
     }
 }
