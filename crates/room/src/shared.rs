@@ -230,7 +230,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::People(_) if !link.stream.is_subscribed_to_peer() => {
                 Err(RefusalReason::OutOfPlace)
             }
-            Frame::People(pairs) => self.people.receive(pairs, &room.view()),
+            Frame::People(pairs) => self.people.receive(pairs, &self.directory, &room.view()),
             Frame::Ephemeral(messages) => self.receive_ephemeral(room, id, messages),
         }
     }
@@ -328,7 +328,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         self.logical_clock.observe(view.now, view.clock.shared(view.now));
         let timestamp = self.logical_clock.upper_bound(view.now);
 
-        let people = self.people.to_announce(&view);
+        let people = self.people.to_announce(&self.directory, &view);
         for (&id, link) in self.links.iter_mut() {
             link.stream.flush(id, &mut self.value, timestamp, &view, out);
             link.ephemeral.flush(id, &view, out);

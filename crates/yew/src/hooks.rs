@@ -17,6 +17,7 @@ mod page;
 mod person;
 mod provider;
 mod saves;
+mod storage_failure;
 mod tab;
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]

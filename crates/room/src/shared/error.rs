@@ -38,6 +38,8 @@ pub enum Error {
     #[error("some stored data is from another version of this page, and is not shown")]
     Unreadable,
     /// The browser's storage is full or forbidden, was cleared, or does not answer. The page tries again.
+    ///
+    /// The [`log`] names the cause.
     #[error(
         "this browser's storage is full or forbidden, or was cleared, or another tab blocks it"
     )]
@@ -84,7 +86,8 @@ impl ErrorQueue {
                 Error::NotKept(_) | Error::ShortKey => {
                     log::warn!("the room is not saved on the server: {error}");
                 }
-                Error::Storage => log::warn!("the room is not saved on this device: {error}"),
+                // It has several causes, each of which is logged where it is known.
+                Error::Storage => {}
                 _ => log::warn!("the room is not fully synced: {error}"),
             }
             self.active.push(error);
@@ -97,7 +100,10 @@ impl ErrorQueue {
     /// Marks the errors that match `is_resolved` as resolved, so that they are reported again if they recur.
     pub(super) fn resolve(&mut self, is_resolved: impl Fn(&Error) -> bool) {
         for error in self.active.extract_if(.., |error| is_resolved(error)) {
-            log::info!("recovered from the error: {error}");
+            match error {
+                Error::Storage => log::info!("the room is saved on this device again"),
+                _ => log::info!("recovered from the error: {error}"),
+            }
             self.resolved.push(error);
         }
     }

@@ -213,6 +213,12 @@ impl<D: State> Keeping<D> {
         let has_recovered = update.has_written || (has_succeeded && client.has_confirmed_all());
         match store {
             Store::Device if has_failed || update.has_lost_data => {
+                // The shell logs why a request has failed.
+                if update.has_lost_data {
+                    log::warn!(
+                        "the room is not saved on this device: the browser's storage was cleared"
+                    );
+                }
                 self.is_device_behind = true;
                 errors.report(Error::Storage);
             }

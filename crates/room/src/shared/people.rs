@@ -14,29 +14,43 @@ use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::room::View;
+use crate::state::RoomState;
 
 /// Pairs of a member and its person. A member that is not listed is a person of its own.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct People(Vec<(PlayerId, PlayerId)>);
 
 impl People {
-    pub(super) fn new(me: PlayerId, person: Option<PlayerId>) -> Self {
-        match person {
-            Some(person) if person != me => Self(Vec::from([(me, person)])),
-            _ => Self::default(),
+    /// `known` has the pairs of an earlier page of this tab.
+    pub(super) fn new(
+        me: PlayerId,
+        person: Option<PlayerId>,
+        known: &[(PlayerId, PlayerId)],
+    ) -> Self {
+        let mut pairs = known.to_vec();
+        pairs.retain(|&(member, _)| member != me);
+        if let Some(person) = person.filter(|&person| person != me) {
+            pairs.push((me, person));
         }
+        Self(pairs)
+    }
+
+    /// The pairs, in the order in which this page has learnt them.
+    pub(super) fn pairs(&self) -> &[(PlayerId, PlayerId)] {
+        &self.0
     }
 
     /// The person (the user of a browser) who has `member` as a tab. An unlisted member counts as its own person.
     pub(super) fn person_of(&self, member: PlayerId) -> PlayerId {
-        self.0.iter().find(|(other, _)| *other == member).map_or(member, |(_, person)| *person)
+        self.0.iter().rfind(|(other, _)| *other == member).map_or(member, |(_, person)| *person)
     }
 
     /// Handles a peer's list of `(member, person)` pairs, which says which tabs belong to the same user. Forgets the
-    /// members who have left, and adds the new ones. Fails if the list is longer than the player limit.
+    /// members whom `state` has forgotten, and adds the new ones. Fails if the list is longer than the player limit.
     pub(super) fn receive(
         &mut self,
         pairs: Vec<(PlayerId, PlayerId)>,
+        state: &RoomState,
         view: &View<'_>,
     ) -> Result<(), RefusalReason> {
         if pairs.len() > PLAYERS {
@@ -46,7 +60,10 @@ impl People {
         let me = view.identity.me.player;
         let is_linked = |member| view.peers.iter().any(|(_, peer)| peer.player() == member);
         self.0.retain(|&(member, _)| {
-            member == me || view.presence().contains(member) || is_linked(member)
+            member == me
+                || state.is_member(member)
+                || view.presence().contains(member)
+                || is_linked(member)
         });
 
         // A member's person never changes once it is known. A host forwards every change to all guests, so a peer that
@@ -59,17 +76,27 @@ impl People {
         Ok(())
     }
 
-    /// The pairs that this page sends to its peers: all connected members as the host, and otherwise only its own.
-    pub(super) fn to_announce(&self, view: &View<'_>) -> Self {
-        let is_announced = |member| {
-            if view.role.is_host() {
-                view.presence().contains(member)
-            } else {
-                member == view.identity.me.player
+    /// The pairs that this page sends to its peers. A guest sends only its own. A host sends those of all connected
+    /// members, and of as many recent ones as fit, so that a newcomer can name the persons who have left.
+    pub(super) fn to_announce(&self, state: &RoomState, view: &View<'_>) -> Self {
+        let pairs = self.0.iter().copied();
+        if !view.role.is_host() {
+            return Self(pairs.filter(|&(member, _)| member == view.identity.me.player).collect());
+        }
+
+        let mut spare_places = PLAYERS.saturating_sub(view.presence().players().len());
+        let mut announced = Vec::new();
+        for (member, person) in pairs.rev() {
+            if view.presence().contains(member) {
+                announced.push((member, person));
+            } else if spare_places > 0 && state.is_member(member) {
+                spare_places -= 1;
+                announced.push((member, person));
             }
-        };
-        let pairs = self.0.iter().copied().filter(|&(member, _)| is_announced(member));
-        Self(pairs.take(PLAYERS).collect())
+        }
+        announced.truncate(PLAYERS);
+        announced.reverse();
+        Self(announced)
     }
 
     /// Sends this list if the peer can decode it, and if it differs from the one that was `last_sent` on the link.

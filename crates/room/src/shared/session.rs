@@ -5,6 +5,7 @@ use core::time::Duration;
 
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::kept::Response;
+use seesaw_protocol::name::Name;
 use seesaw_protocol::time::Instant;
 
 use super::error::Error;
@@ -189,10 +190,30 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.shared_mut().value.clear_history();
     }
 
-    /// The person to whom a connected member belongs. All tabs of one browser have the same person.
+    /// The person to whom a member belongs. All tabs of one browser have the same person.
     #[must_use]
     pub fn person_of(&self, member: PlayerId) -> PlayerId {
         self.application().people.person_of(member)
+    }
+
+    /// The name of a member or a person. A person goes by the name of a connected tab, or else of their newest tab.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn name_of(&self, id: PlayerId) -> Option<&Name> {
+        let view = self.room().view();
+        let tabs = view.presence().players().iter().copied().chain([view.identity.me.player]);
+        let connected = tabs.filter(|&tab| self.person_of(tab) == id);
+        let known = self.people().iter().rev().filter(|&&(_, person)| person == id);
+        let mut candidates = [id].into_iter().chain(connected).chain(known.map(|&(tab, _)| tab));
+        let profile = candidates.find_map(|tab| self.application().directory.profile(tab))?;
+        Some(&profile.name)
+    }
+
+    /// Pairs of a member and its person, the newest last. They include members who have left.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn people(&self) -> &[(PlayerId, PlayerId)] {
+        self.application().people.pairs()
     }
 
     /// Sets the wall clock, in milliseconds since 1970. Unlike `now`, that clock keeps running while the device sleeps.

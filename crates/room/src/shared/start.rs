@@ -60,6 +60,8 @@ pub struct Extras {
     pub version: u32,
     /// The person whose tab this member is.
     pub person: Option<PlayerId>,
+    /// The [`Session::people`] of an earlier page of this tab.
+    pub people: Vec<(PlayerId, PlayerId)>,
     /// A secret that every peer must prove in its handshake, besides the invite code.
     pub link_secret: Option<Secret>,
 }
@@ -181,7 +183,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 version: extras.version,
             },
             wall_clock: (now, setup.loaded_ms),
-            people: People::new(config.player(), extras.person),
+            people: People::new(config.player(), extras.person, &extras.people),
             origin: match (config.opening, config.incarnation) {
                 (Opening::Create, 0) => Origin::Created,
                 // The creator has reloaded its page.

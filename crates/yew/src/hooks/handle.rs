@@ -152,7 +152,7 @@ impl<T> RoomHandle<T> {
         self.0.invitation()
     }
 
-    /// The name of a member, even of one who has left, or of a connected person. To follow changes of a name, also call
+    /// The name of a member or a person, even of one who has left recently. To follow changes of a name, also call
     /// [`use_members`](super::use_members) in the component.
     #[must_use]
     pub fn name_of(&self, member: PlayerId) -> Option<AttrValue> {

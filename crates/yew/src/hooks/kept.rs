@@ -11,6 +11,7 @@ use seesaw_room::Opening;
 use seesaw_room::shared::Error;
 
 use super::key::RoomKey;
+use super::storage_failure::Failure;
 use super::{person, saves};
 use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
@@ -24,10 +25,13 @@ pub(super) use record::Record;
 /// [`Error::Storage`] if the browser's storage can't be read.
 #[doc(alias = "persisted_rooms")]
 pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
-    let mut records = database::records().await?;
+    let mut records = database::records().await.map_err(database::report)?;
     records.retain(|record| record.application == application);
     records.sort_by_key(|record| u64::MAX - record.opened_ms);
-    records.iter().map(|record| record.key.parse().map_err(|_| Error::Storage)).collect()
+    records
+        .iter()
+        .map(|record| record.key.parse().map_err(|_| database::report(Failure::Unreadable)))
+        .collect()
 }
 
 /// Deletes all that this browser keeps of a room. Tabs that are in the room leave it. The other members and the server
@@ -45,7 +49,7 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     if Memory::Person.load(&last_room_storage_key(application)) == Some(key.to_string()) {
         Memory::Person.forget(&last_room_storage_key(application));
     }
-    Ok(database::forget(room).await?)
+    database::forget(room).await.map_err(database::report)
 }
 
 /// The key of the room that was opened last. If the database fails, this falls back to a copy in `localStorage`; the
@@ -97,6 +101,8 @@ pub(super) async fn enter(
         }
         Some(entered.clone())
     };
-    database::update_record(key.storage_id(application), &mut update).await?;
+    database::update_record(key.storage_id(application), &mut update)
+        .await
+        .map_err(database::report)?;
     Ok(entered)
 }

@@ -26,7 +26,7 @@ pub struct Member {
     pub is_host: bool,
 }
 
-pub(super) fn name_of(state: &RoomState, member: PlayerId) -> Option<AttrValue> {
+fn name_of(state: &RoomState, member: PlayerId) -> Option<AttrValue> {
     state.profile(member).map(|profile| profile.name.to_string().into())
 }
 

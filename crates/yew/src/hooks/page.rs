@@ -182,6 +182,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         let mut extras = Extras::default();
         extras.version = options.version;
         extras.person = Some(person);
+        extras.people = saves::load_people(storage_id);
         extras.link_secret = options.key.link_secret(&options.application);
         let session =
             Session::open_with(config, &options.application, (&setup, &extras), clock::now());
@@ -416,7 +417,8 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         self.publish_status();
     }
 
-    /// Notifies the provider if the status has changed. If another tab has replaced this page, also stops storing.
+    /// Notifies the provider if the status has changed, and saves who its members are. If another tab has replaced this
+    /// page, also stops storing.
     fn publish_status(&self) {
         let status = self.status();
         let previous = self.shown_status.replace(Some(status.clone()));
@@ -428,6 +430,9 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             // incarnation as that tab, and two pages would write as one replica.
             tab::forget_member(self.storage_id);
             self.storage.take();
+        }
+        if self.storage.borrow().is_some() {
+            saves::save_people(self.storage_id, self.engine.borrow().session().people());
         }
         self.on_status.emit(status.connection);
     }

@@ -3,9 +3,10 @@
 //! A page never saves over a session that it can't read, because the deployment may be rolled back. So the tab has a
 //! list of slots. A page merges every slot that it can read, and writes to the first of them or else to a new one.
 
-use seesaw_protocol::id::RoomId;
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_room::shared::Error;
 
+use super::storage_failure::Failure;
 use crate::shell::storage::Memory;
 use crate::shell::{clock, identity};
 
@@ -63,14 +64,44 @@ impl Slot {
     ///
     /// [`Error::Storage`] if this save fails and the previous one did not, so that a lasting failure is reported once.
     pub(super) fn save(&mut self, bytes: &[u8]) -> Result<(), Error> {
-        Memory::Tab.save_bytes(&self.key, bytes);
+        let saved = Memory::Tab.try_save_bytes(&self.key, bytes);
         let was_failing = self.is_failing;
-        self.is_failing = Memory::Tab.is_only_in_memory(&self.key);
-        if !self.is_failing {
-            Memory::Tab.save(&identity::saved_at_key(self.room), &clock::wall_millis().to_string());
+        self.is_failing = saved.is_err();
+        match saved {
+            Ok(()) => {
+                Memory::Tab
+                    .save(&identity::saved_at_key(self.room), &clock::wall_millis().to_string());
+                Ok(())
+            }
+            Err(_) if was_failing => Ok(()),
+            Err(exception) => {
+                log::warn!(
+                    "the room is not saved in this tab: {}",
+                    Failure::named_after(&exception)
+                );
+                Err(Error::Storage)
+            }
         }
-        if self.is_failing && !was_failing { Err(Error::Storage) } else { Ok(()) }
     }
+}
+
+/// Saves the pairs of a member and its person. Nobody else may be left to tell them after a reload.
+pub(super) fn save_people(room: RoomId, pairs: &[(PlayerId, PlayerId)]) {
+    let lines = pairs.iter().map(|(member, person)| format!("{member} {person}\n"));
+    Memory::Tab.save(&people_key(room), &String::from_iter(lines));
+}
+
+pub(super) fn load_people(room: RoomId) -> Vec<(PlayerId, PlayerId)> {
+    let parse = |line: &str| {
+        let (member, person) = line.split_once(' ')?;
+        Some((member.parse().ok()?, person.parse().ok()?))
+    };
+    let text = Memory::Tab.load(&people_key(room)).unwrap_or_default();
+    text.lines().filter_map(parse).collect()
+}
+
+fn people_key(room: RoomId) -> String {
+    format!("seesaw.{room}.people")
 }
 
 /// Removes all slots, and the tab's identity in the room.
@@ -83,6 +114,7 @@ pub(super) fn forget(room: RoomId) {
         }
         Memory::Tab.forget(&key);
     }
+    Memory::Tab.forget(&people_key(room));
     // This includes the first slot.
     identity::forget(room);
 }

@@ -8,6 +8,7 @@ mod rendering;
 mod rooms;
 mod routers;
 mod saves;
+mod storage_failures;
 
 use core::cell::RefCell;
 use std::collections::BTreeMap;

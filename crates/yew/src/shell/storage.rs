@@ -3,6 +3,7 @@
 
 use core::cell::RefCell;
 
+use wasm_bindgen::JsValue;
 use web_sys::Storage;
 
 /// One of the two storages.
@@ -41,25 +42,31 @@ impl Memory {
             let found = fallback.iter().find(|entry| entry.is_at(self, key));
             found.map(|entry| entry.text.clone())
         });
-        fallback.or_else(|| self.storage()?.get_item(key).ok()?)
+        fallback.or_else(|| self.storage().ok()?.get_item(key).ok()?)
     }
 
     /// Stores or replaces the text under this key. If the browser's storage is full or forbidden, the text is held in
     /// the page's memory instead.
     pub fn save(self, key: &str, text: &str) {
+        _ = self.try_save(key, text);
+    }
+
+    /// As [`save`](Self::save), and returns the browser's exception if the text is only in the page's memory.
+    fn try_save(self, key: &str, text: &str) -> Result<(), JsValue> {
         self.forget_fallback(key);
-        let is_stored = self.storage().is_some_and(|storage| storage.set_item(key, text).is_ok());
-        if !is_stored {
+        let stored = self.storage().and_then(|storage| storage.set_item(key, text));
+        if stored.is_err() {
             FALLBACK.with_borrow_mut(|fallback| {
                 fallback.push(FallbackEntry { memory: self, key: key.into(), text: text.into() });
             });
         }
+        stored
     }
 
     /// Removes the text under this key.
     pub fn forget(self, key: &str) {
         self.forget_fallback(key);
-        if let Some(storage) = self.storage() {
+        if let Ok(storage) = self.storage() {
             // `remove_item` throws only where the key could not have been stored either.
             let _ = storage.remove_item(key);
         }
@@ -73,8 +80,13 @@ impl Memory {
 
     /// Stores bytes as a string with one character per byte. Browsers store such a string in one byte per character.
     pub fn save_bytes(self, key: &str, bytes: &[u8]) {
+        _ = self.try_save_bytes(key, bytes);
+    }
+
+    /// As [`try_save`](Self::try_save), for bytes.
+    pub(crate) fn try_save_bytes(self, key: &str, bytes: &[u8]) -> Result<(), JsValue> {
         let text: String = bytes.iter().copied().map(char::from).collect();
-        self.save(key, &text);
+        self.try_save(key, &text)
     }
 
     /// The keys that begin with `prefix`.
@@ -85,7 +97,7 @@ impl Memory {
                 keys.push(key);
             }
         };
-        if let Some(storage) = self.storage() {
+        if let Ok(storage) = self.storage() {
             for index in 0.. {
                 let Ok(Some(key)) = storage.key(index) else { break };
                 add(key);
@@ -99,25 +111,19 @@ impl Memory {
         keys
     }
 
-    /// Whether the text under this key is only in the page's memory.
-    #[cfg(feature = "hooks")]
-    pub(crate) fn is_only_in_memory(self, key: &str) -> bool {
-        FALLBACK.with_borrow(|fallback| fallback.iter().any(|entry| entry.is_at(self, key)))
-    }
-
     fn forget_fallback(self, key: &str) {
         FALLBACK.with_borrow_mut(|fallback| {
             fallback.retain(|entry| !entry.is_at(self, key));
         });
     }
 
-    /// The browser's storage, or `None` if it is missing or forbidden.
-    fn storage(self) -> Option<Storage> {
+    /// The browser's storage. The error is an exception if it is forbidden, and `null` if it is missing.
+    fn storage(self) -> Result<Storage, JsValue> {
         let window = crate::shell::web::window();
         let storage = match self {
             Self::Tab => window.session_storage(),
             Self::Person => window.local_storage(),
         };
-        storage.ok().flatten()
+        storage?.ok_or(JsValue::NULL)
     }
 }

@@ -20,7 +20,7 @@ fn a_host_passes_a_person_on_once_to_each_guest_that_understands_it() {
 }
 
 #[test]
-fn a_guest_takes_the_persons_of_a_full_room_but_no_more_and_forgets_absent_members() {
+fn a_guest_takes_the_persons_of_a_full_room_but_no_more_and_forgets_strangers() {
     let mut script = Script::guest(1, 3);
     let people = |count| Frame::People((0..count).map(|it| (player(it), player(999))).collect());
     script.frame(script.link(0), &people(PLAYERS as u64));
@@ -29,4 +29,22 @@ fn a_guest_takes_the_persons_of_a_full_room_but_no_more_and_forgets_absent_membe
     assert_eq!(script.refusals(), []);
     script.frame(script.link(0), &people(PLAYERS as u64 + 1));
     assert_eq!(script.refusals(), [RefusalReason::Flood]);
+}
+
+#[test]
+fn a_host_names_and_passes_on_the_person_of_a_member_who_has_left() {
+    let mut script = Script::room_of(3);
+    let departed = (player(1), player(8));
+    let newcomer = (player(2), player(9));
+    let stranger = (player(77), player(9));
+    script.frame(script.link(1), &Frame::People(vec![departed]));
+
+    script.receive(script.link(1), Message::Bye);
+    script.frame(script.link(2), &Frame::People(vec![newcomer, stranger]));
+    let bytes = wire::encode(&Notice::Understands(Feature::People));
+    script.input(Input::Received { link: script.link(2), channel: Channel::Control, bytes });
+
+    assert_eq!(script.session.name_of(player(8)).unwrap().as_str(), "Ana");
+    assert_eq!(script.session.name_of(player(7)), None);
+    assert_eq!(script.frames(script.link(2)), [Frame::People(vec![departed, newcomer])]);
 }

@@ -122,8 +122,8 @@ impl StoreAdapter {
             let room = self.room;
             let on_event = Rc::clone(&self.on_event);
             web::spawn(async move {
-                if database::forget(room).await.is_err() {
-                    on_event(StoreEvent::Failure(Error::Storage));
+                if let Err(failure) = database::forget(room).await {
+                    on_event(StoreEvent::Failure(database::report(failure)));
                 }
             });
         }
@@ -230,9 +230,13 @@ impl StoreAdapter {
         if is_write && !self.try_begin_write() {
             return None;
         }
-        let Ok(response) = database::exchange((self.room, Store::Device), request).await else {
-            self.device_status.set(DeviceStatus::Failing);
-            return None;
+        let response = match database::exchange((self.room, Store::Device), request).await {
+            Ok(response) => response,
+            Err(failure) => {
+                database::report(failure);
+                self.device_status.set(DeviceStatus::Failing);
+                return None;
+            }
         };
         let previous_status = self.device_status.replace(DeviceStatus::Working);
 
@@ -274,8 +278,10 @@ impl StoreAdapter {
                 }
             };
             let updated = database::update_record(this.room, &mut update).await;
-            if updated.is_err() && name.is_some() {
-                (this.on_event)(StoreEvent::Failure(Error::Storage));
+            if let Err(failure) = updated
+                && name.is_some()
+            {
+                (this.on_event)(StoreEvent::Failure(database::report(failure)));
             }
         });
     }

@@ -18,11 +18,12 @@ use idb::{
 use js_sys::{Promise, Uint8Array};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::kept::{Piece, PieceId, Request, Response};
-use seesaw_room::shared::Store;
+use seesaw_room::shared::{Error, Store};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
 use super::record::Record;
+use crate::hooks::storage_failure::Failure;
 use crate::shell::web;
 
 const NAME: &str = "seesaw rooms";
@@ -38,24 +39,20 @@ thread_local! {
     static CONNECTION: RefCell<Option<Rc<Database>>> = const { RefCell::new(None) };
     /// Whether a request is overdue. No transaction is begun until it is answered, so nothing piles up behind it.
     static HAS_OVERDUE_REQUEST: Cell<bool> = const { Cell::new(false) };
+    /// The failure that was logged last, unless a piece has been stored since.
+    static LOGGED_FAILURE: Cell<Option<Failure>> = const { Cell::new(None) };
 }
 
 /// Where pieces are: a room, and whether they are those of the device or the copies of those of the server.
 type Location = (RoomId, Store);
 
-/// The browser has refused a request or timed out, or the database holds data of an unexpected form.
-pub(super) struct Failure;
-
-impl From<idb::Error> for Failure {
-    fn from(_: idb::Error) -> Self {
-        Self
+/// Logs the cause of a failure, and returns the error for the application. Retries that fail alike are not logged.
+pub(super) fn report(failure: Failure) -> Error {
+    if LOGGED_FAILURE.take().as_ref() != Some(&failure) {
+        log::warn!("the room is not saved on this device: {failure}");
     }
-}
-
-impl From<Failure> for seesaw_room::shared::Error {
-    fn from(_: Failure) -> Self {
-        Self::Storage
-    }
+    LOGGED_FAILURE.set(Some(failure));
+    Error::Storage
 }
 
 /// Atomically replaces a room's record by the result of `update`. If that result is `None`, nothing is written.
@@ -100,9 +97,11 @@ pub(super) async fn exchange(location: Location, request: &Request) -> Result<Re
     let mut response = Response { gone: request.known.clone(), ..Response::default() };
     let mut reads = Vec::new();
     let range = key_range(location)?;
-    let keys = await_request(pieces.get_all_keys(Some(range.into()), None)?).await?;
+    let keys = await_request(pieces.get_all_keys(Some(range.into()), None)?).await;
+    // If the write has failed, this request knows only that the transaction was aborted.
+    let keys = keys.map_err(|failure| cause_of_abort(&transaction).unwrap_or(failure))?;
     for key in keys {
-        let id = piece_id(&key).ok_or(Failure)?;
+        let id = piece_id(&key).ok_or(Failure::Unreadable)?;
         response.gone.retain(|gone| *gone != id);
         let is_just_added = request.add.as_ref().is_some_and(|piece| piece.id == id);
         if !request.known.contains(&id) && !is_just_added {
@@ -113,10 +112,13 @@ pub(super) async fn exchange(location: Location, request: &Request) -> Result<Re
     // IndexedDB completes a transaction's requests in order. Awaiting them in the same order therefore starts listening
     // to each request before its result arrives.
     for (id, read) in reads {
-        let value = read.await?.ok_or(Failure)?;
+        let value = read.await?.ok_or(Failure::Unreadable)?;
         response.pieces.push(Piece { id, bytes: bytes(&value)? });
     }
     await_transaction(transaction).await?;
+    if request.add.is_some() {
+        LOGGED_FAILURE.set(None);
+    }
     Ok(response)
 }
 
@@ -158,18 +160,18 @@ fn piece_id(key: &JsValue) -> Option<PieceId> {
 }
 
 fn bytes(value: &JsValue) -> Result<Vec<u8>, Failure> {
-    value.dyn_ref().map(Uint8Array::to_vec).ok_or(Failure)
+    value.dyn_ref().map(Uint8Array::to_vec).ok_or(Failure::Unreadable)
 }
 
 fn decode_record(value: &JsValue) -> Result<Record, Failure> {
-    Record::decode(&bytes(value)?).ok_or(Failure)
+    Record::decode(&bytes(value)?).ok_or(Failure::Unreadable)
 }
 
 /// Begins a transaction on one store, and opens the database if necessary. Fails at once while an earlier request is
 /// overdue, so that transactions do not pile up behind it.
 async fn begin_transaction(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     if HAS_OVERDUE_REQUEST.get() {
-        return Err(Failure);
+        return Err(Failure::Timeout);
     }
     if let Ok(begun) = begin_if_connected(store) {
         return Ok(begun);
@@ -188,7 +190,7 @@ async fn begin_transaction(store: &str) -> Result<(Transaction, ObjectStore), Fa
 
 /// Begins a transaction on the open connection. Fails if there is none.
 fn begin_if_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
-    let database = CONNECTION.with_borrow(Clone::clone).ok_or(Failure)?;
+    let database = CONNECTION.with_borrow(Clone::clone).ok_or(Failure::Closed)?;
     let transaction = database.transaction(&[store], TransactionMode::ReadWrite)?;
     let store = transaction.object_store(store)?;
     Ok((transaction, store))
@@ -211,7 +213,7 @@ where
         drop(answer.await);
         HAS_OVERDUE_REQUEST.set(false);
     });
-    Err(Failure)
+    Err(Failure::Timeout)
 }
 
 /// Waits for `future`, or returns `None` after [`TIMEOUT_MS`].
@@ -233,7 +235,14 @@ async fn await_transaction(mut transaction: Transaction) -> Result<(), Failure> 
         transaction.on_complete(move |_| drop(resolve.call0(&JsValue::NULL)));
         transaction.on_abort(move |_| drop(reject.call0(&JsValue::NULL)));
     });
-    JsFuture::from(end).await.map(drop).map_err(|_| Failure)
+    match JsFuture::from(end).await {
+        Ok(_) => Ok(()),
+        Err(_) => Err(cause_of_abort(&transaction).unwrap_or(Failure::Closed)),
+    }
+}
+
+fn cause_of_abort(transaction: &Transaction) -> Option<Failure> {
+    transaction.error().map(|exception| idb::Error::DomException(exception).into())
 }
 
 /// Opens the database, and creates its stores on first use.
@@ -248,7 +257,8 @@ async fn connect() -> Result<Database, Failure> {
         }
     });
 
-    let mut database = with_timeout(pin!(open_request.into_future())).await.ok_or(Failure)??;
+    let mut database =
+        with_timeout(pin!(open_request.into_future())).await.ok_or(Failure::Timeout)??;
     // An open connection would block whoever deletes or upgrades the database.
     database.on_version_change(|_| {
         CONNECTION.with_borrow(|database| {

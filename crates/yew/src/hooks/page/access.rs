@@ -7,15 +7,14 @@ use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
+use seesaw_room::Ending;
 use seesaw_room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
-use seesaw_room::{Application, Ending};
 use yew::AttrValue;
 
 use super::Page;
 use crate::hooks::handle::Access;
 use crate::hooks::key::RoomKey;
 use crate::hooks::listeners::Listeners;
-use crate::hooks::members::name_of;
 use crate::hooks::messages::MessageAccess;
 use crate::shell::identity::Identity;
 use crate::shell::{clock, web};
@@ -107,14 +106,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
 
     fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
         let engine = self.engine.borrow();
-        let session = engine.session();
-        let me = self.me().player;
-        let view = session.room().view();
-        let tabs = view.presence().players().iter().copied().chain([me]);
-        let mut tabs_of_person = tabs.filter(|&tab| session.person_of(tab) == member);
-        let name = |id| name_of(session.application().state(), id);
-        // The id may be that of a person, who goes by the name of one of their connected tabs.
-        name(member).or_else(|| tabs_of_person.find_map(name))
+        engine.session().name_of(member).map(|name| name.to_string().into())
     }
 
     fn set_name(&self, name: Name) {

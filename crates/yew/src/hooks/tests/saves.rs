@@ -4,6 +4,8 @@ use seesaw_room::crdt::Counter;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::*;
+use crate::PlayerId;
+use crate::hooks::saves::{load_people, save_people};
 use crate::shell::keys::KeyPair;
 
 async fn with_a_note() -> Mounted<Notes> {
@@ -123,5 +125,22 @@ async fn a_newcomer_keeps_its_changes_while_the_server_is_down() {
     page.write(1, "later");
     assert_eq!(page.texts(), ["early", "later"]);
     assert!(page.view(|it| !matches!(it.connection, Connection::Ended(_))));
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn the_person_of_a_member_who_has_left_is_known_after_a_reload() {
+    let page = with_a_note().await;
+    let room = page.room().key().storage_id("notes");
+    let me = (page.room().me().player, page.room().person());
+    let departed = (PlayerId::from_random(1), PlayerId::from_random(2));
+    page.unmount().await;
+    save_people(room, &[departed]);
+
+    let page = Mounted::notes().await;
+    page.room().set_name("Bo").unwrap();
+    next_frame().await;
+
+    assert_eq!(load_people(room), [departed, me]);
     page.unmount().await;
 }
