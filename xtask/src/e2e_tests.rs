@@ -56,7 +56,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some tests need besides Chromium: its name, parts of those tests' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 13] = [
+const NEEDS: [(&str, &[&str], Provide); 14] = [
     ("Firefox", &["firefox"], |step, workspace, command| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(command))
     }),
@@ -87,6 +87,10 @@ const NEEDS: [(&str, &[&str], Provide); 13] = [
     }),
     ("the example", &["shared_counter::"], |step, workspace, command| {
         command.env("SEESAW_EXAMPLE", example::build(step, workspace, example::SHARED_COUNTER)?);
+        Ok(())
+    }),
+    ("the mini game", &["mini_game::"], |step, workspace, command| {
+        command.env("SEESAW_MINI_GAME", example::build(step, workspace, example::MINI_GAME)?);
         Ok(())
     }),
     ("the shopping list", &["shopping_list::"], |step, workspace, command| {

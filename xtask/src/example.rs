@@ -32,6 +32,9 @@ pub(crate) struct Example {
 /// The smallest application.
 pub(crate) const SHARED_COUNTER: Example = Example { name: "shared-counter", assets: &[] };
 
+/// The classic game in one file.
+pub(crate) const MINI_GAME: Example = Example { name: "mini-game", assets: &["style.css"] };
+
 /// The application that the tutorial builds.
 pub(crate) const SHOPPING_LIST: Example =
     Example { name: "shopping-list", assets: &["icon.svg", "manifest.webmanifest", "offline.js"] };

@@ -17,6 +17,8 @@ pub(crate) fn for_type(ty: &Type) -> String {
     let better = replacement(ty);
     if INTEGERS.contains(&name.as_str()) {
         format!("use `{better}`, or `Counter` for a number to which everybody adds")
+    } else if name == "PnCounter" {
+        "use `Counter`, or define the whole state with `lattice!` to read P and N apart".to_owned()
     } else if better != written {
         format!("use `{better}`")
     } else if arguments.is_empty() {

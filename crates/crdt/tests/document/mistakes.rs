@@ -18,7 +18,10 @@ const MISTAKES: [(&str, &str); 13] = [
     ("List<String>", "use `List<Register<String>>`"),
     ("std::collections::HashMap<String, Vec<u8>>", "use `Map<String, List<Register<u8>>>`"),
     ("std::collections::HashSet<u8>", "use `Set<u8>`"),
-    ("PnCounter<u8>", "use `Counter`"),
+    (
+        "PnCounter<u8>",
+        "use `Counter`, or define the whole state with `lattice!` to read P and N apart",
+    ),
     ("Plain", "use `Register<Plain>`, or put `#[derive(Shared)]` on `Plain`"),
     ("Register<Plain>", "a type inside `Register<Plain>` lacks a trait"),
 ];

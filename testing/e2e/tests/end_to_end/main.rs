@@ -23,6 +23,7 @@ mod links;
 mod lobby;
 mod lost_focus;
 mod membership;
+mod mini_game;
 mod names;
 mod networks;
 mod old_browsers;

@@ -1,0 +1,109 @@
+//! The game in one file, `examples/mini-game`. Its rounds have a fixed length, so these tests run alone.
+
+use std::{env, iter::repeat_n};
+
+use anyhow::{Context, Result};
+use e2e::{Arrow, Build, Device, Engine, Player, Role, Testbed, run_test_alone, wait::until_page};
+
+/// Serves the example, and returns the address of a new room that this player hosts.
+async fn create(testbed: &Testbed, host: &Player) -> Result<String> {
+    let dist = env::var_os("SEESAW_MINI_GAME")
+        .context("run this by `cargo xtask`, which builds the example")?;
+    let server = Build::Other(dist.into()).serve(testbed, &[]).await?;
+    enter(host, server.address()).await?;
+    host.browser().address().await
+}
+
+async fn enter(player: &Player, address: &str) -> Result<()> {
+    player.browser().open(address).await?;
+    sees(player, "Status: connected.").await
+}
+
+async fn sees(player: &Player, text: &str) -> Result<()> {
+    until_page(player, &format!("document.body.textContent.includes('{text}')")).await
+}
+
+async fn name_of(player: &Player) -> Result<String> {
+    let script = "return document.querySelector('.me th').firstChild.textContent";
+    player.browser().script(script, Vec::new()).await
+}
+
+async fn start_round(host: &Player) -> Result<()> {
+    host.browser().click(Role::Button, "Start a round").await
+}
+
+/// Waits for a round, and presses → `p` times and ← `n` times.
+async fn play(player: &Player, (p, n): (usize, usize)) -> Result<()> {
+    until_page(player, "document.querySelector('.arrows :enabled')").await?;
+    player.press_all(repeat_n(Arrow::Right, p).chain(repeat_n(Arrow::Left, n))).await
+}
+
+async fn sees_counts(player: &Player, (p, n): (usize, usize)) -> Result<()> {
+    let has_counts = format!("cells[1].textContent === '{n}' && cells[2].textContent === '{p}'");
+    until_page(
+        player,
+        &format!("[...document.querySelectorAll('tr')].some(({{ cells }}) => {has_counts})"),
+    )
+    .await
+}
+
+#[test]
+fn chromium_and_firefox_play_a_match_through_a_reload_and_the_loss_of_the_host() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let ben = &testbed.player_in(Engine::Firefox, "Ben", Device::Desktop).await?;
+        enter(ben, &create(testbed, ana).await?).await?;
+        let ana_name = name_of(ana).await?;
+        let ben_name = name_of(ben).await?;
+
+        // The worked example.
+        start_round(ana).await?;
+        play(ana, (2, 4)).await?;
+        play(ben, (5, 4)).await?;
+        for player in [ana, ben] {
+            sees(player, &format!("{ben_name} won the pot of 7.")).await?;
+        }
+        ana.inspect("mini-game").await?;
+
+        start_round(ana).await?;
+        play(ben, (2, 1)).await?;
+        ben.browser().reload().await?;
+        play(ben, (0, 1)).await?;
+        sees(ana, &format!("{ben_name} won the pot of 2.")).await?;
+
+        // The host leaves in the round that wins her the match.
+        start_round(ana).await?;
+        play(ana, (10, 10)).await?;
+        sees_counts(ben, (10, 10)).await?;
+        ana.browser().close_tab().await?;
+        play(ben, (1, 1)).await?;
+        sees(ben, &format!("{ana_name} won the pot of 11.")).await?;
+        sees(ben, &format!("{ana_name} won the match!")).await?;
+
+        start_round(ben).await?;
+        sees(ben, "Round 1 of 3").await
+    })
+}
+
+#[test]
+fn two_tabs_are_two_players_and_a_held_key_counts_once() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let address = create(testbed, ana).await?;
+        start_round(ana).await?;
+        play(ana, (3, 2)).await?;
+
+        ana.browser().new_tab().await?;
+        enter(ana, &address).await?;
+        play(ana, (1, 0)).await?;
+        let repeat =
+            "dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', repeat: true }))";
+        ana.browser().script::<()>(repeat, Vec::new()).await?;
+        for button in ["→", "←"] {
+            ana.browser().click(Role::Button, button).await?;
+        }
+
+        sees_counts(ana, (3, 2)).await?;
+        sees_counts(ana, (2, 1)).await
+    })
+}
