@@ -12,8 +12,16 @@ use std::process::Command;
 const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
 /// The app's source files and folders, relative to the repository's root.
-const SOURCES: [&str; 7] =
-    ["Cargo.lock", "Cargo.toml", "Trunk.toml", "crates", "index.html", "src", "static"];
+const SOURCES: [&str; 8] = [
+    "Cargo.lock",
+    "Cargo.toml",
+    "Trunk.toml",
+    "crates",
+    "examples/shopping-list/offline.js",
+    "index.html",
+    "src",
+    "static",
+];
 
 /// Prefixes of the environment variables that configure the server's build. They must not leak into the app's build.
 const OF_THIS_BUILD: [&str; 5] = [

@@ -1,5 +1,5 @@
 // A service worker that lets a page built by trunk open offline. It needs HTTPS or localhost. Put this file next to
-// your `index.html`, under the name `offline.js`, and add these lines to the page's head:
+// your `index.html`, under any name, and add these lines with that name to the page's head:
 //
 //     <link data-trunk rel="copy-file" href="offline.js" />
 //     <script>navigator.serviceWorker?.register('./offline.js')</script>
@@ -17,19 +17,26 @@ const worker = /** @type {ServiceWorkerGlobalScope} */ (/** @type {unknown} */ (
 const HOME = worker.registration.scope;
 const SCRIPT_NAME = location.pathname.replace(/.*\//, '');
 
-/** The Seesaw game runs this script as `sw.js`. The game has no client-side routes, and may share its site. */
-const IS_GAME = SCRIPT_NAME === 'sw.js';
-/** The game's files that have no hash in their names. */
-const GAME_FILE = /^(manifest\.webmanifest|icons\/[^/]+|lab\.js|lab_bg\.wasm)$/;
-/** The icons for installing the game, which only its manifest names. */
-const GAME_ICONS = ['icons/icon-192.png', 'icons/icon-512.png', 'icons/maskable-512.png'];
+/**
+ * Most applications need no settings. To change one, assign `self.offlineSettings` above this script.
+ * @typedef {object} Settings
+ * @property {(home: string) => string} [cacheName]
+ * @property {string} [mark] Text that every version of both the page and the worker's script contains.
+ * @property {boolean} [sharesFolder] Whether to leave other pages in the folder alone. The worker then handles no
+ *   client-side routes, and only the files that trunk has named and the `lastingFiles`.
+ * @property {RegExp} [lastingFiles] Paths without a hash that stay in the copy from one release to the next.
+ * @property {string[]} [unlinkedFiles] Paths to cache with each release, although the page does not link them.
+ */
+
+/** @type {Settings} */
+const SETTINGS = Reflect.get(self, 'offlineSettings') ?? {};
 
 /** The cache that holds the copy. Visitors would lose their copies if this name changed. */
-const CACHE = IS_GAME ? `seesaw ${HOME} 1` : `offline ${HOME}`;
+const CACHE = SETTINGS.cacheName?.(HOME) ?? `offline ${HOME}`;
 /** Text by which an installed worker recognises any version of its script on the server. It must not change. */
-const SCRIPT_MARK = IS_GAME ? 'seesaw-app' : 'only this worker has these words';
+const SCRIPT_MARK = SETTINGS.mark ?? 'only this worker has these words';
 /** Text that tells the application's page from the page of another application. */
-const PAGE_MARK = IS_GAME ? 'seesaw-app' : SCRIPT_NAME;
+const PAGE_MARK = SETTINGS.mark ?? SCRIPT_NAME;
 /** Text in the auto-reload script that `trunk serve` adds to a page. */
 const TRUNK_SERVE_MARK = '.well-known/trunk/ws';
 
@@ -94,7 +101,7 @@ worker.addEventListener('fetch', (event) => {
  */
 function handlesVisit(path) {
   const hasExtension = /\.\w+$/.test(path);
-  return IS_GAME ? path === '' : !hasExtension;
+  return SETTINGS.sharesFolder ? path === '' : !hasExtension;
 }
 
 /**
@@ -103,9 +110,9 @@ function handlesVisit(path) {
  * @param {RequestDestination} destination
  */
 function handlesFile(path, destination) {
-  if (IS_GAME) {
+  if (SETTINGS.sharesFolder) {
     const isNamedByTrunk = path.includes('/') ? path.startsWith('snippets/') : HASHED.test(path);
-    return isNamedByTrunk || GAME_FILE.test(path);
+    return isNamedByTrunk || isLasting(HOME + path);
   }
   return FILE_DESTINATIONS.includes(destination) || path.endsWith('.wasm');
 }
@@ -172,7 +179,7 @@ async function respondWithFile(event) {
   const copy = await fromCopy(url);
   if (!copy) {
     const response = await fetchUncopied(event.request);
-    const belongsInCopy = !IS_GAME || isGameFile(url);
+    const belongsInCopy = !SETTINGS.sharesFolder || isLasting(url);
     if (belongsInCopy && (await fromCopy(HOME))) {
       inBackground(event, keep(url, wholeFile(url, response.clone())));
     }
@@ -298,12 +305,12 @@ async function store(event, page, files) {
   }
 
   const linked = linksOf(page.html).map((link) => link.url);
-  const icons = IS_GAME ? GAME_ICONS.map((path) => HOME + path) : [];
-  const others = new Set([...linked, ...icons].filter((url) => !files.has(url)));
+  const unlinked = (SETTINGS.unlinkedFiles ?? []).map((path) => HOME + path);
+  const others = new Set([...linked, ...unlinked].filter((url) => !files.has(url)));
   // Another tab may still be loading the previous release.
   const needed = [HOME, ...linked, ...releaseOf(previous?.html ?? '')];
   for (const { url } of await cache.keys()) {
-    if (isGameFile(url)) {
+    if (isLasting(url)) {
       others.add(url);
     } else if (!needed.includes(url)) {
       await cache.delete(url);
@@ -358,8 +365,8 @@ async function keep(url, arriving) {
  * @param {string} url
  */
 async function isOfRelease(url) {
-  if (IS_GAME && HASHED.test(url)) {
-    // The game caches no other hashed files, so its large page need not be read for each of them.
+  if (SETTINGS.sharesFolder && HASHED.test(url)) {
+    // No other hashed files are cached then, so the page need not be read for each of them.
     return true;
   }
   const page = await copiedPage();
@@ -615,11 +622,11 @@ function pathOf(url) {
 }
 
 /**
- * Whether this is one of the game's files without a hash, which stay in the copy from one release to the next.
+ * Whether this is one of the files without a hash, which stay in the copy from one release to the next.
  * @param {string} url
  */
-function isGameFile(url) {
-  return IS_GAME && GAME_FILE.test(pathOf(url));
+function isLasting(url) {
+  return SETTINGS.lastingFiles?.test(pathOf(url)) ?? false;
 }
 
 // ---- Waiting ----

@@ -1,4 +1,4 @@
-//! Installs the service worker (`static/sw.js`), which keeps the app for visits without a network,
+//! Installs the service worker (see `static/sw-settings.js`), which keeps the app for visits without a network,
 //! and learns from it when a newer version of the app is ready.
 //!
 //! The page asks, and the worker answers only if it has a newer version. The page asks when it was

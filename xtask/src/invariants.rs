@@ -10,7 +10,6 @@ mod features;
 mod imports;
 mod links;
 mod manifests;
-mod service_worker;
 mod sources;
 pub(crate) mod version;
 
@@ -45,7 +44,6 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);
     violations.extend(links::check(workspace)?);
-    violations.extend(service_worker::check(workspace)?);
     violations.extend(version::check(workspace)?);
     if !violations.is_empty() {
         bail!("{}", violations.join("\n"));

@@ -72,8 +72,14 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, profile: Prof
     // `dist/` itself is among the inputs, because `trunk serve` writes to it too.
     let mut inputs = vec![env::current_exe()?, workspace.dist()];
     inputs.extend(
-        ["index.html", "Trunk.toml", "static", "crates/yew/js"]
-            .map(|name| workspace.root().join(name)),
+        [
+            "index.html",
+            "Trunk.toml",
+            "static",
+            "crates/yew/js",
+            "examples/shopping-list/offline.js",
+        ]
+        .map(|name| workspace.root().join(name)),
     );
     inputs.extend(modules);
     let versions: Vec<_> = tools.installed.iter().map(|tool| (tool.name, &tool.version)).collect();

@@ -19,7 +19,13 @@ pub(super) fn check(step: &Step, workspace: &Workspace) -> Result<()> {
     stylelint.args(["static/**/*.css", "crates/lab/src/**/*.css"]);
     stylelint.arg("--config-basedir").arg(tools.packages(&STYLELINT)?);
     let mut eslint = tools.command("eslint", "--config xtask/browsers/eslint.cjs")?;
-    eslint.args(["--max-warnings=0", "index.html", "static", "crates/yew/js"]);
+    eslint.args([
+        "--max-warnings=0",
+        "index.html",
+        "static",
+        "crates/yew/js",
+        "examples/shopping-list/offline.js",
+    ]);
     eslint.env("NODE_PATH", tools.packages(&ESLINT)?);
     for mut command in [stylelint, eslint] {
         command.current_dir(workspace.root());

@@ -17,7 +17,7 @@ const EXEMPT: [&str; 3] =
     ["crates/broker/tests/golden/record.mjs", "static/counter.js", "crates/yew/js/keys.js"];
 
 /// The file names of service workers, which have other globals than a page.
-const WORKERS: [&str; 2] = ["sw.js", "offline.js"];
+const WORKERS: [&str; 3] = ["sw.js", "sw-settings.js", "offline.js"];
 
 /// The names of folders that hold no sources.
 const GENERATED: [&str; 5] = [".git", "artifacts", "dist", "node_modules", "target"];

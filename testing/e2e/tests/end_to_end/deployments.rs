@@ -420,4 +420,56 @@ mod copy_of_shopping_list {
             ana.until("getComputedStyle(document.body).order === '0'").await
         })
     }
+
+    #[test]
+    fn a_route_opens_offline_whatever_the_name_of_the_worker() -> Result<()> {
+        for name in ["sw.js", "service-worker.js"] {
+            run_test(async |testbed| {
+                let ana = Visitor::new(testbed, Engine::Chromium, list()?, Limits::Long).await?;
+                let mut site = ana.release(1)?.edited("offline.js", name).site;
+                let worker = site.remove("offline.js").context("the list has no worker")?;
+                ana.host.serve(&site, &[(name, worker)]);
+
+                ana.gets(1).await?;
+                ana.wait_for_worker().await?;
+
+                ana.has_cached(1).await?;
+                ana.sees("lists/7", "Release 1").await?;
+                ana.until("document.querySelector('form')").await
+            })?;
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn the_tutorials_recipe_caches_a_picture_at_the_first_visit() -> Result<()> {
+        run_test(async |testbed| caches_a_picture(testbed, Engine::Chromium).await)
+    }
+
+    #[test]
+    fn the_tutorials_recipe_caches_a_picture_at_the_first_visit_in_firefox() -> Result<()> {
+        run_test(async |testbed| caches_a_picture(testbed, Engine::Firefox).await)
+    }
+
+    async fn caches_a_picture(testbed: &Testbed, engine: Engine) -> Result<()> {
+        let tutorial = include_str!("../../../../docs/ROOMS.md");
+        let recipe = tutorial.lines().find(|line| line.starts_with(r#"<link rel="prefetch""#));
+        let head = format!("{}</head>", recipe.context("the tutorial has no recipe")?);
+        let ana = Visitor::new(testbed, engine, list()?, Limits::Long).await?;
+        let site = ana.release(1)?.edited("</head>", &head).site;
+        let pictures = ["picture.svg", "unlinked.svg"].map(|name| (name, site["icon.svg"].clone()));
+        ana.host.serve(&site, &pictures);
+
+        ana.gets(1).await?;
+        ana.wait_for_worker().await?;
+        ana.has_cached(1).await?;
+
+        let draw = "const image = new Image();
+            image.src = arguments[0];
+            return image.decode().then(() => true, () => false)";
+        let browser = ana.player.browser();
+        ensure!(browser.script::<bool>(draw, vec!["picture.svg".into()]).await?);
+        ensure!(!browser.script::<bool>(draw, vec!["unlinked.svg".into()]).await?);
+        Ok(())
+    }
 }

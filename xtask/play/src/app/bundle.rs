@@ -71,7 +71,7 @@ impl Bundle<'_> {
         Ok(fs::write(self.folder.join("index.html"), shrink::compact_html(&html))?)
     }
 
-    /// Runs the commands that `Trunk.toml` runs before a build. They join the style sheets.
+    /// Runs the commands that `Trunk.toml` runs before a build. They join the style sheets and the service worker.
     fn run_hooks(&self) -> Result<()> {
         let root = self.workspace.root();
         let TrunkToml { hooks } = toml::from_str(&fs::read_to_string(root.join("Trunk.toml"))?)?;
