@@ -10,7 +10,7 @@ use std::{
     io::{Read, Write},
     iter,
     net::{Ipv4Addr, TcpStream},
-    path::PathBuf,
+    path::{Path, PathBuf},
     process::{self, Command, Stdio},
     thread,
     time::Duration,
@@ -101,6 +101,7 @@ fn supervise_server(mut server: Command, trunk: Pid) -> Result<()> {
     // itself, and then does not warn that trunk has not filled the folder yet.
     let default_dist = Workspace::load()?.dist();
     if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != default_dist) {
+        copy_staged_page(dist.as_ref())?;
         server.arg("--dist").arg(dist);
     }
 
@@ -118,6 +119,16 @@ fn supervise_server(mut server: Command, trunk: Pid) -> Result<()> {
         })
     });
     server.wait(|_| {})
+}
+
+/// Trunk fills `dist` only after this hook. At the first build, the server would warn that it has no page to serve.
+fn copy_staged_page(dist: &Path) -> Result<()> {
+    let Some(staging) = env::var_os("TRUNK_STAGING_DIR") else { return Ok(()) };
+    let page = Path::new(&staging).join("index.html");
+    if page.is_file() {
+        fs_err::copy(page, dist.join("index.html"))?;
+    }
+    Ok(())
 }
 
 fn is_running(system: &mut System, id: Pid) -> bool {
