@@ -18,14 +18,15 @@ const HOME = worker.registration.scope;
 const SCRIPT_NAME = location.pathname.replace(/.*\//, '');
 
 /**
- * Most applications need no settings. To change one, assign `self.offlineSettings` above this script.
+ * Most applications need no settings. To change one, begin this file with `self.offlineSettings = { … };`. Paths are
+ * relative to the application's folder.
  * @typedef {object} Settings
- * @property {(home: string) => string} [cacheName]
- * @property {string} [mark] Text that every version of both the page and the worker's script contains.
- * @property {boolean} [sharesFolder] Whether to leave other pages in the folder alone. The worker then handles no
- *   client-side routes, and only the files that trunk has named and the `lastingFiles`.
+ * @property {(home: string) => string} [cacheName] For taking over the cache of an earlier worker.
+ * @property {string} [mark] For a page that does not name this script: text that the page always contains.
+ * @property {boolean} [sharesFolder] Whether to leave other pages in the folder alone. Client-side routes then don't
+ *   open offline. The worker serves only the files that trunk has named, and the `lastingFiles`.
  * @property {RegExp} [lastingFiles] Paths without a hash that stay in the copy from one release to the next.
- * @property {string[]} [unlinkedFiles] Paths to cache with each release, although the page does not link them.
+ * @property {string[]} [unlinkedFiles] Paths to cache with each release, as if the page linked them.
  */
 
 /** @type {Settings} */

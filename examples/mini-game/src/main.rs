@@ -41,12 +41,14 @@ enum Arrow {
 
 // ---- The changes. Each returns a delta: a small `Game` that every page merges into its copy. ----
 
+/// Returns an empty delta, which changes nothing, while a round is running.
 fn start_round(game: &Game, now: Duration) -> Game {
     if running_round(game, now).is_some() {
         return Game::new();
     }
     let round = Round { ends_at: Max::new(now + ROUND_LENGTH), presses: PnCounter::new() };
-    Game::from([(game.len(), round)])
+    let number = game.keys().last().map_or(0, |last| last + 1);
+    Game::from([(number, round)])
 }
 
 fn press(game: &Game, me: Replica, arrow: Arrow, now: Duration) -> Result<Game, Error> {
@@ -125,7 +127,7 @@ fn leaders<T: Ord>(values: &BTreeMap<PlayerId, T>) -> Vec<PlayerId> {
     values.keys().copied().filter(|player| values.get(player) == highest).collect()
 }
 
-// ---- The page ----
+// ---- The view ----
 
 /// The time on the room's clock. The component renders ten times a second.
 #[hook]
@@ -273,8 +275,8 @@ fn App() -> Html {
                 <p>{ "Send this page's address to a friend. Then hit ← and →: your lower count is your score." }</p>
                 <Clock />
                 <Arrows />
-                <Scores />
                 <Winners />
+                <Scores />
                 <Start />
             </main>
         </Room<Game>>

@@ -1,5 +1,6 @@
 //! The state and the rules need no browser: a replica is a `Game`, and the network is a call of `merge`.
 
+// Called as `Lattice::merge`, because the standard library has reserved the method `BTreeMap::merge`.
 use seesaw_yew::crdt::Lattice;
 
 use super::*;
@@ -72,13 +73,15 @@ fn points_add_up_over_a_match_and_the_next_match_starts_from_nothing() {
     let mut game = Game::new();
     let mut now = START;
     for _ in 0..ROUNDS_PER_MATCH {
-        game.extend(start_round(&game, now));
+        let delta = start_round(&game, now);
+        Lattice::merge(&mut game, &delta);
         play(&mut game, ANA, (1, 1));
         now += ROUND_LENGTH;
     }
     assert_eq!(points(&current_match(&game), now)[&ANA.player], ROUNDS_PER_MATCH as u128);
 
-    game.extend(start_round(&game, now));
+    let delta = start_round(&game, now);
+    Lattice::merge(&mut game, &delta);
     play(&mut game, ANA, (1, 1));
     assert!(points(&current_match(&game), now).is_empty());
 }
