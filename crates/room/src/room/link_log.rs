@@ -91,6 +91,13 @@ mod tests {
     }
 
     #[test]
+    fn the_unanswered_dials_of_an_ordinary_search_are_not_logged() {
+        for cause in [CloseCause::NobodyAtAddress, CloseCause::SearchOver] {
+            assert_eq!(logged(|| LinkLog::new().closed(NOW, LinkId(1), None, cause)), [""; 0]);
+        }
+    }
+
+    #[test]
     fn only_the_refusals_of_a_closed_link_are_forgotten() {
         let name = Name::clean("Ben").unwrap();
         let mut log = LinkLog::new();

@@ -133,3 +133,14 @@ fn a_link_without_a_relay_logs_why_it_is_down() {
         assert_eq!(lines, [line]);
     }
 }
+
+#[test]
+fn a_probe_that_is_still_on_its_way_is_not_logged_as_lost() {
+    let mut page = Page::new(WebRtc::Available);
+    page.register(SOCKET);
+    let heartbeat = Input::Signalled { socket: SOCKET, envelope: Envelope::bare(Kind::Heartbeat) };
+
+    let lines = logged(|| page.input(heartbeat));
+
+    assert_eq!(lines, [""; 0]);
+}
