@@ -303,6 +303,8 @@ catalogue_with_groups! {
         all_scores: "All scores",
         /// 0 is a round.
         points_after: "Points after round {0}",
+        /// 0 is a round.
+        score_in_round: "Score in round {0}",
         /// 0 is a score.
         score_of: "Score {0}",
         /// 0 is a score.
@@ -485,8 +487,7 @@ catalogue_with_groups! {
         reconnecting: "The host can’t be reached. Reconnecting…",
         /// Said while the device has no network.
         no_network: "You are offline. You rejoin the game when your network is back.",
-        no_new_players: "The server can’t be reached. The game goes on, but nobody new can join for \
-            now.",
+        no_new_players: "The server can’t be reached. Nobody new can join for now.",
         cut_off: "You are cut off from the others. Your presses still count once you are back.",
         /// Stands in place of a result.
         undecided: {

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use game::Snapshot;
+use game::{Phase, Snapshot};
 use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
@@ -65,7 +65,10 @@ pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> 
         Some(both) => teams(words, snapshot, both.map(|it| it.per_head)),
         None => players(words, snapshot, &view_model::ranking(snapshot)),
     };
-    ranking(words, snapshot, words.score(), rows)
+    // Without its round, the list would look like the final standings.
+    let is_later_round = snapshot.round > 1 && matches!(snapshot.phase, Phase::Result { .. });
+    let title = if is_later_round { words.score_in_round() } else { words.score() };
+    ranking(words, snapshot, &text::fill_in(title, &[], &[snapshot.round.into()]), rows)
 }
 
 /// The players or teams in the match so far.

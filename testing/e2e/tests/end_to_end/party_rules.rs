@@ -56,9 +56,9 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ensure!(rows.iter().all(|row| row.left == 0), "the press on red has counted: {rows:?}");
 
         // The totals would give away the podium.
-        until_page(&tv, "document.querySelector('.ranking h2')?.textContent === 'Score'").await?;
+        tv.wait_for_text("Score in round 2").await?;
         let numbers: String = tv.browser().script(NUMBERS, vec![]).await?;
-        ensure!(numbers == "2 0 0 0 0", "besides the round and its scores: {numbers}");
+        ensure!(numbers == "2 0 0 2 0 0", "besides the round and its scores: {numbers}");
         Ok(())
     })
 }
