@@ -175,8 +175,14 @@ impl Tree {
         for span in diff.revoked.iter().filter_map(|&dot| removed.span_of(dot)) {
             news.see(span);
         }
+        // A write into a removed row is dropped. Without the row's removal, that would empty a field.
+        for node in &diff.added {
+            if self.is_removed(node.parent) {
+                news.see(Span::of(node.parent));
+            }
+        }
 
-        // The whole tree has those values, and is far shorter if a much-edited list was cleared.
+        // The whole tree lacks no value, and is far shorter if a much-edited list was cleared.
         if self.size() < news.size() / 2 {
             return self.clone();
         }

@@ -4,7 +4,7 @@ use delta_crdt::{Counter, List, Map, Register, Shared};
 use proptest::collection::vec;
 use proptest::prelude::{Just, Strategy, prop_assert, prop_assert_eq, prop_oneof, proptest};
 
-use super::{Item, Page, bytes, item, shopping, texts};
+use super::{Item, Page, Shopping, bytes, item, shopping, texts};
 
 #[test]
 fn a_register_keeps_its_value_while_the_delta_that_replaces_it_is_missing() {
@@ -32,6 +32,19 @@ fn the_removal_of_a_row_does_not_empty_its_neighbour() {
     ben.merge(&ana.delta);
 
     assert_eq!(texts(ben.state()), ["tea"]);
+}
+
+#[test]
+fn a_forwarded_write_into_a_removed_row_does_not_leave_an_empty_row() {
+    let (mut ana, [tea, _]) = shopping(["tea", "milk"]);
+    let [mut host, mut ben] = [2, 3].map(|writer| ana.fork::<Shopping>(writer));
+    host.edit(|list| list.items.remove(tea));
+
+    ana.edit(|list| list.items[tea].text.set("green tea".into()));
+    ben.merge(&ana.delta);
+    ben.merge(&host.merge(&ana.delta).unwrap());
+
+    assert_eq!(texts(ben.state()), ["milk"]);
 }
 
 #[test]
