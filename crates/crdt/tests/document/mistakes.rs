@@ -56,10 +56,13 @@ fn library() -> io::Result<PathBuf> {
         let file = file?;
         let name = file.file_name().to_string_lossy().into_owned();
         if name.starts_with("libdelta_crdt-") && name.ends_with(".rlib") {
-            builds.insert((file.metadata()?.modified()?, file.path()));
+            // The check of the last release builds into the same folder. A build names its sources.
+            let bytes = fs::read(file.path())?;
+            let is_own = String::from_utf8_lossy(&bytes).contains(env!("CARGO_MANIFEST_DIR"));
+            builds.insert((is_own, file.metadata()?.modified()?, file.path()));
         }
     }
-    for (_, build) in builds.into_iter().rev() {
+    for (_, _, build) in builds.into_iter().rev() {
         if errors(&build, PRELUDE)?.is_empty() {
             return Ok(build);
         }
