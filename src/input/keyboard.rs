@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn the_keys_marked_wants_a_and_d_on_every_layout() {
+    fn the_keys_marked_a_and_d_count_on_every_layout() {
         use Direction::{Left, Right};
         for (layout, key, code, expected) in [
             ("French", "a", "KeyQ", Some(Left)),

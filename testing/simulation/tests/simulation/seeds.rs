@@ -53,26 +53,26 @@ fn no_fault_loses_or_doubles_a_change_of_a_shared_state() {
     assert!(tally.host_changes > 0);
 }
 
-/// Seeds in which longer runs found a violation, without and with the relay. A seed plays another match when the
-/// session's timing changes, so the causes have tests of their own in `game` and `session-tests`.
-const FOUND: [u64; 48] = [
+/// These seeds are not regression tests, because a seed plays another match whenever the plans or the session's timing
+/// change. A bug that the simulation finds gets a test of its own in `game` or `session-tests`.
+const SEEDS_WITHOUT_RELAY: [u64; 48] = [
     11_888, 13_184, 26_646, 28_182, 28_900, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838,
     140_152, 150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779,
     259_554, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168,
     344_325, 382_163, 415_531, 420_981, 421_720, 578_346, 613_134, 613_864, 631_701, 647_272,
     722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
 ];
-const FOUND_WITH_RELAY: [u64; 16] = [
+const SEEDS_WITH_RELAY: [u64; 16] = [
     4_300, 6_364, 13_418, 14_725, 14_817, 18_198, 25_500, 35_627, 37_844, 43_416, 49_985, 59_067,
     59_215, 87_168, 89_158, 197_330,
 ];
 
 #[test]
-fn former_violations_do_not_return() {
-    for seed in FOUND {
+fn further_seeds_lead_to_no_violation_with_or_without_a_relay() {
+    for seed in SEEDS_WITHOUT_RELAY {
         assert_no_violation(seed, simulation::run_without_relay(seed).failure);
     }
-    for seed in FOUND_WITH_RELAY {
+    for seed in SEEDS_WITH_RELAY {
         assert_no_violation(seed, run(seed).failure);
     }
 }
@@ -197,9 +197,9 @@ fn an_observer_sees_every_step_and_changes_nothing() {
 }
 
 mod slow {
-    /// In these crowds, the frames for a host that did not run once overfilled its queue.
+    /// These seeds were chosen for crowds whose frames fill the queue of a stalled host. Nothing checks that they do.
     #[test]
-    fn former_violations_of_a_shared_state_do_not_return() {
+    fn further_seeds_of_a_shared_state_lead_to_no_violation() {
         for seed in [5_227, 7_785, 14_325] {
             assert_eq!(simulation::shared::run(seed).failure, None, "seed {seed}");
         }
