@@ -75,10 +75,11 @@ fn webkit_lays_the_pages_out_on_phones_and_a_laptop() -> Result<()> {
         }
         landing.practise().await?;
         ana.countdown().await?;
-        // A busy machine may miss the countdown.
         if ana.page().await? == "countdown" {
             check_sizes(&ana, "countdown").await?;
             ana.start_clock().await?;
+        } else {
+            skip::because("the countdown's layout was not checked: the page never showed it");
         }
         check_sizes(&ana, "playing").await?;
 
