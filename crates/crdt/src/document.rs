@@ -98,10 +98,14 @@ impl<T: Shared> Document<T> {
         &self.untyped.tree
     }
 
-    /// Merges a delta or a whole state, and returns the part of it that was new, if any.
+    /// Merges a delta or a whole state. If anything was new, returns a delta to forward to others.
     ///
-    /// That part omits what the document already had. Forward such parts in order, or a register
-    /// may be empty at the receiver until the earlier parts arrive.
+    /// That delta is usually only the new part. It is the whole tree if the tree has less than half
+    /// the [size](Tree::size) of that part, as it can after a much-edited list was cleared. The same
+    /// holds for the deltas of edits, undos and redos.
+    ///
+    /// Forward the results in order, or a register may be empty at the receiver until the earlier
+    /// ones arrive.
     ///
     /// Concurrent edits that each keep a limit can exceed it together. So give merges a higher
     /// limit than edits.
@@ -126,7 +130,7 @@ impl<T: Shared> Document<T> {
     /// - [`Error::Gone`] if the closure indexed a list with a row that is not there.
     /// - [`Error::Encoding`] if a value or key can't be encoded and decoded again.
     /// - [`Error::Overflow`] if the writer's share of a counter leaves the range of `i64`, or the
-    ///   writer has used up its 2³² writes.
+    ///   writer has used up its 2³² writes (2³¹ for writer 0).
     pub fn edit<R, E: From<Error>>(
         &mut self,
         writer: u64,
@@ -149,6 +153,10 @@ impl<T: Shared> Document<T> {
     ///
     /// - A new row goes, with all that others have written into it. A redo brings both back.
     /// - All else that others have written stays. An edit that they have replaced entirely is skipped.
+    /// - A concurrent write to the same register or key stays too. If that write is also undone,
+    ///   the earlier value returns. But if two [insertions](crate::Map::insert) have replaced a key's
+    ///   value, and the undos are concurrent too, only the registers that the insertions had set
+    ///   return. The value's counters and collections are then empty.
     /// - A new key into which others have written stays, with the values of its registers. That edit
     ///   is not skipped, so the delta can be empty.
     /// - A removed row returns to its place with all its fields, but with a new id.

@@ -14,6 +14,7 @@ mod resets;
 mod sizes;
 pub(crate) mod trees;
 mod undo;
+mod undo_conflicts;
 mod undo_model;
 mod unknown_fields;
 

@@ -37,8 +37,19 @@ pub(super) fn gather(top: &Node, index: &ByParent, nodes: &mut ByDot) {
 }
 
 /// Adds copies of the nodes to the delta. The topmost ones go below `new_parent`, if there is one.
-pub(super) fn write(writer: &Writer<'_>, nodes: &ByDot, new_parent: Option<Dot>) -> Copies {
-    let mut copies = Copies(nodes.iter().map(|node| (node.dot, writer.allocate())).collect());
+/// The copies of fallbacks are fallbacks, and so are those of the `hidden` nodes.
+pub(super) fn write(
+    writer: &Writer<'_>,
+    nodes: &ByDot,
+    hidden: &ByDot,
+    new_parent: Option<Dot>,
+) -> Copies {
+    let is_fallback = |node: &Node| node.dot.is_fallback() || hidden.get(node.dot).is_some();
+    let mut copies = Copies(Vec::new());
+    for node in nodes.iter() {
+        let copy = if is_fallback(node) { writer.allocate_fallback() } else { writer.allocate() };
+        copies.0.push((node.dot, copy));
+    }
     let mut fields = ByParent::default();
     for node in nodes.iter() {
         let parent = match new_parent {
@@ -49,7 +60,7 @@ pub(super) fn write(writer: &Writer<'_>, nodes: &ByDot, new_parent: Option<Dot>)
     }
     let sorted: Vec<_> = fields.iter().collect();
     for field in sorted.chunk_by(|one, next| (one.parent, one.label) == (next.parent, next.label)) {
-        if field.iter().all(|node| may_be_share(node)) {
+        if field.iter().all(|node| may_be_share(node) && !is_fallback(node)) {
             keep_shares_apart(writer, field, nodes, &mut copies);
         }
     }

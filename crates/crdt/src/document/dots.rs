@@ -1,10 +1,17 @@
 //! Dots, which name the writes, and sets of dots that are kept as ranges.
 
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::chunks::{Chunks, Cursor};
 
-/// The name of a write. Each writer numbers its writes from 1, and stays below `u32::MAX`.
+/// The numbers of writer 0 that are reserved for *fallbacks*: values that an undo has restored
+/// beside a concurrent write. The greatest dot of a register wins, so a fallback shows only if that
+/// write is undone too. To every merge and every reader, a fallback is an ordinary node.
+pub(crate) const FALLBACKS: Range<u32> = 1 << 30..1 << 31;
+
+/// The name of a write. Each writer numbers its writes from 1, and stays below `u32::MAX`. Writer 0
+/// starts above the [`FALLBACKS`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Dot {
     pub(crate) writer: u64,
@@ -19,6 +26,15 @@ impl Dot {
     #[inline(always)]
     pub(crate) fn is_before(self, other: Self) -> bool {
         self.writer < other.writer || (self.writer == other.writer && self.number < other.number)
+    }
+
+    pub(crate) fn is_fallback(self) -> bool {
+        self.writer == 0 && FALLBACKS.contains(&self.number)
+    }
+
+    /// Whether a fallback would win over this write. Releases up to 0.1.10 start writer 0 at 1.
+    pub(crate) fn is_below_fallbacks(self) -> bool {
+        self.writer == 0 && self.number < FALLBACKS.start
     }
 
     pub(crate) fn digest(self) -> u64 {
@@ -85,7 +101,8 @@ impl Dots {
     /// The number after the writer's greatest one.
     pub(crate) fn next_number(&self, writer: u64) -> u32 {
         let last = self.0.before(self.seek(Dot { writer, number: u32::MAX }));
-        last.filter(|span| span.writer == writer).map_or(1, |span| span.end)
+        let next = last.filter(|span| span.writer == writer).map_or(1, |span| span.end);
+        if writer == 0 { next.max(FALLBACKS.end) } else { next }
     }
 
     /// The dots of `self` that `other` lacks.

@@ -59,7 +59,7 @@ impl Tree {
         self.node_bytes + self.seen.span_count() * SPAN_BYTES
     }
 
-    /// Merges a delta or a whole state, and returns the part of it that was new, if any.
+    /// Merges a delta or a whole state, and returns what [`Document::merge`](super::Document::merge) would.
     pub fn absorb(&mut self, delta: &Self) -> Option<Self> {
         let diff = self.apply(delta);
         diff.is_news().then(|| self.news(&diff))

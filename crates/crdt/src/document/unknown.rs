@@ -54,7 +54,7 @@ pub(crate) fn write<T: Shared>(value: &mut T, parents: &[Dot], writer: &Writer<'
         _ => {}
     });
     if let Some(held) = first.into_inner() {
-        copy::write(writer, &held.nodes, Some(parents[0]));
+        copy::write(writer, &held.nodes, &ByDot::default(), Some(parents[0]));
         for node in held.nodes.iter() {
             writer.unknown_copied.borrow_mut().insert(node.clone());
         }

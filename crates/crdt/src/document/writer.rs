@@ -6,7 +6,7 @@ use core::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
 use super::{
     Tree,
-    dots::{Dot, Span, mix},
+    dots::{Dot, FALLBACKS, Span, mix},
     nodes::{ByDot, Node},
 };
 use crate::error::Error;
@@ -64,7 +64,11 @@ pub(crate) struct Roles(Vec<(u32, Role)>);
 
 impl Roles {
     pub(crate) fn of(&self, label: u32) -> Role {
-        self.0.iter().find(|(other, _)| *other == label).map_or(Role::Value, |(_, role)| *role)
+        self.declared(label).unwrap_or(Role::Value)
+    }
+
+    pub(crate) fn declared(&self, label: u32) -> Option<Role> {
+        self.0.iter().find(|(other, _)| *other == label).map(|(_, role)| *role)
     }
 }
 
@@ -127,9 +131,30 @@ impl<'a> Writer<'a> {
         dot
     }
 
+    /// Allocates one of the [`FALLBACKS`]. Each writer counts up from a hash of its id, so like
+    /// random ids, its numbers meet those of others only by chance.
+    pub(crate) fn allocate_fallback(&self) -> Dot {
+        let mut delta = self.delta.borrow_mut();
+        // This keeps a writer 0 of releases up to 0.1.10 out of the range.
+        delta.see(Span::of(Dot { writer: 0, number: FALLBACKS.end - 1 }));
+
+        let hash = (mix(2, self.edit.writer) >> 32) as u32;
+        let offset = hash % ((FALLBACKS.end - FALLBACKS.start) / 2);
+        let mut dot = Dot { writer: 0, number: FALLBACKS.start + offset };
+        while let Some(used) = self.tree.seen().span_of(dot).or_else(|| delta.seen().span_of(dot)) {
+            dot.number = used.end;
+        }
+        if dot.is_fallback() {
+            delta.see(Span::of(dot));
+        } else {
+            self.fail(Error::Overflow);
+        }
+        dot
+    }
+
     pub(crate) fn declare(&self, label: u32, role: Role) {
         let mut roles = self.roles.borrow_mut();
-        if roles.of(label) == Role::Value {
+        if roles.declared(label).is_none() {
             roles.0.push((label, role));
         }
     }

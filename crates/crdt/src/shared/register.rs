@@ -11,7 +11,7 @@ use crate::{
         Visit,
         reader::Reader,
         visit::{Kind, Step, Unknown},
-        writer::Writer,
+        writer::{Role, Writer},
     },
     error::Error,
 };
@@ -92,6 +92,7 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
 /// Writes the bytes unless the tree has them. A value that is new also replaces the losers of
 /// concurrent writes.
 fn write(visit: Visit<'_>, writer: &Writer<'_>, bytes: Option<&[u8]>, is_new: bool) {
+    writer.declare(visit.label, Role::Value);
     let nodes = visit.nodes(writer.tree.children());
     let winner = nodes.iter().max_by_key(|node| node.dot).map(|node| &node.value);
     let is_shown = match (winner, bytes) {

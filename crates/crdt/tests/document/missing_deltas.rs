@@ -2,7 +2,7 @@
 
 use delta_crdt::{Counter, List, Map, Register, Shared};
 use proptest::collection::vec;
-use proptest::prelude::{Just, Strategy, prop_assert, prop_assert_eq, prop_oneof, proptest};
+use proptest::prelude::{Just, Strategy, prop_oneof, proptest};
 
 use super::{Item, Page, Shopping, bytes, item, shopping, texts};
 
@@ -73,47 +73,65 @@ fn clearing_a_list_beside_another_costs_at_most_two_bytes_for_each_earlier_edit(
 struct Numbers {
     count: Counter,
     keys: Map<u8, Register<usize>>,
+    inserted: Map<u8, Register<usize>>,
     rows: List<Register<usize>>,
 }
 
 const ENTRIES: u8 = 4;
 
+fn assert_written(Numbers { count, keys, inserted, rows }: &Numbers) {
+    assert!(count.value() > 0);
+    assert_eq!(keys.len(), usize::from(ENTRIES));
+    assert!(keys.iter().all(|(_, value)| *value.get() > 0), "{keys:?}");
+    assert!(inserted.get(&0).is_some_and(|value| *value.get() > 0), "{inserted:?}");
+    assert!(rows.iter().all(|(_, value)| *value.get() > 0), "{rows:?}");
+}
+
 #[derive(Clone, Copy, Debug)]
 enum Change {
     Add,
     SetKey(u8),
+    InsertKey,
     SetRow(u8),
     RemoveRow(u8),
     ClearRows,
+    Undo,
+    Redo,
 }
 
 impl Change {
     fn any() -> impl Strategy<Value = Self> {
         prop_oneof![
-            2 => Just(Self::Add),
-            4 => (0..ENTRIES).prop_map(Self::SetKey),
-            4 => (0..ENTRIES).prop_map(Self::SetRow),
-            2 => (0..ENTRIES).prop_map(Self::RemoveRow),
-            1 => Just(Self::ClearRows),
-        ]
+                    2 => Just(Self::Add),
+                    4 => (0..ENTRIES).prop_map(Self::SetKey),
+                    4 => (0..ENTRIES).prop_map(Self::SetRow),
+                    2 => (0..ENTRIES).prop_map(Self::RemoveRow),
+                    1 => Just(Self::ClearRows),
+        4 => Just(Self::InsertKey),
+        8 => Just(Self::Undo),
+        3 => Just(Self::Redo),
+                ]
     }
 
-    fn apply(self, numbers: &mut Numbers, value: usize) {
-        let ids = Vec::from_iter(numbers.rows.ids());
+    fn apply(self, page: &mut Page<Numbers>, value: usize) {
+        let ids = Vec::from_iter(page.state().rows.ids());
         match self {
-            Self::Add => numbers.count.add(1),
-            Self::SetKey(key) => numbers.keys.entry(key).set(value),
+            Self::Add => page.edit(|it| it.count.add(1)),
+            Self::SetKey(key) => page.edit(|it| it.keys.entry(key).set(value)),
+            Self::InsertKey => _ = page.edit(|it| it.inserted.insert(0, value.into())),
             Self::SetRow(index) => {
                 if let Some(&id) = ids.get(usize::from(index)) {
-                    numbers.rows[id].set(value);
+                    page.edit(|it| it.rows[id].set(value));
                 }
             }
             Self::RemoveRow(index) => {
                 if let Some(&id) = ids.get(usize::from(index)) {
-                    numbers.rows.remove(id);
+                    page.edit(|it| it.rows.remove(id));
                 }
             }
-            Self::ClearRows => numbers.rows.clear(),
+            Self::ClearRows => page.edit(|it| it.rows.clear()),
+            Self::Undo => _ = page.undo(),
+            Self::Redo => _ = page.redo(),
         }
     }
 }
@@ -121,39 +139,43 @@ impl Change {
 proptest! {
     #[test]
     fn with_any_subset_of_the_deltas_a_register_shows_a_value_that_somebody_wrote(
-        edits in vec((0..2_usize, Change::any(), proptest::bool::ANY), 1..12),
-        arrivals in vec(0..100_usize, 0..12),
+        edits in vec((0..2_usize, Change::any(), proptest::bool::ANY), 1..40),
+        arrivals in vec(0..100_usize, 0..24),
     ) {
         let mut ana = Page::<Numbers>::new(1);
         ana.edit(|numbers| {
             numbers.count.add(1);
+            numbers.inserted.insert(0, 1.into());
             for key in 0..ENTRIES {
                 numbers.keys.entry(key).set(1);
                 numbers.rows.push(1.into());
             }
         });
+        ana.document.clear_history();
         let [ben, mut host, mut reader] = [2, 3, 4].map(|writer| ana.fork::<Numbers>(writer));
+        // Each gets the deltas of only one writer, which a random subset seldom does.
+        let mut followers = [reader.fork::<Numbers>(5), reader.fork(6)];
         let mut writers = [ana, ben];
 
         // The reader may get each delta from its writer, or as the host has forwarded it.
         let mut deltas = Vec::new();
         for (value, (writer, change, is_up_to_date)) in (2..).zip(edits) {
+            let follower = &mut followers[writer];
             let writer = &mut writers[writer];
             if is_up_to_date {
                 writer.pull(&host);
             }
-            writer.edit(|numbers| change.apply(numbers, value));
+            change.apply(writer, value);
             deltas.push(writer.delta.clone());
             deltas.extend(host.merge(&writer.delta));
+            follower.merge(&writer.delta);
+            assert_written(follower.state());
+            assert_written(host.state());
         }
 
         for index in arrivals {
             reader.merge(&deltas[index % deltas.len()]);
-            let Numbers { count, keys, rows } = reader.state();
-            prop_assert!(count.value() > 0);
-            prop_assert_eq!(keys.len(), usize::from(ENTRIES));
-            prop_assert!(keys.iter().all(|(_, value)| *value.get() > 0), "{keys:?}");
-            prop_assert!(rows.iter().all(|(_, value)| *value.get() > 0), "{rows:?}");
+            assert_written(reader.state());
         }
     }
 }
