@@ -109,9 +109,7 @@ impl Directory {
     /// delta takes that order over.
     pub(super) fn delta(&self, keys: &RoomKeys) -> Delta {
         let mut delta = self.state.delta(keys);
-        delta
-            .members
-            .sort_by_cached_key(|member| self.players().position(|player| player == member.player));
+        delta.members.sort_by_cached_key(|member| self.recency(member.player));
         delta
     }
 
@@ -130,6 +128,11 @@ impl Directory {
             member.seat = member.seat.min(rank.try_into().unwrap_or(SEATS));
         }
         Some(Delta { members, ..Delta::default() })
+    }
+
+    /// A rank that is greater for a player who was connected more recently. A forgotten player has none.
+    pub(super) fn recency(&self, player: PlayerId) -> Option<usize> {
+        self.players().position(|other| other == player)
     }
 
     /// Whether the directory remembers a player.

@@ -105,6 +105,9 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Reads the application's clock, for the stamp of a write. Each reading is above the one before, and above every
     /// reading that went into a change which this page has merged. Only differences between readings have a meaning.
+    ///
+    /// The clock stands still while no page has the room open, and a stored room resumes at the reading of its last
+    /// save. It jumps ahead when a page with a later reading joins. So it keeps time only for short deadlines.
     #[must_use]
     pub fn now(&self, now: Instant) -> Duration {
         Duration::from_micros(self.application().logical_clock.read(now).as_micros())
@@ -196,17 +199,22 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.application().people.person_of(member)
     }
 
-    /// The name of a member or a person. A person goes by the name of a connected tab, or else of their newest tab.
+    /// The name of a member or a person. A person goes by the name of a connected tab, or else of the tab that left
+    /// last. In a kept room, a person's first tab has the person's id, and so also goes by that name after it has left.
     #[doc(hidden)]
     #[must_use]
     pub fn name_of(&self, id: PlayerId) -> Option<&Name> {
         let view = self.room().view();
-        let tabs = view.presence().players().iter().copied().chain([view.identity.me.player]);
-        let connected = tabs.filter(|&tab| self.person_of(tab) == id);
-        let known = self.people().iter().rev().filter(|&&(_, person)| person == id);
-        let mut candidates = [id].into_iter().chain(connected).chain(known.map(|&(tab, _)| tab));
-        let profile = candidates.find_map(|tab| self.application().directory.profile(tab))?;
-        Some(&profile.name)
+        let directory = &self.application().directory;
+        let pairs = self.people().iter().filter(|&&(_, person)| person == id);
+        let tabs = [id].into_iter().chain(pairs.map(|&(tab, _)| tab));
+        let named = tabs.filter(|&tab| directory.profile(tab).is_some());
+
+        let is_connected =
+            |&tab: &PlayerId| tab == view.identity.me.player || view.presence().contains(tab);
+        let connected = named.clone().find(is_connected);
+        let tab = connected.or_else(|| named.max_by_key(|&tab| directory.recency(tab)))?;
+        Some(&directory.profile(tab)?.name)
     }
 
     /// Pairs of a member and its person, the newest last. They include members who have left.

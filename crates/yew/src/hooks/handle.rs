@@ -134,6 +134,14 @@ impl<T> RoomHandle<T> {
 
     /// Reads the clock that all connected pages share. Each reading is above the one before, and above every reading
     /// that went into a change which this page has merged. Only differences between readings have a meaning.
+    ///
+    /// The clock orders changes, and keeps time only while a page stays in the room:
+    ///
+    /// - It **stands still** while the room is empty. A kept room resumes at about the time of its last change, so a
+    ///   deadline that had passed can lie ahead again.
+    /// - It **jumps ahead** when a page with a later reading joins, such as a tab of yesterday that loads again.
+    ///
+    /// Store a deadline that must outlast an empty room as a wall-clock time, such as `js_sys::Date::now()`.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.0.now()

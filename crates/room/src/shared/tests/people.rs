@@ -5,6 +5,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::wire;
 
 use super::*;
+use crate::testing::{profile, stamped};
 
 #[test]
 fn a_host_passes_a_person_on_once_to_each_guest_that_understands_it() {
@@ -47,4 +48,22 @@ fn a_host_names_and_passes_on_the_person_of_a_member_who_has_left() {
     assert_eq!(script.session.name_of(player(8)).unwrap().as_str(), "Ana");
     assert_eq!(script.session.name_of(player(7)), None);
     assert_eq!(script.frames(script.link(2)), [Frame::People(vec![departed, newcomer])]);
+}
+
+/// In a kept room, a person has the id of their first tab.
+#[test]
+fn a_person_who_closes_one_tab_goes_by_the_new_name_of_the_other() {
+    for (closed, renamed) in [(1, 2), (2, 1)] {
+        let mut script = Script::room_of(3);
+        script.frame(script.link(2), &Frame::People(vec![(player(2), player(1))]));
+        script.receive(script.link(closed), Message::Bye);
+
+        let profiles = vec![(player(renamed), stamped(renamed, 9, profile("Bo")))];
+        script
+            .receive(script.link(renamed), Message::Delta(Delta { profiles, ..Delta::default() }));
+        assert_eq!(script.session.name_of(player(1)).unwrap().as_str(), "Bo");
+
+        script.receive(script.link(renamed), Message::Bye);
+        assert_eq!(script.session.name_of(player(1)).unwrap().as_str(), "Bo");
+    }
 }
