@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Event, Input, Opening, Phase, RefusalReason, Writer, limits};
+use game::{
+    Connection, Control, Direction, Event, Input, Opening, Phase, RefusalReason, Writer, limits,
+};
 use practice::clients::{LiveDelivery, config, key, player};
 use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
@@ -279,7 +281,6 @@ fn the_host_ends_a_guests_count_before_its_time() {
 /// With a commitment of its own for the guest, the host could prove any count.
 #[test]
 fn the_host_commits_a_guest_to_its_own_chains() {
-    let mut clients = playing();
     let secret = Secret([9; 32]);
     let writer = Writer::new(ROUND, replica(2), &secret, 15 * SECOND);
     let commitment = *writer.commitment();
@@ -287,7 +288,7 @@ fn the_host_commits_a_guest_to_its_own_chains() {
     let signature = ideal::sign(key(0), commitment.statement(ROUND));
 
     for key in [key(0), key(2)] {
-        let mut clients = clients.clone();
+        let mut clients = playing();
         let signed_by = Some(SignedBy { key, signature });
         let commitments = vec![Commitment { signed_by, ..commitment }];
         let counts = writer.count(30, 30).into_iter().collect();
@@ -297,29 +298,32 @@ fn the_host_commits_a_guest_to_its_own_chains() {
 
         assert_eq!(presses(&clients, 1, player(2)), 1);
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
-    }
 
-    clients.pass(SECOND);
-    assert_eq!(presses(&clients, 1, player(2)), 1);
+        clients.press(2, Direction::Left, 1);
+        clients.pass(5 * SECOND);
+        assert_eq!(presses(&clients, 1, player(2)), 2, "the victim's own presses still count");
+    }
 }
 
 #[test]
 fn the_host_gives_a_guest_another_name() {
-    let mut clients = playing();
     let profile = game::profile("Dunce", 3).expect("letters are a name");
     let unsigned = StampedProfile { stamp: 1, profile, signed_by: None };
     let signature = ideal::sign(key(0), unsigned.statement(player(2)));
 
     for signed_by in [None, Some(SignedBy { key: key(0), signature })] {
-        let mut clients = clients.clone();
+        let mut clients = playing();
         let profile = StampedProfile { signed_by, ..unsigned.clone() };
         tells(&mut clients, Delta { profiles: vec![(player(2), profile)], ..Delta::default() });
         let name = clients.snapshot(1).player(player(2)).expect("a player").name.clone();
         assert_eq!(name.as_str(), "P2");
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
-    }
 
-    clients.pass(SECOND);
+        clients.control(2, Control::Profile(game::profile("Ben", 3).expect("letters are a name")));
+        clients.pass(5 * SECOND);
+        let name = clients.snapshot(1).player(player(2)).expect("a player").name.clone();
+        assert_eq!(name.as_str(), "Ben", "the victim can still choose a name");
+    }
 }
 
 /// The state keeps the profiles of the lowest ids, so the guest's own one is lost.
