@@ -9,10 +9,11 @@
 //!
 //! An owner puts its messages into the room's outbox, and returns whatever concerns the other owner. [`game`] routes
 //! what the player does and what the owners return, [`application`] answers the room, and [`messages`] routes the
-//! messages of peers.
+//! messages of peers. [`lobby`] finds the host for whom a lobby waits.
 
 mod application;
 mod game;
+mod lobby;
 mod messages;
 mod replication;
 mod rounds;
@@ -21,7 +22,7 @@ mod snapshot;
 mod tests;
 
 use seesaw_protocol::application::ApplicationId;
-use seesaw_protocol::id::Replica;
+use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::{GameTime, Instant};
@@ -32,7 +33,7 @@ use self::game::Game;
 use crate::action::Action;
 use crate::event::GameEvent;
 use crate::party::{Fouls, Lights};
-use crate::snapshot::{Caveats, Snapshot};
+use crate::snapshot::{Caveats, Connection, Snapshot};
 use crate::state::GameState;
 use crate::writer::Writer;
 
@@ -58,6 +59,13 @@ impl Session {
     /// Handles what the player did at `now`. A session that has ended ignores it.
     pub fn act(&mut self, now: Instant, action: Action) {
         self.room.act(&mut self.game, now, |game, room| game.act(room, action));
+    }
+
+    /// From now on, a lobby that this player hosts ends only with [`Control::Start`](crate::Control::Start). Otherwise
+    /// the players' votes end it too, which suits a host without a person, such as a bot.
+    #[doc(hidden)]
+    pub const fn require_start(&mut self) {
+        self.game.rounds.require_start();
     }
 
     /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
@@ -96,10 +104,26 @@ impl Session {
     /// The data to show at `now`.
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
+        self.snapshot_with(now, None)
+    }
+
+    /// The [snapshot](Self::snapshot), adjusted for a host who goes away between matches. The lobby lists that host,
+    /// and the host's own page is reconnecting until it has its place and its guests back.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn snapshot_for_page(&self, now: Instant) -> Snapshot {
+        let mut snapshot = self.snapshot_with(now, self.game.awaited_host(&self.room));
+        if self.room.is_returning_host() && self.room.ending().is_none() {
+            snapshot.connection = Connection::Reconnecting;
+        }
+        snapshot
+    }
+
+    fn snapshot_with(&self, now: Instant, awaited_host: Option<PlayerId>) -> Snapshot {
         let Game { replication, rounds, .. } = &self.game;
         let room = seesaw_room::View { now, ..self.room.view() };
         let connection = self.room.connection(&self.game).into();
-        snapshot::View { room, connection, replication, rounds }.snapshot()
+        snapshot::View { room, connection, replication, rounds, awaited_host }.snapshot()
     }
 
     /// The replicated state.

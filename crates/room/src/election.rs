@@ -41,6 +41,7 @@ use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::peers::{LostPeer, Peer, PingPace};
 use crate::role::Role;
+use crate::state::RoomState;
 use crate::status::Ending;
 use crate::token_bucket::TokenBucket;
 pub use case::{Case, Position, Verdict, Via};
@@ -218,6 +219,9 @@ impl Election {
                 hosting.ask_to_host(player, "the user chose so", context, out, &mut self.log);
             }
             (Input::AskedToHost, _) => self.take_over(context),
+            (Input::Slept, State::Host(_)) if !context.is_alone() => {
+                self.lobby.begin_return(context)
+            }
             // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.
             (Input::Woke, State::Searching(_)) if !context.is_member() => {
                 self.become_searching(Discovery::new(context.now), "this page woke up", context);
@@ -239,6 +243,7 @@ impl Election {
                 | Input::Beacon
                 | Input::Echo
                 | Input::HandOver(_)
+                | Input::Slept
                 | Input::Woke
                 | Input::Resumed,
                 _,
@@ -258,6 +263,11 @@ impl Election {
             hosting.cancel_hand_back();
         }
         self.lobby = Lobby::new(id);
+    }
+
+    /// Records a host that was lost in the lobby before this page arrived.
+    pub(crate) fn record_earlier_loss(&mut self, host: PlayerId, now: Instant) {
+        self.lobby.record_earlier_loss(host, now);
     }
 
     /// Stops the election: for good if there is an `ending`, and otherwise while the page is hidden.
@@ -467,6 +477,13 @@ impl Election {
         if former.is_some_and(|former| former.host.player != term.host.player) {
             self.events.push(Event::HostChanged(term.host.player));
         }
+        // The former term may be that of this player's page before a reload.
+        let has_hosted = former.is_some_and(|former| former.host.player == context.me.player);
+        let has_handed_over =
+            matches!(&self.state, State::Host(hosting) if hosting.has_asked(term.host.player));
+        if has_hosted && !has_handed_over {
+            self.lobby.record_replacement(term.host.player, context);
+        }
         if self.role().is_host() {
             self.replaced_by = Some((term.host, context.now));
             self.log.stepped_down(term, context);
@@ -621,6 +638,7 @@ impl Election {
     fn advance(&mut self, context: &Context, out: &mut Outbox) {
         let role = self.role();
         let holder = context.state.host_term().map(|term| term.host);
+        self.lobby.advance_return(role, context, out);
         match &mut self.state {
             State::Searching(_) | State::Host(_) if context.is_cut_off(role) => {
                 self.events.push(Event::End(Ending::ServerUnreachable));
@@ -729,6 +747,16 @@ impl Election {
     /// Whether the page is hidden, or the session is over.
     pub(crate) const fn is_stopped(&self) -> bool {
         matches!(self.state, State::Unloaded | State::Ended(_))
+    }
+
+    /// Rule 6: the first host that was lost in the lobby, and may still get its place back.
+    pub(crate) fn awaited_host(&self, now: Instant, state: &RoomState) -> Option<PlayerId> {
+        self.lobby.awaited_hosts(now, state).next()
+    }
+
+    /// Whether this player has come back to the lobby that it hosted, and expects to host its guests again shortly.
+    pub(crate) const fn is_returning_host(&self) -> bool {
+        self.lobby.is_returning()
     }
 
     /// The search for the host, while there is one.

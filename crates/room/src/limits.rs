@@ -240,8 +240,13 @@ pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 /// use the relay. That is long enough to send the invitation from a phone, and to read the first replies.
 pub(crate) const LOBBY_ABSENCE: Duration = Duration::from_mins(5);
 
-/// A host that is lost again so soon after it got its place back does not get it once more, unless its page
-/// is loaded again. Otherwise a bad network would change the host again and again.
+/// How long a host that returns to a lobby expects to find its guests, and then to be asked to host again. Each step
+/// takes about a second. After this time, the page accepts that it is alone or a guest.
+pub(crate) const LOBBY_RETURN: Duration = Duration::from_secs(5);
+
+/// A host that is lost again so soon after it got its place back has no [`SHORT_ABSENCE`] to return in. Otherwise a bad
+/// network would change the host again and again during a match. This limits neither the hand-back after a reload, nor
+/// that in a lobby, whose host may go to a chat several times in a minute.
 pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);
 
 /// How often a host repeats its request that a player take over: the former host, or anybody if this host is a display.

@@ -276,6 +276,7 @@ impl Room {
         }
         if timing.has_slept {
             self.connections.handle_sleep(now);
+            self.elect(app, election::Input::Slept);
         }
         if timing.was_away {
             self.elect(app, election::Input::Woke);

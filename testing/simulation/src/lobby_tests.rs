@@ -2,6 +2,7 @@
 
 use core::time::Duration;
 
+use game::{Connection, StartGate};
 use practice::random::Rng;
 
 use crate::fault::{Fault, FaultKind, Victim, When};
@@ -34,6 +35,18 @@ const fn frozen_for(span_secs: u64) -> FaultKind {
 /// follows must pass the usual checks.
 #[track_caller]
 fn assert_hosts(host: usize, wait_secs: u64, faults: &[Fault], adjust: fn(&mut Plan)) {
+    assert_hosts_and_watch(host, wait_secs, faults, adjust, |_| {});
+}
+
+/// As [`assert_hosts`], and calls `watch` at each step of the wait.
+#[track_caller]
+fn assert_hosts_and_watch(
+    host: usize,
+    wait_secs: u64,
+    faults: &[Fault],
+    adjust: fn(&mut Plan),
+    watch: impl Fn(&Observation<'_>),
+) {
     let waits_until = Moment::default() + secs(wait_secs);
     let plan = |rng: &mut Rng| {
         let mut plan = Plan::with_only_bad_links(rng).without_faults();
@@ -51,6 +64,7 @@ fn assert_hosts(host: usize, wait_secs: u64, faults: &[Fault], adjust: fn(&mut P
             if observation.now() >= waits_until {
                 return;
             }
+            watch(observation);
             hosts.clear();
             for tab in observation.scene().tabs.iter() {
                 if let Some(session) = tab.session().filter(|session| session.is_host()) {
@@ -79,6 +93,30 @@ fn a_host_who_shares_the_link_hosts_again_whatever_the_phone_does_to_the_page() 
         ] {
             assert_hosts(ANA, span.as_secs() + 40, &[fault(15, ANA, kind)], |_| {});
         }
+    }
+}
+
+#[test]
+fn a_returning_host_sees_neither_an_empty_lobby_nor_that_of_a_guest() {
+    let span = secs(25);
+    for kind in [
+        FaultKind::Freeze { span },
+        FaultKind::Cache { span },
+        FaultKind::Close { back_after: Some(span) },
+        FaultKind::Crash { power: false, back_after: Some(span) },
+    ] {
+        let watch = |observation: &Observation<'_>| {
+            let now = observation.now();
+            let tab = observation.scene().tabs.iter().nth(ANA).unwrap();
+            let Some(session) = tab.running() else { return };
+            let page = session.snapshot_for_page(tab.local(now));
+            let shows_lobby = matches!(page.connection, Connection::Connected { .. });
+            if shows_lobby && now > Moment::default() + secs(15) {
+                assert_eq!(page.start, StartGate::Ready, "{kind:?} at {now:?}");
+            }
+        };
+
+        assert_hosts_and_watch(ANA, 65, &[fault(15, ANA, kind)], |_| {}, watch);
     }
 }
 

@@ -40,7 +40,14 @@ impl Application for Game {
 
     fn lobby(&self) -> Option<RoundId> {
         let record = self.replication.state().stage()?;
-        matches!(record.stage, Stage::Lobby).then_some(record.round)
+        match record.stage {
+            Stage::Lobby => Some(record.round),
+            // A group waits for the next match on the podium, so the podium counts as that match's lobby.
+            Stage::Podium { .. } => {
+                Some(RoundId { match_no: record.round.match_no.saturating_add(1), round_no: 0 })
+            }
+            Stage::Round { .. } | Stage::Result => None,
+        }
     }
 
     fn merge(
@@ -121,7 +128,10 @@ impl Application for Game {
     fn advance(&mut self, room: &mut Room, step: Step) {
         match step {
             Step::Link(link) => self.compare_if_due(room, link),
-            Step::Decide => self.advance_rounds(room),
+            Step::Decide => {
+                self.adopt_lobby(room);
+                self.advance_rounds(room);
+            }
             Step::Announce => self.with_rounds(room, Rounds::advance_gestures),
             Step::Flush => {
                 let (view, out) = room.split();
@@ -199,6 +209,7 @@ impl Game {
     fn begin_hosting(&mut self, room: &mut Room, term: Term) {
         self.replication.begin_hosting();
         self.rounds.begin_hosting();
+        self.stand_in_for_caller(room);
         if self.replication.state().stage().is_none() {
             let round = RoundId { match_no: 1, round_no: 0 };
             let lobby = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);

@@ -40,8 +40,12 @@ impl Hosting {
 
     /// Rule 5: whether `player` may take over even from an incumbent, because it was asked to or is the former host.
     pub(super) fn yields_to(&self, player: PlayerId) -> bool {
+        self.has_asked(player) || self.former.is_some_and(|former| former.replica.player == player)
+    }
+
+    /// Whether `player` is the one that this host has last asked to take its place.
+    pub(super) fn has_asked(&self, player: PlayerId) -> bool {
         self.asked_to_host == Some(player)
-            || self.former.is_some_and(|former| former.replica.player == player)
     }
 
     /// Rule 6: the former host gets its place back no longer, however soon it returns.
@@ -64,7 +68,7 @@ impl Hosting {
         if let Some(link) = context.peers.with_player(player)
             && !context.state.is_display(player)
         {
-            if self.asked_to_host != Some(player) {
+            if !self.has_asked(player) {
                 log.asked_to_host(player, cause, context);
             }
             self.asked_to_host = Some(player);

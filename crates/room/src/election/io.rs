@@ -45,6 +45,8 @@ pub(crate) enum Input {
     AskedToHost,
     /// The page slept, or its network was gone.
     Woke,
+    /// The page has not run for so long that its peers may have given up on it. `Woke` follows.
+    Slept,
     /// The page is shown again.
     Resumed,
 }

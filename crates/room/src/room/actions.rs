@@ -31,6 +31,12 @@ impl Room {
         self.elect(app, election::Input::HandOver(player));
     }
 
+    /// Lets a host that was lost before this page arrived get its place in the application's lobby back.
+    #[doc(hidden)]
+    pub fn await_host(&mut self, host: PlayerId) {
+        self.election.record_earlier_loss(host, self.now);
+    }
+
     /// As the host: removes a player, who cannot return.
     pub fn remove(&mut self, app: &dyn Application, player: PlayerId) {
         self.with_membership(app, |membership, context, out| {

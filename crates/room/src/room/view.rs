@@ -136,6 +136,21 @@ impl Room {
         }
     }
 
+    /// The first host that was lost in the application's lobby, and may still get its place back.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn awaited_host(&self, state: &RoomState) -> Option<PlayerId> {
+        self.election.awaited_host(self.now, state)
+    }
+
+    /// Whether this player has come back to the lobby that it hosted, and expects to host its guests again shortly.
+    /// Until then, its role and the list of connected players change several times.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_returning_host(&self) -> bool {
+        self.election.is_returning_host()
+    }
+
     /// This page's knowledge of who hosts.
     #[must_use]
     pub fn leadership(&self) -> Leadership<'_> {

@@ -70,6 +70,20 @@ impl Rounds {
         self.call(context.state().stage()?.clone(), context)
     }
 
+    /// As [`call_again`](Self::call_again), but only once this host has guests and knows their state. A host that was
+    /// cut off would otherwise overwrite the settings that the others have chosen meanwhile.
+    pub(crate) fn call_again_if_up_to_date(
+        &mut self,
+        context: &Context,
+        out: &mut Outbox,
+    ) -> Option<Event> {
+        let is_alone = context.presence().is_alone(context.me());
+        if is_alone || !may_call_automatically(context, out) {
+            return None;
+        }
+        self.call_again(context)
+    }
+
     /// As the host: switches [graded shares](should_grade_shares) off if a guest has connected whose release lacks
     /// them. Calling the stage again does that, because [`call`](Self::call) recomputes the setting. All pages then
     /// score the whole match as that guest does, and so show the same winner.

@@ -1,5 +1,6 @@
 //! The pauses of a match: the lobby, the results and the podium. A pause ends when all players are
-//! ready, at its deadline, or when the host goes on by hand. Anybody can hold it.
+//! ready, at its deadline, or when the host goes on by hand. Anybody can hold it. A host can
+//! [require](Rounds::require_start) that its lobby ends only by hand.
 //!
 //! The players' votes are not replicated. The host counts them, and reports with the presence who is
 //! ready. The deadline is an instant of the game's clock in the stage's record, so that the next host
@@ -33,6 +34,8 @@ pub(super) struct Votes {
     pause_on_hold: Option<RoundId>,
     /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
     is_busy: bool,
+    /// Whether a lobby that this player hosts ends only with `Control::Start`.
+    requires_start: bool,
     /// How many votes this player may still send.
     rate_limit: TokenBucket,
 }
@@ -40,7 +43,14 @@ pub(super) struct Votes {
 impl Votes {
     pub(super) const fn new(now: Instant) -> Self {
         let rate_limit = TokenBucket::new(limits::OWN_VOTES, now);
-        Self { pause: None, ready: Vec::new(), pause_on_hold: None, is_busy: false, rate_limit }
+        Self {
+            pause: None,
+            ready: Vec::new(),
+            pause_on_hold: None,
+            is_busy: false,
+            requires_start: false,
+            rate_limit,
+        }
     }
 
     /// Counts a vote, and returns whether the set of ready players has changed. The votes of any other pause are
@@ -69,7 +79,8 @@ enum Step {
     /// The pause ends after [`limits::HOST_PATIENCE`], because only the host is not ready. Or an earlier host
     /// set a deadline that is too far away, while this player could not read the game's clock yet.
     SetDeadline,
-    /// The deadline is cleared, because a player other than the host is no longer ready.
+    /// The deadline is cleared, because a player other than the host is no longer ready, or because the lobby waits
+    /// for its start.
     ClearDeadline,
     /// The deadline has passed while nobody was there to play with, or the host was lost. The players that are
     /// there now get some more time.
@@ -79,6 +90,10 @@ enum Step {
 impl Rounds {
     pub(crate) const fn set_busy(&mut self, is_busy: bool) {
         self.votes.is_busy = is_busy;
+    }
+
+    pub(crate) const fn require_start(&mut self) {
+        self.votes.requires_start = true;
     }
 
     /// Casts this player's vote on the current pause. A host counts it, and a guest sends it to the host. A vote is
@@ -199,6 +214,11 @@ impl Rounds {
     /// As the host: decides from the votes and the deadline what must happen to the pause now. `None` if nothing is
     /// due.
     fn next_step(&self, record: &StageRecord, context: &Context) -> Option<Step> {
+        if self.votes.requires_start && record.stage == Stage::Lobby {
+            // An earlier host, such as a bot, may have set a deadline.
+            return record.next_at.is_some().then_some(Step::ClearDeadline);
+        }
+
         let players = stages::present_players(context.state(), context.presence());
         let mut not_ready = players.clone();
         not_ready.retain(|&player| !self.is_ready(player, context.state()));

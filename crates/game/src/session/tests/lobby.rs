@@ -1,4 +1,4 @@
-//! When a lobby is not handed back. The simulation's `lobby_tests` have the cases in which it is.
+//! When a lobby or a podium is handed back. The simulation's `lobby_tests` try the ways in which a phone goes away.
 
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::Message;
@@ -56,6 +56,22 @@ fn nothing_changes_hands_after_the_others_have_started() {
         script.skip_to(round, stage);
 
         assert!(!hands_back(&mut script), "{round:?}");
+    }
+}
+
+#[test]
+fn a_host_lost_on_the_podium_hosts_again_there_or_in_the_next_lobby() {
+    for goes_to_lobby in [false, true] {
+        let mut script = Script::guest(1, 2);
+        script.skip_to(ROUND, Stage::Podium { last: 1 });
+
+        script.lose(0);
+        script.pass(40 * SECOND);
+        if goes_to_lobby {
+            script.control(Control::ToLobby);
+        }
+
+        assert!(hands_back(&mut script), "in the lobby: {goes_to_lobby}");
     }
 }
 

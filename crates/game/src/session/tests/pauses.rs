@@ -1,13 +1,14 @@
 //! How long votes, holds and deadlines last.
 
+use seesaw_protocol::delta::{Participation, Profile};
 use seesaw_protocol::peer::{Message, Vote};
 use seesaw_protocol::stage::{Stage, StageRecord};
 use seesaw_protocol::time::GameTime;
 use seesaw_room::count;
 
-use super::{Play, ROUND, SECOND, Script};
+use super::{Play, ROUND, SECOND, Script, calling, hello, record};
 use crate::session::rounds::Event;
-use crate::{Action, Control, Session, limits};
+use crate::{Action, Control, Phase, Session, limits};
 
 fn ready(script: &mut Script, guest: u64) {
     let pause = script.session.state().stage().and_then(StageRecord::pause_id).unwrap();
@@ -85,4 +86,48 @@ fn an_idle_crowd_hears_of_a_vote_within_a_second() {
     ready(&mut script, 1);
     script.pass(limits::DIGEST_INTERVAL);
     assert_eq!(count!(script.sent(guest), Message::Presence { .. }), 1);
+}
+
+#[test]
+fn no_vote_ends_a_lobby_whose_host_requires_a_start() {
+    let spectator =
+        Profile { participation: Participation::Spectator, ..hello(0, None).profile.profile };
+    for control in [Control::Ready(false), Control::Ready(true), Control::Profile(spectator)] {
+        let mut script = Script::host(3);
+        script.session.require_start();
+
+        script.control(control.clone());
+        ready(&mut script, 1);
+        ready(&mut script, 2);
+        script.pass(2 * limits::HOST_PATIENCE);
+        assert_eq!(script.snapshot().phase, Phase::Lobby, "{control:?}");
+
+        script.control(Control::Start);
+        assert_eq!(script.snapshot().round, 1, "{control:?}");
+    }
+}
+
+#[test]
+fn a_host_that_requires_a_start_cancels_the_countdown_of_an_earlier_host() {
+    let mut script = Script::guest(1, 2);
+    script.session.require_start();
+    let next_at = Some(script.session.game_time(script.now) + limits::HOST_PATIENCE);
+    script.merge(&calling(StageRecord { next_at, step: 9, ..record(0, Stage::Lobby) }));
+    assert_eq!(deadline(&script), next_at);
+
+    script.receive(script.link(0), Message::HandOver);
+
+    assert_eq!(deadline(&script), None);
+}
+
+#[test]
+fn an_idle_host_that_requires_a_start_does_not_stall_the_podium() {
+    let mut script = Script::host(2);
+    script.session.require_start();
+    script.skip_to(ROUND, Stage::Podium { last: 1 });
+
+    ready(&mut script, 1);
+    script.pass(limits::HOST_PATIENCE + SECOND);
+
+    assert_eq!(script.snapshot().match_no, 2);
 }
