@@ -88,6 +88,22 @@ fn a_class_in_which_everybody_starts_a_game_and_types_two_wrong_codes_gets_in() 
 }
 
 #[test]
+fn pages_that_repeat_their_typos_for_five_minutes_cost_a_class_one_guess_each_at_most() {
+    for pages in [1, 5, 35] {
+        let mut realm = realm();
+        for _ in 0..120 {
+            for typo in 0..pages {
+                assert_eq!(knock(&mut realm, 1, typo), expired(typo));
+            }
+            realm.advance(Duration::from_millis(2_500));
+        }
+
+        let guesses_left = use_up(&mut realm, 1, 100);
+        assert!((CODE_GUESSES - pages..=CODE_GUESSES).contains(&guesses_left), "{pages} pages");
+    }
+}
+
+#[test]
 fn a_knock_between_two_holders_waits_for_the_second_and_costs_no_guess() {
     let mut realm = realm();
     realm.close(HOST);

@@ -40,6 +40,9 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a probe may take to come back, including the time to open the socket.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// A step that is overdue by this much shows that the page has slept, possibly for longer than a knock lives.
+const SLEEP: Duration = KNOCK_LIFE.saturating_sub(PROBE_INTERVAL);
+
 /// How the keeper answers a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Policy {
@@ -257,8 +260,12 @@ impl Keeper {
 impl Side for Keeper {
     fn handle_input(&mut self, now: Instant, heard: Heard) {
         self.knocks.retain(|knock| now < knock.heard_at + KNOCK_LIFE);
+        let (step_due_at, _) = self.next;
+        let has_slept = step_due_at + SLEEP < now;
         match heard {
             _ if !self.connection.is_open() => {}
+            // The socket holds the knocks of the whole sleep, also of callers who have gone. The others knock again.
+            _ if has_slept => self.lose_socket(now),
             Heard::Signal(envelope) => self.handle_signal(now, &envelope),
             Heard::Closed => self.lose_socket(now),
             Heard::Tick => {}

@@ -23,6 +23,9 @@ const REPEAT: Duration = Duration::from_millis(2_500);
 /// The time without a reply after which the newcomer gives up. A new host has taken the code over by then.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(15);
 
+/// How long a patient newcomer goes on knocking without a reply. The host may be sending the code from a chat.
+const PATIENCE: Duration = Duration::from_mins(5);
+
 /// What has become of a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
@@ -58,6 +61,8 @@ pub struct Knocker {
     /// Whether the host has said since its last `wait` that it is in a round.
     has_heard_of_round: bool,
     waits_for_round: bool,
+    /// Whether the knocks go on while the answer is [`Answer::Unknown`].
+    is_patient: bool,
     next_knock: Instant,
     gives_up_at: Instant,
 }
@@ -91,11 +96,21 @@ impl Knocker {
             answer: Answer::NotYet,
             has_heard_of_round: false,
             waits_for_round: false,
+            is_patient: false,
             next_knock: now,
             gives_up_at: now + REPLY_TIMEOUT,
         };
         knocker.knock(now);
         knocker
+    }
+
+    /// Keeps knocking for five minutes after [`Answer::Unknown`], which is then final only once there is no
+    /// [next wake](Side::next_wake). Our server counts the repeated knocks as one guess.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn patient(mut self) -> Self {
+        self.is_patient = true;
+        self
     }
 
     /// The answer so far.
@@ -111,7 +126,26 @@ impl Knocker {
     }
 
     const fn waits(&self) -> bool {
-        matches!(self.answer, Answer::NotYet | Answer::Heard)
+        match self.answer {
+            Answer::NotYet | Answer::Heard => true,
+            Answer::Unknown => self.is_patient,
+            _ => false,
+        }
+    }
+
+    fn set_answer(&mut self, now: Instant, answer: Answer) {
+        self.answer = answer;
+        self.gives_up_at = now + if answer == Answer::Unknown { PATIENCE } else { REPLY_TIMEOUT };
+    }
+
+    fn time_out(&mut self, now: Instant) {
+        if !self.connection.is_open() {
+            self.set_answer(now, Answer::Unreachable);
+        } else if self.answer == Answer::Unknown {
+            self.is_patient = false;
+        } else {
+            self.set_answer(now, Answer::Unknown);
+        }
     }
 
     fn knock(&mut self, now: Instant) {
@@ -141,7 +175,7 @@ impl Knocker {
         }
 
         match (envelope.kind, Reply::decode(text_of(envelope))) {
-            // `EXPIRE` is final only before the first reply. After a reply, the code may be passing to a new host.
+            // `EXPIRE` counts only before the first reply. After a reply, the code may be passing to a new host.
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
             (Kind::Answer, Some(Reply::Wait)) => {
                 self.waits_for_round = core::mem::take(&mut self.has_heard_of_round);
@@ -177,16 +211,12 @@ impl Side for Knocker {
         match heard {
             Heard::Signal(envelope) => {
                 if let Some(answer) = self.read(&envelope) {
-                    self.answer = answer;
-                    self.gives_up_at = now + REPLY_TIMEOUT;
+                    self.set_answer(now, answer);
                 }
             }
             Heard::Closed if self.answer == Answer::NotYet => self.answer = Answer::Unreachable,
             Heard::Closed => self.connection.close(),
-            Heard::Tick if self.gives_up_at <= now => {
-                self.answer =
-                    if self.connection.is_open() { Answer::Unknown } else { Answer::Unreachable };
-            }
+            Heard::Tick if self.gives_up_at <= now => self.time_out(now),
             Heard::Tick if self.next_knock <= now => self.knock(now),
             Heard::Tick => {}
         }

@@ -169,6 +169,57 @@ fn a_code_without_a_game_is_unknown() {
 }
 
 #[test]
+fn a_patient_friend_hears_at_once_that_nobody_answers_and_gets_in_when_the_host_is_back() {
+    let mut server = Server::default();
+    let mut friend = knocker(START, 2).patient();
+    server.run(1, &mut [&mut friend]);
+    assert_eq!(friend.answer(), Answer::Unknown);
+    friend.handle_input(server.now(), Heard::Closed);
+    server.run(280, &mut [&mut friend]);
+
+    let mut host = Keeper::new(server.now(), link(), Secret([1; 32]));
+    server.run(60, &mut [&mut friend, &mut host]);
+    assert_eq!(host.waiting().count(), 1);
+    host.decide(1, true);
+    server.run(1, &mut [&mut friend, &mut host]);
+
+    assert_eq!(friend.answer(), Answer::Admitted(link()));
+}
+
+#[test]
+fn a_patient_friend_gives_up_after_five_minutes() {
+    let mut server = Server::default();
+    let mut friend = knocker(START, 2).patient();
+
+    server.run(301, &mut [&mut friend]);
+
+    assert_eq!(friend.answer(), Answer::Unknown);
+    assert_eq!(friend.next_wake(), None);
+    assert!(server.ids.is_empty(), "the socket is closed");
+}
+
+#[test]
+fn a_host_who_wakes_up_is_asked_only_about_those_who_still_knock() {
+    let mut server = Server::default();
+    let mut host = keeper();
+    server.run(1, &mut [&mut host]);
+    let mut gone = knocker(server.now(), 2);
+    let actions = std::iter::from_fn(|| gone.poll_output());
+    let queued: Vec<_> = actions.filter_map(|action| server.carry_out(9, action)).collect();
+    assert_eq!(queued.len(), 1);
+    server.run(20, &mut []);
+
+    for (_, knock) in queued {
+        host.handle_input(server.now(), knock);
+    }
+    let mut friend = knocker(server.now(), 3).patient();
+    server.run(4, &mut [&mut host, &mut friend]);
+
+    let waiting: Vec<_> = host.waiting().map(|(_, name)| name.as_str()).collect();
+    assert_eq!(waiting, ["Guest 3"]);
+}
+
+#[test]
 fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
     let mut server = Server::default();
     let mut host = keeper();
