@@ -170,7 +170,7 @@ pub(crate) struct Step {
     /// The place, from 1. Ties share a place.
     pub(crate) place: u32,
     pub(crate) name: String,
-    /// The player's points. For a team, after a single round, and for a player without points, the score instead.
+    /// The player's points. For teams and after a single round, all steps have the score instead.
     pub(crate) number: String,
     /// The player's score in the match, if that breaks a tie on points.
     pub(crate) tie_break: Option<String>,
@@ -210,7 +210,6 @@ fn step_of(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> Step 
     };
     let (number, tie_break) = match snapshot.outcomes.len() {
         1 => (score, None),
-        _ if player.points == 0 => (score, None),
         _ => (points(words, player.points), snapshot.players.iter().any(is_tied).then_some(score)),
     };
     Step {
@@ -268,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn a_podium_says_what_orders_players_without_points_and_each_step_has_a_number() {
+    fn a_podium_says_what_orders_players_without_points_and_all_steps_lead_with_points() {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
         snapshot.players[2].points = 313;
@@ -276,7 +275,8 @@ mod tests {
         assert_eq!(own(&snapshot), "3rd of 3 (Ana scored 107 in all, and you 86)");
         let steps = steps(words, &snapshot);
         let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
-        let expected = [("Score 86", None), ("Score 107", None), ("313 points", None)];
+        let expected =
+            [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
         assert_eq!(own(&snapshot), "3rd of 3 (level with Ana, who pressed more often)");
