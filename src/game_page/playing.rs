@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use game::{Connection, Control, Ending, Snapshot};
+use practice::Ghost;
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::GameId;
@@ -18,7 +19,7 @@ use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
 use crate::storage::shared_notes::{FORMER_PLAYERS, SECOND_PLAYERS};
-use crate::storage::{last_game, match_settings, person, preferences};
+use crate::storage::{best_round, last_game, match_settings, person, preferences};
 use crate::view_model::{self, FinishedRound, GameMode, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {
@@ -176,11 +177,25 @@ impl Playing {
             self.records.compare_with_earlier(score, &self.identity.profile);
         }
         self.records.record(score, &self.identity.profile);
+        self.keep_best_round();
+    }
+
+    /// Stores the challenge of an online match for a reload.
+    fn keep_best_round(&self) {
+        if self.is_online_player()
+            && let Some(snapshot) = self.shown.snapshot()
+            && let Some(encoded_round) = self.challenge()
+        {
+            best_round::keep(snapshot, &encoded_round);
+        }
     }
 
     /// This player's best round of the match, encoded for the URL of a challenge.
     pub(super) fn challenge(&self) -> Option<String> {
-        self.records.challenge(&self.identity.profile)
+        let before_reload = self.shown.snapshot().and_then(|snapshot| best_round::kept(snapshot));
+        let since_reload = self.records.challenge(&self.identity.profile);
+        let score = |encoded: &String| Ghost::decode(encoded).map_or(0, |ghost| ghost.balanced());
+        before_reload.into_iter().chain(since_reload).max_by_key(score)
     }
 
     /// The practice round that has just ended, if the page is showing its result.

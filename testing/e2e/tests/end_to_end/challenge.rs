@@ -1,11 +1,10 @@
 //! A challenge: a link that holds a round, and whoever opens it plays against that round.
 
 use anyhow::{Context, Result, ensure};
-use e2e::{Player, Role, run_test};
+use e2e::{Player, Role, run_test, start_match};
 
-/// Opens the challenge of the result that is shown, and returns its link.
+/// Opens the challenge of the result or the podium, and returns its link.
 async fn challenge(player: &Player) -> Result<String> {
-    player.result().await?;
     player.browser().click(Role::Button, "Challenge a friend").await?;
     player.browser().find(Role::Textbox, "Link to your challenge").await?.value().await
 }
@@ -16,6 +15,7 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ana.practise().await?;
         ana.press_alternately(7).await?;
+        ana.result().await?;
         let link = challenge(ana).await?;
         ana.inspect("5-challenge").await?;
         ensure!(link.len() < 1_500, "the link has {} letters", link.len());
@@ -27,6 +27,7 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         ben.browser().click(Role::Button, "Start").await?;
         ben.round().await?;
         ben.press_alternately(9).await?;
+        ben.result().await?;
         let answer = challenge(ben).await?;
         let rows = ben.result().await?.rows().await?;
         let ghost = rows.iter().find(|row| row.player == "Ana").context("no ghost has played")?;
@@ -41,5 +42,28 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         ana.wait_for_text("Ben has a score of 9. Beat that!").await?;
         ana.browser().open(&answer[..answer.len() - 9]).await?;
         ana.failure().await?.wait_for_heading("This challenge can’t be read").await
+    })
+}
+
+#[test]
+fn a_reload_of_the_podium_keeps_the_challenge_until_the_next_match() -> Result<()> {
+    run_test(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        start_match(players, 1, 5).await?;
+        ben.press_alternately(2).await?;
+        ana.result().await?.to_the_podium().await?;
+        let link = challenge(ben).await?;
+
+        ben.browser().reload().await?;
+        ensure!(challenge(ben).await? == link, "the challenge has changed");
+
+        ben.browser().close_sheets().await?;
+        ana.wait_for_text("0 of 2 ready").await?;
+        ana.podium().await?.play_again().await?;
+        ana.result().await?.to_the_podium().await?;
+        ben.podium().await?;
+        let is_offered = ben.browser().is_visible(Role::Button, "Challenge a friend").await?;
+        ensure!(!is_offered, "the round of the last match is still offered");
+        Ok(())
     })
 }
