@@ -129,7 +129,7 @@ fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     let is_party = snapshot.settings.party();
     html! {
         <>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
+            <div class="title">{ winners_heading(words, snapshot) }{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
             <Verdict {snapshot} omits_pot={is_party} />
             <div class="list">{ standing(words, snapshot, &Scorecard::default()) }{ omitted(words, snapshot) }</div>
@@ -148,7 +148,7 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
         (view_model::awards(snapshot, card).is_empty() && !has_list).then_some("without-honours");
     html! {
         <>
-            <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
+            <div class={classes!("title", layout)}>{ winners_heading(words, snapshot) }</div>
             { steps(words, snapshot) }
             <div class="verdict"><EarlyEnd /><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
             <div class="honours">
@@ -159,6 +159,13 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
             { confetti(snapshot) }
         </>
     }
+}
+
+/// The heading that names the winners. The style sheet shrinks it by its width.
+fn winners_heading(words: &Words, snapshot: &Snapshot) -> Html {
+    let heading = text::who_won(words, snapshot);
+    let style = format!("--whole: {}", view_model::text_width(&heading));
+    html! { <h1 tabindex="-1" {style}>{ heading }</h1> }
 }
 
 /// Says how many players the list leaves out, if any.

@@ -36,6 +36,7 @@ const INVISIBLE: &str = "
     const visible = {
         heading: style('h1').color !== paper,
         score: style('.own').color !== paper,
+        seconds: style('.digits').forcedColorAdjust === 'none' && style('.digits').color !== paper,
         paddle: parseFloat(style('.paddle').borderTopWidth) > 0,
         pressed: style('.paddle').backgroundColor !== released
             && style('.paddle .pen').stroke !== style('.paddle').backgroundColor,

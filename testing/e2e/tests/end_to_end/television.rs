@@ -182,6 +182,28 @@ fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Resul
     })
 }
 
+#[test]
+fn the_heading_of_a_tie_takes_no_second_line_from_the_list() -> Result<()> {
+    const HAS_ONE_LINE: &str = "[...document.querySelectorAll('h1')].every(it =>
+        it.offsetHeight < 1.5 * parseFloat(getComputedStyle(it).fontSize))";
+    run_test(async |testbed| {
+        let players @ [ana, ben] =
+            &testbed.game(["Anastasia-Wilhelmine", "Wolfeschlegelsteinha"]).await?;
+        let tv = testbed.player("TV", Device::Desktop).await?;
+        tv.browser().set_viewport(SCREEN).await?;
+        tv.browser().open(&format!("{}/tv", ana.browser().address().await?)).await?;
+        start_match(players, 1, round_length::MANY_PRESSES).await?;
+        ana.press_alternately(1).await?;
+        ben.press_alternately(1).await?;
+
+        tv.wait_for_text("win round 1").await?;
+        until_page(&tv, HAS_ONE_LINE).await?;
+        ana.result().await?.to_the_podium().await?;
+        tv.wait_for_text("win the match").await?;
+        until_page(&tv, HAS_ONE_LINE).await
+    })
+}
+
 /// Checks that this many players are named, and that no name is cut off, covered, or broken within a word.
 async fn check_names(tv: &Player, players: usize) -> Result<()> {
     const NAMES: &str = "const names = [...document.querySelectorAll('.name')].filter(it => it.offsetWidth > 0);
