@@ -80,7 +80,8 @@ impl Driver {
             let alarm = Alarm::new(weak_closure(this, |driver| driver.enqueue(Input::Tick.into())));
             // A practice or a duel has no network, and so needs no transport.
             let transport = backend.online().map(|_| platform::transport(&config));
-            let session = log_if(transport.is_some(), || Session::new(config, clock::now()));
+            let mut session = log_if(transport.is_some(), || Session::new(config, clock::now()));
+            session.require_start();
             Self {
                 engine: RefCell::new(Engine::new(session, transport)),
                 backend: RefCell::new(backend),
@@ -126,7 +127,7 @@ impl Driver {
     }
 
     /// Passes an action to the session.
-    pub(crate) fn act(&self, action: Action) {
+    fn act(&self, action: Action) {
         self.enqueue(Queued::Action(action));
     }
 

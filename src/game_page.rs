@@ -31,7 +31,7 @@ mod window_state;
 
 use std::rc::Rc;
 
-use game::{Action, Connection, Control, Ending, GameEvent};
+use game::{Connection, Control, Ending, GameEvent};
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::GameId;
@@ -251,9 +251,9 @@ impl GamePage {
                     _ => playing.control(control),
                 }
             }
-            Msg::LobbyPractice(is_practising) => self.set_lobby_practice(is_practising),
+            Msg::LobbyPractice(is_practising) => self.is_practising_in_lobby = is_practising,
             Msg::LobbyPracticeScored(score) => {
-                self.set_lobby_practice(false);
+                self.is_practising_in_lobby = false;
                 self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
             Msg::Confirm(is_confirmed) => {
@@ -306,15 +306,6 @@ impl GamePage {
         snapshot.connection == Connection::Ended(Ending::ServerUnreachable)
     }
 
-    /// Shows a practice in place of the lobby, or the lobby again. The host counts as busy during the practice, so
-    /// that no match starts.
-    fn set_lobby_practice(&mut self, is_practising: bool) {
-        self.is_practising_in_lobby = is_practising;
-        if let Some(playing) = self.join_flow.playing() {
-            playing.driver().act(Action::Busy(is_practising));
-        }
-    }
-
     /// Shows a new view. Returns whether the DOM must be rendered now. Changes that the canvas already shows, such as
     /// the counts in a round, are batched and rendered after [`MAX_RENDER_DELAY_MS`].
     fn show_view(&mut self, ctx: &Context<Self>, new_view: &Rc<GameView>) -> bool {
@@ -330,7 +321,7 @@ impl GamePage {
         if self.is_practising_in_lobby
             && !matches!(Page::of(&new_view.snapshot), Page::Lobby | Page::Connecting)
         {
-            self.set_lobby_practice(false);
+            self.is_practising_in_lobby = false;
         }
 
         if !can_defer_render {

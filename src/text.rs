@@ -45,7 +45,7 @@ use crate::view_model::{self, News};
 
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
-    unreadable_challenge, wrong_link,
+    unanswered_code, unreadable_challenge, wrong_link,
 };
 pub(crate) use keys::Keys;
 pub(crate) use language::{

@@ -59,8 +59,8 @@ pub(crate) use shared::connection::ConnectionQuality;
 pub(crate) use shared::page::Page;
 pub(crate) use shared::place::{Gap, Place, TieBreak, place_of};
 pub(crate) use shared::player::{
-    Lack, has_won, keep_row_order, lack, lacks_opponent, on_podium, taken_colours, waited_for,
-    winners,
+    Lack, absent_host, can_start_match, has_won, is_reconnecting_on_podium, keep_row_order, lack,
+    lacks_opponent, on_podium, taken_colours, waited_for, winners,
 };
 pub(crate) use shared::shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use shared::statistics::{Flow, Statistics, Traffic};

@@ -13,7 +13,7 @@ use crate::view_model::{GameView, Obstacle, Penalty, Scorecard};
 pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
     let session = engine.session();
     let state = session.state();
-    let mut snapshot = session.snapshot(now);
+    let mut snapshot = session.snapshot_for_page(now);
     // The transport notices a dead socket some seconds before the session does.
     if let Connection::Connected { server: has_server } = &mut snapshot.connection
         && engine.is_server_silent()

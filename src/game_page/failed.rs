@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::copy_details::{CopyDetails, page_says};
 use crate::browser::{self, game_server};
-use crate::components::use_words;
+use crate::components::{use_wake_lock, use_words};
 use crate::pages::FailurePage;
 use crate::text::{self, Failure, Remedy};
 
@@ -13,12 +13,18 @@ pub(super) struct FailedProps {
     pub(super) failure: Failure,
     #[prop_or_default]
     pub(super) is_display: bool,
+    /// Whether the page keeps trying. The screen then stays on, because a sleeping phone can't join.
+    #[prop_or_default]
+    pub(super) is_retrying: bool,
     pub(super) on_remedy: Callback<Remedy>,
 }
 
 #[component]
-pub(super) fn Failed(FailedProps { failure, is_display, on_remedy }: &FailedProps) -> Html {
+pub(super) fn Failed(
+    FailedProps { failure, is_display, is_retrying, on_remedy }: &FailedProps,
+) -> Html {
     let words = use_words();
+    use_wake_lock(*is_retrying);
     let is_unreachable = failure.is_server_unreachable;
     let site_has_no_server = use_state_eq(|| false);
     let setter = site_has_no_server.setter();

@@ -4,7 +4,7 @@ use log::Level;
 use seesaw_protocol::delta::Profile;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
-use transport::reception::{Answer, Knocker};
+use transport::reception::{Answer, Knocker, Side};
 use yew::prelude::*;
 
 use super::copy_details::CopyDetailsAfterWait;
@@ -51,6 +51,7 @@ impl Component for KnockPage {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let old_answer = self.knocker.side().answer();
         let was_waiting_for_round = self.knocker.side().waits_for_round();
+        let was_knocking = self.is_knocking();
         match msg {
             Msg::EventQueued => self.knocker.process_events(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
@@ -59,8 +60,9 @@ impl Component for KnockPage {
 
         let answer = self.knocker.side().answer();
         if answer == old_answer {
-            // Besides the answer, the page shows only whether the knock waits for a round to end.
-            return was_waiting_for_round != self.knocker.side().waits_for_round();
+            // Besides the answer, the page shows only whether the knocks go on, and whether they wait for a round.
+            return was_knocking != self.is_knocking()
+                || was_waiting_for_round != self.knocker.side().waits_for_round();
         }
         log_answer(answer);
         if let Answer::Admitted(invitation) = answer {
@@ -72,7 +74,8 @@ impl Component for KnockPage {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
         if let Some(failure) = self.failure() {
-            return html! { <Failed {failure} on_remedy={ctx.link().callback(Msg::RemedyChosen)} /> };
+            let on_remedy = ctx.link().callback(Msg::RemedyChosen);
+            return html! { <Failed {failure} is_retrying={self.is_knocking()} {on_remedy} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());
@@ -96,7 +99,15 @@ impl KnockPage {
     /// Why the knock has failed; `None` while it is pending, and once it is admitted.
     fn failure(&self) -> Option<Failure> {
         let words = text::current_language().words();
-        text::failure_of_knock(words, self.knocker.side().answer(), online::is_online())
+        let answer = self.knocker.side().answer();
+        if answer == Answer::Unknown && self.is_knocking() {
+            return Some(text::unanswered_code(words));
+        }
+        text::failure_of_knock(words, answer, online::is_online())
+    }
+
+    fn is_knocking(&self) -> bool {
+        self.knocker.side().next_wake().is_some()
     }
 }
 
@@ -108,7 +119,7 @@ fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     // If the code belongs to the game that this browser last played in, the host need not decide again.
     let last_invitation = last_game::recent();
     let knocker = Knocker::returning(clock::now(), *code, name, last_invitation, random::secret());
-    ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))
+    ReceptionDriver::start(knocker.patient(), ctx.link().callback(|()| Msg::EventQueued))
 }
 
 fn log_answer(answer: Answer) {

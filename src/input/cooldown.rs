@@ -20,7 +20,7 @@ use game::StartGate;
 use self::keys::ContinueKeys;
 use self::pointer_pause::PointerPause;
 use crate::storage::preferences;
-use crate::view_model::{GameMode, Page, Shown};
+use crate::view_model::{GameMode, Page, Shown, can_start_match};
 
 /// The cooldown of a player's page.
 pub(crate) struct Cooldown {
@@ -33,6 +33,7 @@ pub(crate) struct Cooldown {
 struct ButtonLayout {
     page: Page,
     start: Option<StartGate>,
+    can_start_match: bool,
     has_next_round_timer: bool,
     /// The number of the knock that the host is asked about.
     knock: Option<u32>,
@@ -85,6 +86,7 @@ impl Cooldown {
             // The countdown and the tally count as `Playing`.
             page: page.section(),
             start: snapshot.map(|snapshot| snapshot.start),
+            can_start_match: snapshot.is_some_and(|snapshot| can_start_match(snapshot)),
             has_next_round_timer: snapshot.is_some_and(|snapshot| snapshot.next_in.is_some()),
             knock,
             has_confirmation,
@@ -95,7 +97,9 @@ impl Cooldown {
         {
             let round_ended = old.page == Page::Playing && new.page != Page::Playing;
             let match_ended = old.page != Page::Podium && new.page == Page::Podium;
-            listeners.pointers.handle_controls_change(round_ended || match_ended);
+            // Start takes the place of Ready or of Invite, at which the player may be aiming.
+            let start_appeared = !old.can_start_match && new.can_start_match;
+            listeners.pointers.handle_controls_change(round_ended || match_ended || start_appeared);
         }
     }
 }

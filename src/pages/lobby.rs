@@ -47,7 +47,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let button_class = is_inviting.then_some("replaced");
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
-    let next = (!is_alone).then(|| (words.start(), Control::Start));
+    let next = (!is_alone).then(|| (start_label(words, snapshot), Control::Start));
     html! {
         <Frame page={Page::Lobby}>
             <div class="said"><h1 tabindex="-1">{ words.lobby() }</h1></div>
@@ -83,6 +83,16 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
             </div>
             { warm_up(words, keys, snapshot, &props.on_press) }
         </Frame>
+    }
+}
+
+/// The label of the button that starts the match. It warns a stand-in that the host would miss the first round.
+fn start_label(words: &Words, snapshot: &Snapshot) -> AttrValue {
+    match view_model::absent_host(snapshot) {
+        Some(host) => {
+            text::fill(words.start_without(), &[&text::name(words, snapshot, host)]).into()
+        }
+        None => words.start().into(),
     }
 }
 

@@ -37,7 +37,7 @@ pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
 pub(super) struct MainActionProps {
     pub(super) snapshot: Rc<Snapshot>,
     /// The label of the host's button and the control that it sends; `None` if the game can't continue now.
-    pub(super) next: Option<(&'static str, Control)>,
+    pub(super) next: Option<(AttrValue, Control)>,
     pub(super) on_control: Callback<Control>,
 }
 
@@ -55,12 +55,15 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
     // In the lobby the keys warm up.
     let shortcut = (snapshot.phase != Phase::Lobby).then_some("Enter");
-    let button = |label: &'static str, is_pressed: Option<bool>, control: Control| {
+    let button = |label: &str, is_pressed: Option<bool>, control: Control| {
         let onclick = on_control.reform(move |_| control.clone());
         let is_pressed = is_pressed.map(|it| it.to_string());
         html! {
             <>
-                <button class="primary" aria-pressed={is_pressed} aria-keyshortcuts={shortcut} {onclick}>{ label }</button>
+                // The key keeps the focus and a half-finished tap on Ready from passing to Start.
+                <button key={label} class="primary" aria-pressed={is_pressed} aria-keyshortcuts={shortcut} {onclick}>
+                    { label }
+                </button>
                 if shortcut.is_some() {
                     { how_to_go_on(words, keys, snapshot) }
                 }
@@ -68,6 +71,7 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
         }
     };
     let button = match (next, me, spectator) {
+        _ if view_model::is_reconnecting_on_podium(snapshot) => html! { <p class="vacant" /> },
         (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
         (_, Some(me), _) if has_vote => {
             let is_match_over = matches!(snapshot.phase, Phase::Podium { .. });
@@ -114,10 +118,10 @@ pub(super) fn how_to_go_on(words: &Words, keys: Keys, snapshot: &Snapshot) -> Ht
 }
 
 /// The host's action after a round's result. `None` if another round is due but lacks an opponent.
-pub(super) fn after_result(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, Control)> {
+pub(super) fn after_result(words: &Words, snapshot: &Snapshot) -> Option<(AttrValue, Control)> {
     let Phase::Result { last, .. } = snapshot.phase else { return None };
     let label = if last { words.to_the_podium() } else { words.next_round() };
-    (last || !view_model::lacks_opponent(snapshot)).then_some((label, Control::Next))
+    (last || !view_model::lacks_opponent(snapshot)).then_some((label.into(), Control::Next))
 }
 
 /// A button that ends the match, for its host.

@@ -11,7 +11,7 @@ use crate::components::{
     confetti, match_chart, scorecard, steps, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
-use crate::view_model::{Page, Scorecard};
+use crate::view_model::{Page, Scorecard, can_start_match};
 
 /// The awards that the page has space for. The sheet of the scores has all.
 const AWARDS: usize = 3;
@@ -37,7 +37,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let is_online = reaction_switch.is_some();
     let (place, distance) = text::own_place(words, snapshot).unzip();
     let note = text::came_close(words, snapshot, card).or(distance.flatten());
-    let again = (words.play_again(), Control::Rematch(snapshot.settings));
+    let again = (words.play_again().into(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
@@ -60,7 +60,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 <div class="links">
                     { numbers(words, snapshot, card) }
                     { challenge.clone() }
-                    if is_online && snapshot.is_host() {
+                    if is_online && can_start_match(snapshot) {
                         <OtherRules {snapshot} {on_control} />
                     }
                     if let Some(switch) = reaction_switch {
@@ -106,7 +106,8 @@ fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
 
 /// After a one-sided classic match, offers the host a rematch with Party rules, which make it closer.
 fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
-    let is_due = snapshot.is_host() && !snapshot.settings.party() && snapshot.was_one_sided();
+    let is_due =
+        can_start_match(snapshot) && !snapshot.settings.party() && snapshot.was_one_sided();
     if !is_due {
         return None;
     }

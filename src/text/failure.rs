@@ -83,6 +83,12 @@ pub(crate) fn unreadable_challenge(words: &Words) -> Failure {
     Failure::new(words.unreadable_challenge(), &[Remedy::Practise, Remedy::StartNew])
 }
 
+/// The failure of a code that nobody has answered so far, while the page keeps knocking.
+#[must_use]
+pub(crate) fn unanswered_code(words: &Words) -> Failure {
+    Failure::new(words.unanswered_code(), &[Remedy::OtherCode])
+}
+
 /// The failure to show for the answer to a knock; `None` if the knock is pending or admitted.
 #[must_use]
 pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -> Option<Failure> {

@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use game::{Phase, Snapshot, StartGate};
+use game::{Phase, Snapshot};
 use seesaw_protocol::settings::{Settings, Twist};
 
 use super::{Words, fill, fill_in, listing};
@@ -15,6 +15,14 @@ const FEW: usize = 2;
 /// told what it waits for.
 #[must_use]
 pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if view_model::is_reconnecting_on_podium(snapshot) {
+        return None;
+    }
+    // A lobby has a countdown only if a bot or an older page hosts it.
+    if snapshot.phase == Phase::Lobby && snapshot.next_in.is_none() {
+        return Some(status_of_lobby(words, snapshot));
+    }
+
     let status = status_of_pause(words, snapshot)?;
     let is_podium = matches!(snapshot.phase, Phase::Podium { .. });
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
@@ -25,12 +33,37 @@ pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
     Some(status)
 }
 
+/// Tells the guests who starts the match, and the host who is ready.
+fn status_of_lobby(words: &Words, snapshot: &Snapshot) -> String {
+    let name = |player| super::name(words, snapshot, player);
+    let lacks_opponent = view_model::lacks_opponent(snapshot);
+    let other_host = snapshot.players.iter().find(|player| player.host && player.id != snapshot.me);
+    let are_guests_ready =
+        view_model::waited_for(snapshot).all(|player| player.ready || player.host);
+    match (view_model::absent_host(snapshot), other_host) {
+        (Some(absent), Some(stand_in)) if !lacks_opponent => {
+            fill(words.host_is_away(), &[&name(absent), &name(stand_in)])
+        }
+        (Some(absent), _) => fill(words.waiting_for(), &[&name(absent)]),
+        (None, _) if lacks_opponent => words.waiting_for_player().into(),
+        (None, Some(host)) => fill(words.waiting_for_start(), &[&name(host)]),
+        (None, None) if are_guests_ready => words.all_are_ready().into(),
+        (None, None) => how_many_ready(words, snapshot),
+    }
+}
+
+fn how_many_ready(words: &Words, snapshot: &Snapshot) -> String {
+    let all = view_model::waited_for(snapshot).count();
+    let ready = view_model::waited_for(snapshot).filter(|player| player.ready).count();
+    fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64])
+}
+
 fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let all = view_model::waited_for(snapshot).count();
     let missing: Vec<_> = view_model::waited_for(snapshot).filter(|player| !player.ready).collect();
     let is_missing = |id| missing.iter().any(|player| player.id == id);
     let ready = all - missing.len();
-    let how_many = || fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64]);
+    let how_many = || how_many_ready(words, snapshot);
     Some(match snapshot.next_in {
         Some(left) if ready == 0 => next_in(words, left, &snapshot.phase),
         Some(left) => format!("{} ({})", next_in(words, left, &snapshot.phase), how_many()),
@@ -38,9 +71,7 @@ fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
         None if all < 2 && matches!(snapshot.phase, Phase::Result { last: true, .. }) => {
             return None;
         }
-        None if view_model::lacks_opponent(snapshot) && snapshot.start != StartGate::Ready => {
-            words.waiting_for_player().into()
-        }
+        None if view_model::lacks_opponent(snapshot) => words.waiting_for_player().into(),
         None if ready > 0 && missing.len() == 1 && is_missing(snapshot.me) => {
             words.waiting_for_you().into()
         }
@@ -112,6 +143,7 @@ mod tests {
     fn a_pause_says_what_it_waits_for() {
         let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0), ("Dan", 0)]);
+        snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
         assert_eq!(waiting_in_pause(words, &snapshot).unwrap(), "0 of 4 ready");
         snapshot.players[1].ready = true;
         assert_eq!(waiting_in_pause(words, &snapshot).unwrap(), "1 of 4 ready");
@@ -131,6 +163,7 @@ mod tests {
         );
         snapshot.players[0].ready = false;
         snapshot.players[3].ready = false;
+        snapshot.phase = Phase::Lobby;
         snapshot.next_in = Some(Duration::from_millis(7_100));
         assert_eq!(
             waiting_in_pause(words, &snapshot).unwrap(),
@@ -142,6 +175,28 @@ mod tests {
         snapshot.next_in = None;
         snapshot.players.truncate(1);
         assert_eq!(waiting_in_pause(words, &snapshot), None, "the podium needs no second player");
+    }
+
+    #[test]
+    fn a_lobby_tells_the_guests_who_starts_and_the_host_who_is_ready() {
+        let status = |lobby: &Snapshot, me| {
+            let lobby = Snapshot { me: PlayerId::from_random(me), ..lobby.clone() };
+            waiting_in_pause(&Words::english(), &lobby).unwrap()
+        };
+        let mut lobby = snapshot(&[("Ana", 0), ("Ben", 0), ("Cy", 0)]);
+        lobby.players[1].ready = true;
+        assert_eq!(status(&lobby, 0), "1 of 3 ready");
+        assert_eq!(status(&lobby, 2), "Waiting for Ana to start");
+        lobby.players[2].ready = true;
+        assert_eq!(status(&lobby, 0), "Everybody here is ready");
+
+        lobby.players[0].connected = false;
+        lobby.players[0].host = false;
+        lobby.players[1].host = true;
+        assert_eq!(status(&lobby, 1), "Waiting for Ana");
+        assert_eq!(status(&lobby, 2), "Ana is away. Ben can start.");
+        lobby.players.pop();
+        assert_eq!(status(&lobby, 99), "Waiting for Ana", "Ben can't start alone");
     }
 
     #[test]

@@ -250,6 +250,8 @@ catalogue_with_groups! {
         rounds: "Rounds",
         seconds: "Seconds",
         start: "Start now",
+        /// The same for the stand-in of a host who is away; 0 is that host.
+        start_without: "Start without {0}",
         play_with_friends: "Play with friends",
         /// Offered to a host who waits alone.
         bots_meanwhile: "Play against bots meanwhile",
@@ -601,6 +603,12 @@ catalogue_with_groups! {
             "This link may be mistyped",
             "Check each letter. If all are right, the host has replaced the link: ask for the new one."
         },
+        /// While the page keeps knocking.
+        unanswered_code: {
+            "No game has this code right now",
+            "Check the six characters. If they are right, the host’s phone may be showing another app. \
+             This page keeps trying for five minutes."
+        },
         unknown_code: {
             "No game has this code",
             "Check the six characters. If they are right, the host’s phone may be showing another app."
@@ -646,6 +654,12 @@ catalogue_with_groups! {
         waiting_for: "Waiting for {0}",
         /// The same if this player alone is missing.
         waiting_for_you: "Only you are missing",
+        /// Tells the guests of a lobby who starts the match.
+        waiting_for_start: "Waiting for {0} to start",
+        /// The same while the host, 0, has a stand-in, 1.
+        host_is_away: "{0} is away. {1} can start.",
+        /// For the host of a lobby, whose other friends may still be on their way.
+        all_are_ready: "Everybody here is ready",
         /// On the podium of a TV or a spectator; 0 says who is ready, or who is missing.
         about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.
@@ -792,14 +806,18 @@ catalogue_with_groups! {
         },
         /// Stands before the names of the spectators.
         also_watching: "Watching",
+        /// Stands above a host who is away from a lobby with teams.
+        also_away: "Away",
         awards: "Awards",
-        /// The sentence of each award; 0 is a name, 1 a number.
+        /// The sentence of each award; 0 is a name, 1 a number or a list of rounds.
         award_sentences {
             award_photo_finish: "{0} won a photo finish by {1}.",
             award_comeback: "{0} came back from {1} behind.",
             award_won_round: "{0} won round {1}.",
+            award_won_rounds: "{0} won rounds {1}.",
             award_improved: "{0} improved by {1} during the match.",
             award_came_close: "{0} almost won round {1}.",
+            award_came_close_repeatedly: "{0} almost won rounds {1}.",
             award_steadiest_hand: "{0} was the steadiest: {1}\u{202f}% in balance.",
         },
         /// Shown in place of the scores in a blind finish.

@@ -386,7 +386,7 @@ async fn a_lobby_shows_the_quality_of_each_connection_and_what_it_waits_for() {
     let lobby = Shown::at(guest).await;
     assert_eq!(lobby.text("[data-player-name=Ben] .sign"), "slow connection");
     assert!(lobby.find("[data-player-name=Ana] .sign").is_none(), "its round trip is not known");
-    assert_eq!(lobby.text(".actions .waiting"), "0 of 2 ready");
+    assert_eq!(lobby.text(".actions .waiting"), "Waiting for Ana to start");
     assert_eq!(lobby.text(".rules-row .hint"), "3 rounds of 15 seconds.");
 }
 

@@ -43,8 +43,10 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
         largest.div_ceil(per_row),
         grid_on_tv(largest, groups.len())
     );
+    let has_spectator = members(None).any(|player| player.connected);
+    let without_team = if has_spectator { words.also_watching() } else { words.also_away() };
     let group = |&team: &Option<Team>| {
-        let heading = text::team(words, team).or(has_teams.then(|| words.also_watching()));
+        let heading = text::team(words, team).or(has_teams.then_some(without_team));
         html! {
             <div key={team.map_or(2, |it| it as u8)} data-team={team.map(|it| (it as u8).to_string())}>
                 { heading.map(|it| html! { <h2>{ it }</h2> }) }
@@ -70,7 +72,7 @@ fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
     let tags = [
         (id == snapshot.me).then(|| words.you()),
         host.then(|| words.host()),
-        (!plays).then(|| words.watching()),
+        (connected && !plays).then(|| words.watching()),
         (!connected).then(|| words.away()),
     ];
     let tags: Vec<_> = tags.into_iter().flatten().collect();

@@ -40,11 +40,11 @@ impl PointerPause {
     }
 
     /// Call this when controls have appeared or moved. A pause begins if the player has just tapped. It also begins
-    /// at the end of a round or a match (`after_round`), because the player may only have hesitated.
-    pub(crate) fn handle_controls_change(&mut self, after_round: bool) {
+    /// if a tap may be on its way (`expects_tap`), as at the end of a round, where the player may only have hesitated.
+    pub(crate) fn handle_controls_change(&mut self, expects_tap: bool) {
         let has_just_tapped =
             clock::time_stamp() < self.last_tap_ms.get() + f64::from(REACTION_TIME_MS);
-        if after_round || has_just_tapped {
+        if expects_tap || has_just_tapped {
             browser::toggle_root_attribute(PAUSED_ATTRIBUTE, true);
             self._end_timer = Some(Timeout::new(REACTION_TIME_MS, || {
                 browser::toggle_root_attribute(PAUSED_ATTRIBUTE, false);

@@ -1,6 +1,6 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
-use game::{Connection, Phase, PlayerSnapshot, Snapshot};
+use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
 use seesaw_protocol::delta::{COLOURS, Colour, Participation, Team};
 use seesaw_protocol::id::PlayerId;
 
@@ -59,6 +59,30 @@ pub(crate) fn on_podium(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnap
 pub(crate) fn waited_for(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnapshot> {
     let wants_to_play = |player: &&PlayerSnapshot| player.participation == Participation::Player;
     snapshot.players.iter().filter(|player| player.connected).filter(wants_to_play)
+}
+
+/// The host who is away from the lobby, and may still get the place back. A lobby lists no other absent player.
+#[must_use]
+pub(crate) fn absent_host(lobby: &Snapshot) -> Option<&PlayerSnapshot> {
+    lobby.players.iter().find(|player| !player.connected)
+}
+
+/// Whether the main button of this player's page starts a match.
+#[must_use]
+pub(crate) fn can_start_match(snapshot: &Snapshot) -> bool {
+    match snapshot.phase {
+        Phase::Podium { .. } => snapshot.is_host() && !is_reconnecting_on_podium(snapshot),
+        _ => snapshot.start == StartGate::Ready,
+    }
+}
+
+/// Whether the podium is shown while the page does not know who hosts the next match, or who is there.
+#[must_use]
+pub(crate) const fn is_reconnecting_on_podium(snapshot: &Snapshot) -> bool {
+    matches!(
+        (&snapshot.phase, snapshot.connection),
+        (Phase::Podium { .. }, Connection::Reconnecting)
+    )
 }
 
 /// Who is missing from a match that waits.

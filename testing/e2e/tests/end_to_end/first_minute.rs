@@ -79,6 +79,7 @@ fn a_host_plays_bots_until_the_round_in_which_a_friend_arrives_is_over() -> Resu
         ben.lobby().await?.ready().await?;
         ana.wait_for_announcement("Ben joined").await?;
         ana.wait_for_announcement("You scored 0").await?;
+        ana.lobby().await?.start().await?;
         ana.wait_for_text("Round 1 of 3").await
     })
 }

@@ -140,16 +140,17 @@ fn a_host_who_reads_a_sheet_sees_the_countdown_and_can_stop_it() -> Result<()> {
     const IN_SHEET: &str = "document.querySelector('dialog[open] [role=timer]')";
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
-        ana.lobby().await?.open_settings().await?;
-        ben.lobby().await?.ready().await?;
-        until_page(ana, &format!("{IN_SHEET}?.innerText.startsWith('The match starts in')"))
-            .await?;
+        start_match(players, 2, 5).await?;
+        ana.result().await?;
+        ana.browser().open_menu().await?;
+        ben.browser().click(Role::Button, "Ready").await?;
+        until_page(ana, &format!("{IN_SHEET}?.innerText.startsWith('Next round in')")).await?;
         ana.browser().click(Role::Button, "Pause").await?;
         ben.wait_for_text("0 of 2 ready").await?;
         until_page(ana, &format!("!{IN_SHEET} && document.querySelector('dialog[open]')")).await?;
 
         // A host who has walked away from an open sheet holds nobody up.
-        ben.lobby().await?.ready().await?;
+        ben.browser().click(Role::Button, "Ready").await?;
         wait_for_round(players).await
     })
 }

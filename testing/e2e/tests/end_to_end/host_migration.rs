@@ -1,7 +1,7 @@
-//! The host leaves the lobby, for good or to share the link. Hosts that fail during a round are in `faults`.
+//! The host leaves the lobby for good. Hosts that return are in `first_match`, and those that fail in a round in `faults`.
 
 use anyhow::{Result, ensure};
-use e2e::{Device, run_test_alone, wait::until_page};
+use e2e::{Device, run_test_alone};
 
 #[test]
 fn the_game_goes_on_after_the_host_leaves() -> Result<()> {
@@ -25,31 +25,6 @@ fn the_game_goes_on_after_the_host_leaves() -> Result<()> {
         ensure!(ben.lobby().await?.can_start().await?, "the new host can't start");
         ben.lobby().await?.start().await?;
         for player in [&ben, &cat, &dan] {
-            player.round().await?;
-        }
-        Ok(())
-    })
-}
-
-#[test]
-fn a_host_whose_page_was_suspended_in_the_lobby_hosts_again() -> Result<()> {
-    run_test_alone(async |testbed| {
-        let [ana, ben, cat] = testbed.game(["Ana", "Ben", "Cat"]).await?;
-        let link = ana.lobby().await?.link().await?;
-
-        ana.browser().suspend()?;
-        ben.wait_for_announcement("No longer connected to Ana").await?;
-        ben.browser().script::<()>("window.lostAt = performance.now()", vec![]).await?;
-        let dan = testbed.player("Dan", Device::Desktop).await?;
-        dan.join_game(&link).await?;
-        // Any host gets its place back within `SHORT_ABSENCE`.
-        until_page(&ben, "performance.now() - lostAt > 10000").await?;
-        ana.browser().resume()?;
-
-        dan.wait_for_announcement("Ana is the host now").await?;
-        ana.lobby().await?.wait_for_number(4).await?;
-        ana.lobby().await?.start().await?;
-        for player in [&ana, &ben, &cat, &dan] {
             player.round().await?;
         }
         Ok(())

@@ -11,6 +11,7 @@ mod deployments;
 mod devices;
 mod failure_page;
 mod faults;
+mod first_match;
 mod first_minute;
 mod frames;
 mod host_actions;

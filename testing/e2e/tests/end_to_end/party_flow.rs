@@ -9,7 +9,7 @@ use e2e::{
     wait_for_round,
 };
 
-/// From the lobby to the next lobby nobody but the guests' “Ready” and the clock calls the steps.
+/// After the start, only the clock calls the steps.
 #[test]
 fn a_match_goes_on_without_its_host() -> Result<()> {
     run_test(async |testbed| {
@@ -17,7 +17,7 @@ fn a_match_goes_on_without_its_host() -> Result<()> {
         ana.lobby().await?.choose(2, 5).await?;
         ana.lobby().await?.choose_more("8 s").await?;
         ana.record_countdown().await?;
-        ben.lobby().await?.ready().await?;
+        ana.lobby().await?.start().await?;
         wait_for_round(players).await?;
         let countdown = ana.countdown_texts().await?;
         // A busy browser may skip a number.

@@ -1,0 +1,162 @@
+//! A group gathers while its host goes to a chat and back. Only a tap on Start begins the match.
+
+use anyhow::{Result, ensure};
+use e2e::{
+    Device, Player, Role, run_test, run_test_alone, start_match, wait::until_page, wait_for_round,
+};
+
+/// Keeps each main button that the page offers from now on, and whether it took taps when it appeared.
+const WATCH_BUTTONS: &str = "window.offered = new Map();
+    new MutationObserver(() => document.querySelectorAll('.main-action .primary, .alone .primary').forEach(button => {
+        if (!offered.has(button.textContent)) {
+            offered.set(button.textContent, getComputedStyle(button).pointerEvents !== 'none');
+        }
+    })).observe(document.body, { subtree: true, childList: true, characterData: true })";
+
+/// Waits until a host that `witness` has just lost has been away for longer than `SHORT_ABSENCE`, within which any host
+/// gets its place back.
+async fn outlast_short_absence(witness: &Player) -> Result<()> {
+    witness.browser().script::<()>("window.lostAt = performance.now()", vec![]).await?;
+    until_page(witness, "performance.now() - lostAt > 10000").await
+}
+
+async fn ensure_only_offered(player: &Player, label: &str) -> Result<()> {
+    player.browser().find(Role::Button, label).await?;
+    let offered: Vec<String> =
+        player.browser().script("return [...offered.keys()]", vec![]).await?;
+    ensure!(offered == [label], "{player:?} was offered {offered:?}");
+    Ok(())
+}
+
+#[test]
+fn ready_guests_wait_for_a_host_who_plays_or_only_watches() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        let link = ana.lobby().await?.link().await?;
+
+        ben.lobby().await?.ready().await?;
+        ana.wait_for_text("Everybody here is ready").await?;
+        ben.wait_for_text("Waiting for Ana to start").await?;
+
+        let cy = testbed.player("Cy", Device::Phone).await?;
+        cy.join_game(&link).await?;
+        ana.lobby().await?.toggle_watching().await?;
+        ana.wait_for_text("1 of 2 ready").await?;
+        cy.lobby().await?.ready().await?;
+        ana.wait_for_text("Everybody here is ready").await?;
+
+        ana.lobby().await?.start().await?;
+        wait_for_round(&[ben, cy]).await
+    })
+}
+
+#[test]
+fn a_host_who_goes_to_a_chat_is_waited_for_and_hosts_again() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let [ana, ben, cy] = testbed.game(["Ana", "Ben", "Cy"]).await?;
+        let link = ana.lobby().await?.link().await?;
+        ana.browser().script::<()>(WATCH_BUTTONS, vec![]).await?;
+        ben.lobby().await?.ready().await?;
+
+        ana.browser().suspend()?;
+        cy.wait_for_text("Ana is away. Ben can start.").await?;
+        cy.lobby().await?.ready().await?;
+        until_page(&ben, "document.querySelector('[data-player-name=Cy][data-ready]')").await?;
+        let dan = testbed.player("Dan", Device::Phone).await?;
+        dan.join_game(&link).await?;
+        for guest in [&ben, &cy, &dan] {
+            until_page(guest, "document.querySelector('[data-player-name=Ana][data-away]')")
+                .await?;
+        }
+        outlast_short_absence(&ben).await?;
+        ana.browser().resume()?;
+
+        dan.wait_for_text("Waiting for Ana to start").await?;
+        ana.lobby().await?.wait_for_number(4).await?;
+        ensure_only_offered(&ana, "Start now").await?;
+        ana.lobby().await?.start().await?;
+        wait_for_round(&[ana, ben, cy, dan]).await
+    })
+}
+
+#[test]
+fn a_stand_in_can_start_without_the_host_but_not_with_a_tap_meant_for_ready() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben, cy] = testbed.game(["Ana", "Ben", "Cy"]).await?;
+        ben.browser().script::<()>(WATCH_BUTTONS, vec![]).await?;
+        // This leaves the focus on the button.
+        ben.lobby().await?.ready().await?;
+
+        ana.browser().kill()?;
+        ben.browser().find(Role::Button, "Start without Ana").await?;
+
+        until_page(&ben, "offered.get('Start without Ana') === false").await?;
+        until_page(&ben, "!document.activeElement.matches('button')").await?;
+        until_page(&ben, "!document.documentElement.hasAttribute('data-asleep')").await?;
+        ben.inspect("7-stand-in").await?;
+        ben.browser().click(Role::Button, "Start without Ana").await?;
+        wait_for_round(&[ben, cy]).await
+    })
+}
+
+#[test]
+fn a_host_who_left_only_a_television_behind_hosts_the_friends_who_came_meanwhile() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let [ana, tv, ben, cy] = testbed.players(["Ana", "TV", "Ben", "Cy"]).await?;
+        let link = ana.start_game().await?;
+        tv.browser().open(&format!("{link}/tv")).await?;
+        tv.lobby().await?.wait_for_players(&["Ana"]).await?;
+
+        ana.browser().suspend()?;
+        until_page(&tv, "document.querySelector('[data-player-name=Ana][data-away]')").await?;
+        ben.join_game(&link).await?;
+        cy.join_game(&link).await?;
+        ben.browser().find(Role::Button, "Start without Ana").await?;
+        ana.browser().resume()?;
+
+        tv.wait_for_text("Waiting for Ana to start").await?;
+        ana.lobby().await?.start().await?;
+        wait_for_round(&[ana, ben, cy]).await
+    })
+}
+
+#[test]
+fn a_host_who_goes_to_a_chat_on_the_podium_hosts_again() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let players @ [ana, ben, cy] = &testbed.game(["Ana", "Ben", "Cy"]).await?;
+        start_match(players, 1, 5).await?;
+        ana.result().await?.to_the_podium().await?;
+        ben.podium().await?;
+        ana.podium().await?;
+        ana.browser().script::<()>(WATCH_BUTTONS, vec![]).await?;
+
+        ana.browser().suspend()?;
+        cy.wait_for_announcement("Ben is the host now").await?;
+        outlast_short_absence(ben).await?;
+        ana.browser().resume()?;
+
+        cy.wait_for_announcement("Ana is the host now").await?;
+        ensure_only_offered(ana, "Play again").await?;
+        ana.podium().await?.play_again().await?;
+        wait_for_round(players).await
+    })
+}
+
+#[test]
+fn a_friend_who_types_the_code_before_the_host_is_back_gets_in_without_another_tap() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+
+        ana.browser().suspend()?;
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        ben.wait_for_text("keeps trying").await?;
+        ben.browser().find(Role::Button, "Enter another code").await?;
+        ben.inspect("3-still-knocking").await?;
+        ana.browser().resume()?;
+
+        ana.browser().click(Role::Button, "Let in").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
