@@ -5,9 +5,9 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
 
 use super::place::names;
-use super::{Words, fill, fill_in, isolated, listing, name, round_won};
+use super::{Words, fill, fill_in, isolated, joined, listing, name, round_won};
 use crate::view_model::chart::Leader;
-use crate::view_model::{self, Achievement, Award, Best, Deed, GameView, Progress};
+use crate::view_model::{self, Achievement, Award, Best, Deed, GameView, Progress, Scorecard};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -111,16 +111,23 @@ pub(crate) fn best_before(words: &Words, progress: &Progress) -> Option<String> 
 
 /// The sentence of an award for the player of this name.
 #[must_use]
-pub(crate) fn award(words: &Words, award: Award, name: &str) -> String {
+pub(crate) fn award(words: &Words, award: Award, name: &str, card: &Scorecard) -> String {
+    let rounds: Vec<_> = award.deed.rounds(award.player, card).iter().map(u8::to_string).collect();
     let template = match award.deed {
         Deed::PhotoFinish => words.award_photo_finish(),
         Deed::Comeback => words.award_comeback(),
+        Deed::WonRound if rounds.len() > 1 => words.award_won_rounds(),
         Deed::WonRound => words.award_won_round(),
         Deed::Improved => words.award_improved(),
+        Deed::CameClose if rounds.len() > 1 => words.award_came_close_repeatedly(),
         Deed::CameClose => words.award_came_close(),
         Deed::SteadiestHand => words.award_steadiest_hand(),
     };
-    fill_in(template, &[name], &[award.number])
+    if rounds.is_empty() {
+        fill_in(template, &[name], &[award.number])
+    } else {
+        fill(template, &[name, &joined(&rounds, words.and())])
+    }
 }
 
 fn reason(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
@@ -201,7 +208,21 @@ mod tests {
             (Deed::SteadiestHand, "Ana was the steadiest: 7\u{202f}% in balance."),
         ] {
             let earned = Award { player: PlayerId::from_random(0), deed, number: 7 };
-            assert_eq!(award(&Words::english(), earned, "Ana"), sentence);
+            assert_eq!(award(&Words::english(), earned, "Ana", &Scorecard::default()), sentence);
+        }
+    }
+
+    #[test]
+    fn an_award_names_all_its_rounds() {
+        let card = view_model::tests::scorecard(&[&[40, 39], &[40, 38], &[59, 60]]);
+        for (player, deed, number, sentence) in [
+            (0, Deed::WonRound, 2, "Jo won rounds 1 and 2."),
+            (1, Deed::WonRound, 1, "Jo won round 3."),
+            (0, Deed::CameClose, 1, "Jo almost won round 3."),
+            (1, Deed::CameClose, 2, "Jo almost won rounds 1 and 2."),
+        ] {
+            let earned = Award { player: PlayerId::from_random(player), deed, number };
+            assert_eq!(award(&Words::english(), earned, "Jo", &card), sentence);
         }
     }
 

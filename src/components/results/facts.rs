@@ -37,7 +37,7 @@ pub(crate) fn awards(
         .partition(|award| award.player == snapshot.me);
     let item = |award: Award| {
         let player = snapshot.player(award.player)?;
-        let sentence = text::award(words, award, &text::name(words, snapshot, player));
+        let sentence = text::award(words, award, &text::name(words, snapshot, player), card);
         Some(html! { <li>{ character(player.colour, Mood::Glad) }<span>{ sentence }</span></li> })
     };
     let items = own.into_iter().chain(others).take(max_awards).filter_map(item);

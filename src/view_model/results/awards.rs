@@ -22,11 +22,11 @@ pub(crate) enum Deed {
     Comeback,
     /// The counted presses that had a counterpart, in percent. Only a player's own page knows of presses on red.
     SteadiestHand,
-    /// The number of the last round that the player won.
+    /// How many rounds the player won.
     WonRound,
     /// How much higher the score of the player's last round is than that of the first.
     Improved,
-    /// The number of the last round that the player lost narrowly.
+    /// How many rounds the player lost narrowly.
     CameClose,
 }
 
@@ -36,6 +36,17 @@ impl Deed {
 
     /// The deeds for those who did not win the match. Their sentences don't claim that nobody did better.
     const CONSOLATIONS: [Self; 3] = [Self::Improved, Self::WonRound, Self::CameClose];
+
+    /// The numbers of the rounds in which a player did this deed. Empty for a deed of the whole match.
+    pub(crate) fn rounds(self, player: PlayerId, card: &Scorecard) -> Vec<u8> {
+        let qualifies = |entry: Entry| match self {
+            Self::WonRound => entry.has_won,
+            Self::CameClose => entry.came_close(),
+            Self::PhotoFinish | Self::Comeback | Self::SteadiestHand | Self::Improved => false,
+        };
+        let entries = card.rounds().zip(card.of_player(player));
+        entries.filter(|(_, entry)| entry.is_some_and(qualifies)).map(|(round, _)| round).collect()
+    }
 }
 
 /// An award for the player with the best number for a deed.
@@ -90,11 +101,6 @@ fn measure(
     let others = snapshot.players.iter().filter(|other| other.id != id && other.rank > 0);
     // Only by the classic rules, and without teams, does the winner of a round take its pot.
     let takes_pots = snapshot.teams.is_none() && !snapshot.settings.party();
-    let last_round_that = |qualifies: fn(Entry) -> bool| {
-        let rounds = card.rounds().zip(card.of_player(id));
-        let (round, _) = rounds.filter(|(_, entry)| entry.is_some_and(qualifies)).last()?;
-        Some(round.into())
-    };
     match deed {
         Deed::PhotoFinish => {
             let second = others.map(|other| match_score(snapshot, other)).max()?;
@@ -105,8 +111,7 @@ fn measure(
         Deed::SteadiestHand => Some(200 * balanced / presses.max(1)).filter(|&it| it >= STEADY),
         // Between teams, no single player wins a round.
         Deed::WonRound | Deed::CameClose if snapshot.teams.is_some() => None,
-        Deed::WonRound => last_round_that(|entry| entry.has_won),
-        Deed::CameClose => last_round_that(Entry::came_close),
+        Deed::WonRound | Deed::CameClose => Some(deed.rounds(id, card).len() as u64),
         Deed::Improved => {
             // Missing the start of the match is nothing to improve on.
             let scores = card.of_player(id).into_iter().flatten().map(|entry| entry.score);
@@ -259,7 +264,7 @@ mod tests {
     fn a_won_round_is_a_compliment_except_between_teams() {
         let mut snapshot = podium([(120, 0), (100, 0), (30, 0)], [(0, 31), (1, 20), (0, 36)]);
         let card = scorecard(&[&[40, 30, 10], &[40, 45, 10], &[40, 25, 10]]);
-        assert_eq!(super::awards(&snapshot, &card), [award(1, Deed::WonRound, 2)]);
+        assert_eq!(super::awards(&snapshot, &card), [award(1, Deed::WonRound, 1)]);
 
         snapshot.teams = Some(Default::default());
         assert_eq!(super::awards(&snapshot, &card), []);
