@@ -81,7 +81,7 @@ fn a_code_ends_with_its_game_and_a_text_that_is_none_is_refused() -> Result<()> 
         ensure!(message.starts_with("Enter the six characters"), "the field says “{message}”");
 
         landing.enter_code("Ben", &code).await?;
-        ben.failure().await?.wait_for_heading("No game has this code").await?;
+        ben.failure().await?.wait_for_heading("No game has this code right now").await?;
         ben.failure().await?.click("Enter another code").await?;
         ben.landing().await.map(drop)
     })
