@@ -30,8 +30,14 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
             </li>
         }
     };
-    let steps = text::steps(words, snapshot).into_iter().take(STEPS).map(step);
+    let steps = text::steps(words, snapshot);
+    let tie_break = steps.iter().any(|step| step.tie_break.is_some()).then_some("");
+    let steps = steps.into_iter().take(STEPS).map(step);
     let style = format!("--steps: {}", steps.len());
     let teams = snapshot.teams.map(|_| "");
-    html! { <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams} {style}>{ for steps }</ol> }
+    html! {
+        <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams} data-tie-break={tie_break} {style}>
+            { for steps }
+        </ol>
+    }
 }
