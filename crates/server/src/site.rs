@@ -9,6 +9,7 @@ pub(crate) mod allowance;
 mod assets;
 mod copies;
 pub(crate) mod csp;
+mod disk;
 mod encoding;
 pub(crate) mod files;
 mod folder;

@@ -10,6 +10,7 @@ use rust_embed::RustEmbed;
 use sha2::{Digest, Sha256};
 use tokio::task::spawn_blocking;
 
+use crate::site::disk;
 use crate::site::folder::DiskFile;
 use crate::site::private::PrivateFiles;
 
@@ -72,7 +73,8 @@ impl Assets {
                 let Some(file) = DiskFile::find(folder, name).await? else { return Ok(None) };
                 let private = Arc::clone(private);
                 let path = file.path();
-                let is_private = spawn_blocking(move || private.contain(&path)).await??;
+                let check = async { spawn_blocking(move || private.contain(&path)).await? };
+                let is_private = disk::access(check).await?;
                 if is_private { None } else { Some(File::Disk(file)) }
             }
         })

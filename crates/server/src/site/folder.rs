@@ -13,6 +13,8 @@ use httpdate::HttpDate;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use tower_http::services::ServeDir;
 
+use crate::site::disk;
+
 /// The size of the pieces in which a file is read, in bytes. A download holds about three of them.
 const PIECE_BYTES: usize = 32 * 1024;
 
@@ -53,7 +55,7 @@ impl DiskFile {
     /// The file of this name, which must not lead out of the folder; `None` if there is none.
     pub(crate) async fn find(folder: &Path, name: &str) -> io::Result<Option<Self>> {
         use ErrorKind::{InvalidFilename, NotADirectory, NotFound};
-        let found = match tokio::fs::metadata(folder.join(name)).await {
+        let found = match disk::access(tokio::fs::metadata(folder.join(name))).await {
             Err(error) if matches!(error.kind(), NotFound | NotADirectory | InvalidFilename) => {
                 return Ok(None);
             }
@@ -92,10 +94,13 @@ impl DiskFile {
         *inner.method_mut() = request.method.clone();
         *inner.headers_mut() = self.conditions(request.headers.clone(), etag);
         let files = ServeDir::new(&self.folder).with_buf_chunk_size(PIECE_BYTES);
-        let mut response = files.ignore_multi_range_requests(true).try_call(inner).await?;
+        let mut files = files.ignore_multi_range_requests(true);
+        let mut response = disk::access(async move { files.try_call(inner).await }).await?;
         // Drop the ETag of `ServeDir`, which would not change with a new version of the same length and date.
         response.headers_mut().remove(header::ETAG);
-        Ok(response.map(Body::new))
+        let response = response.map(Body::new);
+        let reads_file = response.status().is_success();
+        Ok(if reads_file { response.map(disk::limit_reads) } else { response })
     }
 
     /// Evaluates the conditions that concern our entity tag, and leaves the others to [`ServeDir`] (RFC 9110 section
@@ -128,5 +133,50 @@ impl DiskFile {
         let suffix = bytes.strip_prefix('-').and_then(|length| length.parse::<u64>().ok());
         let is_whole = suffix.is_some_and(|suffix| suffix > self.length());
         Some(if is_whole { HeaderValue::from_static("bytes=0-") } else { range })
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::fs;
+
+    use rustix::fs::{CWD, Mode, mkfifoat};
+    use tokio::runtime::Builder;
+    use tokio::task::spawn_blocking;
+    use tokio::time::timeout;
+
+    use super::*;
+
+    /// A pipe without a writer stands for the disk, because opening it blocks.
+    #[test]
+    fn downloads_from_a_stalled_disk_leave_threads_for_other_work() {
+        let runtime =
+            Builder::new_current_thread().max_blocking_threads(16).enable_time().build().unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("video"), "content").unwrap();
+        let file = runtime.block_on(DiskFile::find(folder.path(), "video")).unwrap().unwrap();
+        fs::remove_file(file.path()).unwrap();
+        mkfifoat(CWD, file.path(), Mode::RWXU).unwrap();
+        let (request, ()) = Request::new(()).into_parts();
+
+        let other_work = async || {
+            for _ in 0..10 {
+                spawn_blocking(|| {}).await.unwrap();
+            }
+        };
+        let abandon_downloads = async {
+            for _ in 0..100 {
+                tokio::select! {
+                    sent = file.send(&request, None) => panic!("the disk has not stalled: {sent:?}"),
+                    () = other_work() => {}
+                }
+            }
+        };
+        let outcome =
+            runtime.block_on(async { timeout(Duration::from_secs(20), abandon_downloads).await });
+        let _writer = fs::File::options().read(true).write(true).open(file.path()).unwrap();
+        drop(runtime);
+
+        assert!(outcome.is_ok(), "the other work got no thread");
     }
 }
