@@ -1,13 +1,14 @@
 //! The port for plain HTTP: answers the authority's challenge, and redirects everybody else to TLS.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, Once, PoisonError};
 
 use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::uri::PathAndQuery;
-use axum::http::{StatusCode, Uri};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
+use tracing::warn;
 
 use crate::http::public_url::PublicUrl;
 use crate::tls::Tls;
@@ -36,11 +37,32 @@ pub(super) fn routes(challenges: Arc<Challenges>, tls: Tls, public_url: &PublicU
     let origin = public_url.split().0.to_owned();
     Router::new()
         .route("/.well-known/acme-challenge/{token}", get(answer).with_state(challenges))
-        .fallback(async move |uri: Uri| redirect(&tls, &origin, &uri))
+        .fallback(async move |uri: Uri, headers: HeaderMap| {
+            warn_of_redirect_loop(&headers);
+            redirect(&tls, &origin, &uri)
+        })
 }
 
 async fn answer(State(challenges): State<Arc<Challenges>>, Path(token): Path<String>) -> Response {
     challenges.answer(&token).ok_or(StatusCode::NOT_FOUND).into_response()
+}
+
+/// Warns, once, if a proxy says that its visitor already uses HTTPS. The redirect leads that visitor back here.
+fn warn_of_redirect_loop(headers: &HeaderMap) {
+    static WARNING: Once = Once::new();
+    let has = |name: &str, text: &str| {
+        let value = headers.get(name).and_then(|value| value.to_str().ok());
+        value.is_some_and(|value| value.to_ascii_lowercase().contains(text))
+    };
+    if has("x-forwarded-proto", "https") || has("forwarded", "proto=https") {
+        WARNING.call_once(|| {
+            warn!(
+                "a proxy or CDN forwards HTTPS requests to the plain HTTP port, so its visitors are redirected \
+                 endlessly; make it connect with HTTPS, or replace `--domain` with `--port 80`, `--public-url` and \
+                 `--trust-proxy`"
+            );
+        });
+    }
 }
 
 /// Redirects to the same path at the configured origin, whatever host the request names.

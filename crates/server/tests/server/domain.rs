@@ -321,3 +321,24 @@ async fn a_server_that_could_not_keep_its_certificate_does_not_start() {
         assert!(message.contains(reason), "{message}");
     }
 }
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_cdn_that_forwards_https_to_the_plain_port_is_in_the_log_once() {
+    for (header, warnings) in [
+        (("X-Forwarded-Proto", "https"), 1),
+        (("Forwarded", "for=203.0.113.5;proto=https"), 1),
+        (("X-Forwarded-Proto", "http"), 0),
+    ] {
+        let world = World::without_pebble();
+        let mut server = world.start_server().await;
+
+        for _ in 0..2 {
+            request(world.http, "GET", "/", &[header]).await;
+        }
+        crate::program::signal(&server.process, "-TERM").await;
+
+        let log = server.log_until("stopping").await;
+        assert_eq!(log.matches("make it connect with HTTPS").count(), warnings, "{log}");
+    }
+}
