@@ -7,7 +7,7 @@ use broker::Rate;
 use serde_json::{Value, json};
 use server::Config;
 
-use crate::support::{Response, TestServer, request};
+use crate::support::{Response, TestServer, lacks_network, request};
 
 fn json(response: &Response) -> Value {
     assert_eq!(response.status, 200);
@@ -18,11 +18,15 @@ fn json(response: &Response) -> Value {
 
 #[tokio::test]
 async fn the_origins_in_invite_json_lead_to_the_server() {
+    if lacks_network() {
+        return;
+    }
     let listen = Some(Ipv4Addr::UNSPECIFIED.into());
     let server = TestServer::start(Config { listen, lan: true, ..Config::default() });
     let invite = json(&server.get("/invite.json", &[]).await);
-    // A machine without a network has no origins.
-    for origin in invite["origins"].as_array().expect("the origins are a list") {
+    let origins = invite["origins"].as_array().expect("the origins are a list");
+    assert!(!origins.is_empty());
+    for origin in origins {
         let address = origin.as_str().and_then(|origin| origin.strip_prefix("http://"));
         let address = address.and_then(|address| address.parse().ok()).expect("host and port");
         assert_eq!(request(address, "GET", "/healthz", &[]).await.text(), "ok", "{origin}");
@@ -50,6 +54,9 @@ async fn a_page_at_localhost_invites_to_the_address_of_a_tunnel() {
 /// without `proxy_set_header`, sends requests like those of a browser on this machine.
 #[tokio::test]
 async fn without_the_option_nobody_learns_a_private_address() {
+    if lacks_network() {
+        return;
+    }
     let listen = Some(Ipv4Addr::UNSPECIFIED.into());
     let server = TestServer::start(Config { listen, ..Config::default() });
     assert_eq!(json(&server.get("/invite.json", &[]).await), json!({ "origins": [] }));

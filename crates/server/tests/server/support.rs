@@ -41,6 +41,16 @@ pub(crate) fn lacks_loopback_addresses() -> bool {
     lacks
 }
 
+/// Whether a test must be skipped because it needs an address at which other machines could reach this one.
+pub(crate) fn lacks_network() -> bool {
+    let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
+    let lacks = if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local);
+    if lacks {
+        skip::because("this machine is in no network");
+    }
+    lacks
+}
+
 /// The path of a program, and what it prints with `option`. Debian has servers where only administrators look.
 pub(crate) fn find(program: &str, option: &str) -> Option<(String, Vec<u8>)> {
     [program.to_owned(), format!("/usr/sbin/{program}")].into_iter().find_map(|path| {

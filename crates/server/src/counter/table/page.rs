@@ -135,8 +135,9 @@ mod tests {
             include_str!("../embed.js"),
             json!(cases)
         );
-        // The end-to-end tests need Node.js anyway.
-        let Ok(output) = Command::new("node").args(["-e", &script]).output() else { return };
+        let Ok(output) = Command::new("node").args(["-e", &script]).output() else {
+            return skip::because("there is no Node.js on PATH");
+        };
         let names = String::from_utf8_lossy(&output.stdout);
         assert_eq!(names.lines().collect::<Vec<_>>(), cases.map(|(_, _, name)| name));
     }
