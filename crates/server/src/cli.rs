@@ -12,7 +12,9 @@ pub(crate) mod rooms;
 mod signalling;
 mod words;
 
+use std::error::Error;
 use std::ffi::OsString;
+use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -40,11 +42,18 @@ use crate::logs::{LEVEL, filter};
 use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
+use crate::system::sandbox;
 
 /// The options that name files with secrets. These files are read during parsing, so the [`Config`] holds their content
 /// but not their paths.
 const SECRET_FILES: [&str; 4] =
     ["counter_secret_file", "nats_creds", "nats_nkey", "turn_secret_file"];
+
+/// The options that name where the server stores data.
+const STORES: [&str; 3] = ["keep_rooms", "state", "store"];
+
+/// Why a value is rejected. An [`io::Error`] means that the value may work later, so a service retries its start.
+type ValueError = Box<dyn Error + Send + Sync>;
 
 /// Serves the Seesaw game, signalling for any page's rooms, and optional counters, all on one port.
 #[derive(Clone, Debug, Parser)]
@@ -261,6 +270,8 @@ impl Cli {
         }
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
+        let stores = STORES.into_iter().flat_map(paths);
+        words.warnings.extend(stores.filter_map(|store| sandbox::warning_if_temporary(&store)));
         Ok((cli, matches, words.warnings))
     }
 }
@@ -294,23 +305,27 @@ fn drain_delay(text: &str) -> Result<Duration, String> {
 }
 
 /// Parses an IP address or resolves a host name. If the name has several addresses, IPv4 is preferred.
-fn host(text: &str) -> Result<IpAddr, &'static str> {
+fn host(text: &str) -> Result<IpAddr, ValueError> {
+    const UNKNOWN: &str = "it is no IP address, and no name that this machine can look up";
     let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(text);
     if let Ok(address) = bare.parse() {
         return Ok(address);
     }
     if text.contains([':', '/']) {
-        return Err("it is no address or name alone, without a scheme and a port");
+        return Err("it is no address or name alone, without a scheme and a port".into());
     }
     // The system would read `8080` and `127.1` as addresses.
     let is_name = text.contains(|c: char| c.is_ascii_alphabetic());
-    let found = if is_name { (text, 0).to_socket_addrs().ok() } else { None };
+    if !is_name {
+        return Err(UNKNOWN.into());
+    }
+    let found = (text, 0).to_socket_addrs().ok();
     let found = found.and_then(|all| all.map(|address| address.ip()).min_by_key(IpAddr::is_ipv6));
-    found.ok_or("it is no IP address, and no name that this machine can look up")
+    found.ok_or_else(|| io::Error::other(UNKNOWN).into())
 }
 
 /// Parses `ADDR:PORT`. `:PORT` alone means all IPv4 addresses.
-fn host_and_port(text: &str) -> Result<SocketAddr, &'static str> {
+fn host_and_port(text: &str) -> Result<SocketAddr, ValueError> {
     if let Ok(address) = text.parse() {
         return Ok(address);
     }

@@ -69,7 +69,7 @@ pub(crate) fn start_answering() {
         Err(error) if env::var_os("container").is_some() => {
             warn!(%error, "can't listen for `seesaw-server health`");
         }
-        // Elsewhere this is normal: another server may have the socket, and the systemd unit forbids Unix sockets.
+        // Elsewhere this is normal: another server may have the socket, or a sandbox may forbid Unix sockets.
         Err(error) => debug!(%error, "can't listen for `seesaw-server health`"),
     }
 }

@@ -1,5 +1,6 @@
 //! The log: one line for each event on standard error, with control characters escaped. A line may contain a client's
-//! input, so without escaping a client could forge lines.
+//! input, so without escaping a client could forge lines. In systemd's journal, each line has a priority, and no time
+//! because the journal adds its own.
 
 mod queue;
 
@@ -11,11 +12,12 @@ use std::sync::OnceLock;
 use anstream::eprintln;
 use tracing::{Level, Metadata};
 use tracing_subscriber::filter::{LevelFilter, Targets, filter_fn};
-use tracing_subscriber::fmt::layer;
-use tracing_subscriber::layer::SubscriberExt as _;
+use tracing_subscriber::fmt::{MakeWriter, layer};
+use tracing_subscriber::layer::{Layer as _, SubscriberExt as _};
 use tracing_subscriber::util::SubscriberInitExt as _;
 
 use self::queue::Queue;
+use crate::system::systemd::{logs_to_journal, with_priority};
 
 /// The lines on their way to standard error, once the log is started.
 static QUEUE: OnceLock<Queue> = OnceLock::new();
@@ -91,7 +93,8 @@ fn may_be_secret(event: &Metadata<'_>) -> bool {
 /// If the process has a log already.
 pub fn start(filter: Targets) {
     let queue = QUEUE.get_or_init(|| Queue::new(stderr()));
-    let lines = layer().with_writer(|| EscapingWriter(queue)).with_ansi(stderr().is_terminal());
+    let lines = layer().with_writer(Writers(queue)).with_ansi(stderr().is_terminal());
+    let lines = if logs_to_journal() { lines.without_time().boxed() } else { lines.boxed() };
     let no_secrets = filter_fn(|event| !may_be_secret(event));
     tracing_subscriber::registry().with(lines).with(no_secrets).with(filter).init();
 }
@@ -108,10 +111,11 @@ pub fn print(line: &str) {
 /// A hook for panics that reports them with [`print()`]. The default hook would wait for standard error.
 pub fn print_panic(panic: &PanicHookInfo<'_>) {
     let backtrace = Backtrace::capture();
-    match backtrace.status() {
-        BacktraceStatus::Captured => print(&format!("{panic}\n{backtrace}")),
-        _ => print(&panic.to_string()),
-    }
+    let report = match backtrace.status() {
+        BacktraceStatus::Captured => format!("{panic}\n{backtrace}"),
+        _ => panic.to_string(),
+    };
+    print(&with_priority(Level::ERROR, report));
 }
 
 /// Waits a moment for the lines that are not written yet. Call this before the process exits.
@@ -126,13 +130,31 @@ pub(crate) fn dropped_lines() -> u64 {
     QUEUE.get().map_or(0, Queue::dropped)
 }
 
+/// Makes a writer for each event.
+struct Writers(&'static Queue);
+
+impl MakeWriter<'_> for Writers {
+    type Writer = EscapingWriter;
+
+    fn make_writer(&self) -> EscapingWriter {
+        EscapingWriter { queue: self.0, level: Level::INFO }
+    }
+
+    fn make_writer_for(&self, event: &Metadata<'_>) -> EscapingWriter {
+        EscapingWriter { queue: self.0, level: *event.level() }
+    }
+}
+
 /// Writes each buffer as one line. `tracing-subscriber` writes an event with one call of
 /// `write_all`, ends it with a line feed, and escapes the escape character in fields itself.
-struct EscapingWriter(&'static Queue);
+struct EscapingWriter {
+    queue: &'static Queue,
+    level: Level,
+}
 
 impl Write for EscapingWriter {
     fn write(&mut self, event: &[u8]) -> io::Result<usize> {
-        self.0.push(escape(event));
+        self.queue.push(with_priority(self.level, escape(event)).into_bytes());
         Ok(event.len())
     }
 
@@ -143,7 +165,7 @@ impl Write for EscapingWriter {
 
 /// Escapes the control characters of an event in the form `\u{a}`. The escape character, which begins a colour code,
 /// and the final line feed are kept.
-fn escape(event: &[u8]) -> Vec<u8> {
+fn escape(event: &[u8]) -> String {
     let text = String::from_utf8_lossy(event);
     let line = text.strip_suffix('\n').unwrap_or(&text);
     let mut escaped = String::with_capacity(text.len() + 1);
@@ -155,7 +177,7 @@ fn escape(event: &[u8]) -> Vec<u8> {
         }
     }
     escaped.push('\n');
-    escaped.into_bytes()
+    escaped
 }
 
 #[cfg(test)]
@@ -165,7 +187,7 @@ mod tests {
     #[test]
     fn an_event_is_one_line() {
         let forged = b"INFO registered id=a\n2026 ERROR forged\r\x08\xc2\x85\n";
-        let line = String::from_utf8(escape(forged)).expect("text");
+        let line = escape(forged);
         assert_eq!(line, "INFO registered id=a\\u{a}2026 ERROR forged\\u{d}\\u{8}\\u{85}\n");
     }
 

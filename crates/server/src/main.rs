@@ -10,6 +10,9 @@ mod health_command;
 #[path = "system/permission.rs"]
 mod permission;
 mod rooms_command;
+mod startup;
+#[path = "system/systemd.rs"]
+mod systemd;
 
 use std::env;
 use std::error::Error;
@@ -19,9 +22,11 @@ use std::time::Duration;
 
 use clap::CommandFactory;
 use server::cli::{Cli, Command};
-use server::{Config, Reload, Server, announce, logs, raise_file_limit};
+use server::{Config, RealmFailed, Reload, Server, announce, logs, raise_file_limit};
 use tokio::runtime::{Builder, Runtime};
-use tracing::{info, warn};
+use tracing::{Level, info, warn};
+
+use self::startup::Startup;
 
 #[cfg(not(panic = "unwind"))]
 compile_error!("a panic in a handler must not end the server");
@@ -35,7 +40,8 @@ const LAST_WAIT: Duration = Duration::from_millis(50);
 const READY_SOCKETS: usize = 16;
 
 /// The most threads for blocking work, such as reading the files of `--dist`. Each has a stack of 2 MiB, so tokio's
-/// default of 512 would let a burst of downloads exceed a small machine's limit on data.
+/// default of 512 would let a burst of downloads exceed a small machine's limit on data. `site/disk.rs` keeps some of
+/// them free for other work.
 const BLOCKING_THREADS: usize = 16;
 
 fn main() -> ExitCode {
@@ -45,8 +51,14 @@ fn main() -> ExitCode {
     #[cfg(target_os = "linux")]
     let command = health_command::add_to(command);
     let mut command = completions::with_option(command);
+    let has_subcommand =
+        env::args_os().nth(1).is_some_and(|it| command.find_subcommand(it).is_some());
+    let startup = if has_subcommand { None } else { Startup::begin() };
     let read = Cli::read(&command, env::args_os(), env::vars_os());
-    let (cli, matches, warnings) = read.unwrap_or_else(|error| error.exit());
+    let (cli, matches, warnings) = match read {
+        Ok(read) => read,
+        Err(error) => return reject_options(&error, startup),
+    };
     if completions::print_if_asked(&mut command, &matches) {
         return ExitCode::SUCCESS;
     }
@@ -59,11 +71,38 @@ fn main() -> ExitCode {
             None => start(&cli, &warnings),
         },
     };
-    if let Err(error) = &outcome {
-        logs::print(&format!("seesaw-server: {}", with_causes(&**error)));
-    }
+    let status = match outcome {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => report_failure(&*error, startup),
+    };
     logs::flush();
-    if outcome.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    status
+}
+
+/// Prints clap's error, which may also be the help or the version, and returns the exit status.
+fn reject_options(error: &clap::Error, startup: Option<Startup>) -> ExitCode {
+    if !error.use_stderr() || (startup.is_none() && !systemd::logs_to_journal()) {
+        error.exit();
+    }
+    print_error(error.to_string().trim_end().to_owned());
+    match startup {
+        Some(startup) => startup.fail(error),
+        None => startup::WRONG_OPTION.into(),
+    }
+}
+
+/// Prints why the program ends, and returns the exit status.
+fn report_failure(error: &(dyn Error + 'static), startup: Option<Startup>) -> ExitCode {
+    print_error(format!("seesaw-server: {}", with_causes(error)));
+    let has_started = error.is::<RealmFailed>();
+    match startup {
+        Some(startup) if !has_started => startup.fail(error),
+        _ => ExitCode::FAILURE,
+    }
+}
+
+fn print_error(text: String) {
+    logs::print(&systemd::with_priority(Level::ERROR, text));
 }
 
 fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
@@ -106,7 +145,10 @@ async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     if !stdin().is_terminal() {
         reload_at_hangup(server.reload())?;
     }
-    Ok(server.run(shutdown_signal()?).await?)
+    let stop = shutdown_signal()?;
+    // Only now may systemd send signals, because the handlers are installed.
+    startup::report_ready();
+    Ok(server.run(stop).await?)
 }
 
 /// Whether the program was started without arguments and without `SEESAW_` variables. If so, a person has started it,

@@ -1,8 +1,10 @@
-//! Reads the system's clock and the files that options name, recognises a container, and raises the limit of open
-//! files.
+//! Reads the system's clock and the files that options name, recognises a container or a systemd service, and raises
+//! the limit of open files.
 
 pub(crate) mod clock;
 pub(crate) mod container;
 pub(crate) mod file_limit;
 mod permission;
+pub(crate) mod sandbox;
+pub(crate) mod systemd;
 pub(crate) mod text_file;

@@ -1,5 +1,6 @@
 //! The options of the world counter.
 
+use std::io;
 use std::path::PathBuf;
 
 use clap::Args;
@@ -7,7 +8,7 @@ use clap::builder::{OsStringValueParser, TypedValueParser};
 use counter::limits::{ALL_COUNTERS, USUAL_COUNTERS};
 use counter::{CounterName, NamePattern, OnDemand};
 
-use super::limit;
+use super::{ValueError, limit};
 use crate::counter::{ADDRESS_COUNTERS, CounterAccess, CounterConfig, Names, Secret};
 use crate::system::text_file;
 
@@ -108,8 +109,9 @@ fn world() -> CounterName {
     WORLD.parse().expect("a valid name")
 }
 
-fn secret_file(file: &str) -> Result<Secret, String> {
-    text_file::read(file.as_ref()).map_err(|error| format!("can't read the file: {error}"))?.parse()
+fn secret_file(file: &str) -> Result<Secret, ValueError> {
+    let unreadable = |error| io::Error::other(format!("can't read the file: {error}"));
+    Ok(text_file::read(file.as_ref()).map_err(unreadable)?.parse()?)
 }
 
 fn max_counters(text: &str) -> Result<usize, String> {

@@ -6,6 +6,7 @@ use async_nats::ServerAddr;
 use clap::{ArgGroup, Args};
 use tokio_rustls::rustls::pki_types::CertificateDer;
 
+use super::ValueError;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::{NatsLogin, NatsSecret, without_login};
 use crate::tls::CertificateError;
@@ -120,10 +121,13 @@ fn realm_name(text: &str) -> Result<String, &'static str> {
     }
 }
 
-fn authorities(file: &str) -> Result<Authorities, String> {
-    let explain = |error: CertificateError| match std::error::Error::source(&error) {
-        Some(cause) => cause.to_string(),
-        None => error.to_string(),
+fn authorities(file: &str) -> Result<Authorities, ValueError> {
+    let explain = |error: CertificateError| -> ValueError {
+        let cause = std::error::Error::source(&error).unwrap_or(&error).to_string();
+        match error {
+            CertificateError::Read { .. } => std::io::Error::other(cause).into(),
+            _ => cause.into(),
+        }
     };
     pem_file::certificates(file.as_ref()).map(Authorities).map_err(explain)
 }

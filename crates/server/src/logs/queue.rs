@@ -9,6 +9,10 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use tracing::Level;
+
+use crate::system::systemd::with_priority;
+
 /// The maximum number of bytes that wait to be written: several thousand lines. A line that finds the queue full is
 /// dropped.
 const QUEUED_BYTES: usize = 1024 * 1024;
@@ -104,6 +108,7 @@ impl Shared {
             let count = std::mem::take(&mut state.unreported);
             let report =
                 format!("{count} lines of the log were dropped, because it was read too slowly\n");
+            let report = with_priority(Level::WARN, report);
             state.bytes = report.len();
             state.lines.push_back(report.into_bytes());
         } else if state.bytes == 0 {

@@ -1,8 +1,14 @@
 //! The advice that follows "Permission denied". The library and the program both compile this file, so that it need not
 //! be public.
 
+use super::systemd;
+
 /// Appends to an error message which user lacks the permission.
 pub(crate) fn with_hint(message: String) -> String {
+    if systemd::state_directory().is_some() {
+        // The ids of a service are temporary, and may be mapped. `sandbox::explain` has better advice.
+        return message;
+    }
     let Some(user) = user() else { return message };
     format!("{message}; the server runs as {user}, which needs access to that path and its folder")
 }

@@ -6,6 +6,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use super::permission;
+use super::sandbox::{self, Access};
 
 /// The size limit for a file with a secret or with certificates, in bytes. A bundle of all public authorities is a
 /// quarter of this size.
@@ -28,7 +29,8 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 
 /// Opens a file. The hint about a missing permission is added here, because callers keep only the error's text.
 fn open(path: &Path) -> io::Result<File> {
-    File::open(path).map_err(|error| match error.kind() {
+    let file = File::open(path).map_err(|error| sandbox::explain(error, path, Access::Read));
+    file.map_err(|error| match error.kind() {
         kind @ io::ErrorKind::PermissionDenied => {
             io::Error::new(kind, permission::with_hint(error.to_string()))
         }

@@ -1,0 +1,162 @@
+//! Explains the file errors that the systemd unit's sandbox causes. The operator's shell is outside the sandbox, so the
+//! same path looks fine there.
+
+use std::io::{self, ErrorKind};
+use std::iter::successors;
+use std::path::{Path, PathBuf};
+
+use super::systemd::state_directory;
+
+/// The folders that `ProtectHome=` hides.
+const HOMES: [&str; 3] = ["/home", "/root", "/run/user"];
+
+/// The folders that `PrivateTmp=` replaces.
+const TEMPORARY: [&str; 2] = ["/tmp", "/var/tmp"];
+
+/// The maximum number of symbolic links that are followed, as on Linux.
+const LINKS: usize = 40;
+
+/// How the operator changes the unit.
+const EDIT: &str = "with `systemctl edit seesaw-server`";
+
+/// What the server does with a path.
+#[derive(Clone, Copy)]
+pub(crate) enum Access {
+    Read,
+    Write,
+}
+
+/// In a systemd service, adds the cause and the remedy to an error at `path`. The error keeps its kind.
+pub(crate) fn explain(error: io::Error, path: &Path, access: Access) -> io::Error {
+    let Some(state) = state_directory() else { return error };
+    let is_hidden = |home: &str| Path::new(home).read_dir().is_err();
+    match advice(error.kind(), path, access, &state, is_hidden) {
+        Some(advice) => io::Error::new(error.kind(), format!("{error}; {advice}")),
+        None => error,
+    }
+}
+
+/// A warning if a service stores data at `path`, and systemd will delete that data.
+pub(crate) fn warning_if_temporary(path: &Path) -> Option<String> {
+    let state = state_directory()?;
+    if !is_temporary(&resolve(path)) {
+        return None;
+    }
+    Some(format!(
+        "the unit's `PrivateTmp=` deletes {} whenever the service stops; choose a path in {}",
+        path.display(),
+        state.display()
+    ))
+}
+
+fn advice(
+    error: ErrorKind,
+    path: &Path,
+    access: Access,
+    state: &Path,
+    is_hidden: impl Fn(&str) -> bool,
+) -> Option<String> {
+    let path = resolve(path);
+    let is_state = path.starts_with(resolve(state));
+    let hidden_home = HOMES.into_iter().find(|home| path.starts_with(home) && is_hidden(home));
+    let state = state.display();
+    let remedy = match access {
+        Access::Read => "move it to a folder such as /srv or /etc/seesaw".to_owned(),
+        Access::Write => format!("choose a path in {state}"),
+    };
+    let advice = match (error, hidden_home) {
+        // systemd may map the ids in this folder, so the ids of this process would be the wrong ones for `chown`.
+        (ErrorKind::PermissionDenied, _) if is_state => format!(
+            "the files in {state} must belong to that folder's owner: run `chown -R --reference={state}/ {state}/`"
+        ),
+        // The sandbox does not restrict this folder.
+        _ if is_state => return None,
+        (ErrorKind::PermissionDenied, Some(home)) => {
+            format!("the unit hides {home} from the service (`ProtectHome=`): {remedy}")
+        }
+        (ErrorKind::PermissionDenied, None) => format!(
+            "the service has its own user: give a group access to that path and its folder, and add the group to \
+             `SupplementaryGroups=` {EDIT}"
+        ),
+        (ErrorKind::ReadOnlyFilesystem, _) => format!(
+            "the unit restricts where the service may write: {remedy}, or add the folder to `ReadWritePaths=` {EDIT}"
+        ),
+        (ErrorKind::NotFound, _) if is_temporary(&path) => {
+            format!("the unit hides /tmp and /var/tmp from the service (`PrivateTmp=`): {remedy}")
+        }
+        (ErrorKind::NotFound, _) if path.is_relative() => {
+            "a service needs an absolute path, without `~` or variables".to_owned()
+        }
+        _ => return None,
+    };
+    Some(advice)
+}
+
+fn is_temporary(path: &Path) -> bool {
+    TEMPORARY.iter().any(|folder| path.starts_with(folder))
+}
+
+/// Follows the symbolic links in a path. Unlike `canonicalize`, this works if the target is hidden or missing.
+fn resolve(path: &Path) -> PathBuf {
+    let follow_one = |path: &PathBuf| {
+        path.ancestors().find_map(|link| {
+            let target = link.parent()?.join(link.components().as_path().read_link().ok()?);
+            Some(target.join(path.strip_prefix(link).ok()?))
+        })
+    };
+    successors(Some(path.to_owned()), follow_one).take(LINKS).last().expect("it begins with `path`")
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::io::ErrorKind::{NotFound, PermissionDenied, ReadOnlyFilesystem, StorageFull};
+
+    use super::*;
+
+    /// The advice in a sandbox that hides only `/run/user`, which is a real folder on every distribution.
+    fn advice_at(error: ErrorKind, path: impl AsRef<Path>) -> Option<String> {
+        let state = Path::new("/var/lib/seesaw");
+        advice(error, path.as_ref(), Access::Write, state, |home| home == "/run/user")
+    }
+
+    #[test]
+    fn each_restriction_is_named_with_its_remedy() {
+        for (error, path, expected) in [
+            (
+                PermissionDenied,
+                "/run/user/7/a",
+                "`ProtectHome=`): choose a path in /var/lib/seesaw",
+            ),
+            (PermissionDenied, "/home/ada/a", "`SupplementaryGroups=`"),
+            (PermissionDenied, "/var/lib/seesaw/a", "--reference=/var/lib/seesaw/ "),
+            (
+                ReadOnlyFilesystem,
+                "/srv/a",
+                "/var/lib/seesaw, or add the folder to `ReadWritePaths=`",
+            ),
+            (NotFound, "/var/tmp/a/b", "`PrivateTmp=`"),
+            (NotFound, "~/a", "absolute path"),
+        ] {
+            let advice = advice_at(error, path).expect(path);
+            assert!(advice.contains(expected), "{path}: {advice}");
+        }
+    }
+
+    #[test]
+    fn the_sandbox_is_not_blamed_for_other_errors() {
+        assert_eq!(advice_at(NotFound, "/srv/a"), None);
+        assert_eq!(advice_at(StorageFull, "/srv/a"), None);
+        assert_eq!(advice_at(ReadOnlyFilesystem, "/var/lib/seesaw/a"), None);
+    }
+
+    #[test]
+    fn a_link_into_a_hidden_folder_is_followed() {
+        let folder = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink("/run/user/7", folder.path().join("link")).unwrap();
+
+        for path in ["link", "link/", "link/a"] {
+            let advice = advice_at(PermissionDenied, folder.path().join(path)).unwrap();
+            assert!(advice.contains("hides /run/user"), "{path}: {advice}");
+        }
+    }
+}
