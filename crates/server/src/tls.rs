@@ -4,6 +4,7 @@
 //! certificate, a phone on the local network gets these features after its owner has accepted the certificate once.
 
 pub(crate) mod pem_file;
+pub(crate) mod validity;
 
 use std::io;
 use std::net::IpAddr;
@@ -25,6 +26,8 @@ use tokio_rustls::server::TlsStream;
 
 use self::pem_file::load;
 pub use self::pem_file::{CertificateError, CertificateFiles, PemFault};
+use self::validity::ValidityWatch;
+use crate::system::sandbox::{self, Access};
 
 /// How long a client may take for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -52,10 +55,13 @@ struct Certificate {
     /// `None` if the certificate is obtained by ACME.
     source: Option<CertificateSource>,
     current: RwLock<Option<Arc<CertifiedKey>>>,
+    validity: ValidityWatch,
 }
 
 impl ResolvesServerCert for Certificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        // The certificate may have expired since it was loaded.
+        self.validity.check();
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
@@ -78,9 +84,12 @@ impl Tls {
                 return Err(error);
             }
         }
+        let validity = ValidityWatch::default();
         let current = match &source {
             CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files)) => {
-                load(files)?
+                let loaded = load(files)?;
+                validity.watch(&loaded.cert[0]);
+                loaded
             }
             CertificateSource::SelfSigned(None) => {
                 let (certificate, key) = self_sign(addresses)?;
@@ -88,12 +97,16 @@ impl Tls {
             }
         };
         let current = RwLock::new(Some(Arc::new(current)));
-        Ok(Self::serving(Certificate { source: Some(source), current })?)
+        Ok(Self::serving(Certificate { source: Some(source), current, validity })?)
     }
 
     /// Handshakes fail until [`Tls::set_certificate`].
     pub(crate) fn without_certificate() -> Result<Self, rustls::Error> {
-        Self::serving(Certificate { source: None, current: RwLock::default() })
+        Self::serving(Certificate {
+            source: None,
+            current: RwLock::default(),
+            validity: ValidityWatch::default(),
+        })
     }
 
     /// Serves new connections with this certificate.
@@ -124,7 +137,9 @@ impl Tls {
         else {
             return Ok(false);
         };
-        self.set_certificate(load(files)?);
+        let loaded = load(files)?;
+        self.certificate.validity.watch(&loaded.cert[0]);
+        self.set_certificate(loaded);
         Ok(true)
     }
 
@@ -189,7 +204,10 @@ fn write(path: &Path, text: &str) -> Result<(), CertificateError> {
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let written =
         options.open(path).and_then(|mut file| io::Write::write_all(&mut file, text.as_bytes()));
-    written.map_err(|source| CertificateError::Write { path: path.to_owned(), source })
+    written.map_err(|error| CertificateError::Write {
+        path: path.to_owned(),
+        source: sandbox::explain(error, path, Access::Write),
+    })
 }
 
 #[cfg(test)]

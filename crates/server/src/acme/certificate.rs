@@ -7,7 +7,9 @@ use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::sign::CertifiedKey;
-use x509_cert::der::{self, Decode};
+use x509_cert::der;
+
+use crate::tls::validity::validity;
 
 /// A certificate that can be served.
 pub(super) struct Issued {
@@ -31,12 +33,9 @@ impl Issued {
     pub(super) fn from_pem(pem: &[u8]) -> Result<Self, UnusableCertificate> {
         let chain: Vec<_> = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>()?;
         let own = chain.first().ok_or(pem::Error::NoItemsFound)?;
-        let own = x509_cert::Certificate::from_der(own).map_err(UnusableCertificate::X509)?;
-        let validity = own.tbs_certificate().validity();
-        let [start, end] = [validity.not_before, validity.not_after]
-            .map(|time| SystemTime::UNIX_EPOCH + time.to_unix_duration());
+        let validity = validity(own).map_err(UnusableCertificate::X509)?;
         let key = PrivateKeyDer::from_pem_slice(pem)?;
         let key = CertifiedKey::from_der(chain, key, &ring::default_provider())?;
-        Ok(Self { key, validity: start..end })
+        Ok(Self { key, validity })
     }
 }

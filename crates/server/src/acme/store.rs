@@ -10,6 +10,7 @@ use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 use super::{AcmeConfig, AcmeError};
+use crate::system::sandbox::{self, Access};
 
 /// The folder below `state` with the keys of all authorities.
 pub(crate) fn key_folder(state: &Path) -> PathBuf {
@@ -67,7 +68,10 @@ impl Store {
 }
 
 fn unusable(path: &Path) -> impl FnOnce(io::Error) -> AcmeError {
-    |source| AcmeError::State { path: path.to_owned(), source }
+    |error| AcmeError::State {
+        path: path.to_owned(),
+        source: sandbox::explain(error, path, Access::Write),
+    }
 }
 
 fn read(path: &Path) -> Result<Option<Vec<u8>>, AcmeError> {

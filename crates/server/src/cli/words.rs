@@ -120,6 +120,12 @@ impl Words {
             let is_gap = |c: char| is_space(c) || Some(c) == option.get_value_delimiter();
             let is_empty = value.to_str().is_some_and(|text| text.chars().all(is_gap));
             if !is_empty && !is_service_link(name, value) {
+                if has_comment(value) {
+                    self.warnings.push(format!(
+                        "the value of {name} includes `#` and the text after it; if that is a comment, move it to a \
+                         line of its own"
+                    ));
+                }
                 self.variables.insert(long(option), name.to_owned());
                 return self.push(option, value);
             }
@@ -173,6 +179,8 @@ impl Words {
         let mut tips = Vec::from_iter(
             variable.map(|name| format!("the value is that of the variable {name}").into()),
         );
+        // The log will not start, and a warning may explain the error.
+        tips.extend(self.warnings.iter().map(Into::into));
         if error.kind() == ErrorKind::TooManyValues {
             tips.push("a switch may be followed by true or false".into());
         }
@@ -229,6 +237,13 @@ fn switch(value: &OsStr) -> Option<bool> {
 /// Whether a character is white space or a byte order mark, which a value may have if it was read from a file.
 fn is_space(character: char) -> bool {
     character.is_whitespace() || character == '\u{feff}'
+}
+
+/// Whether a value seems to end in a comment. systemd and `docker --env-file` take such a comment as part of the value.
+fn has_comment(value: &OsStr) -> bool {
+    let text = value.to_string_lossy();
+    // systemd drops the space before `#` after a quoted or empty value.
+    [" #", "\t#", "# "].iter().any(|start| text.contains(start))
 }
 
 /// Whether the value is the path of an existing file or folder. Such a value is never normalized.

@@ -10,6 +10,8 @@ use redb::backends::FileBackend;
 use tracing::warn;
 use uuid::Uuid;
 
+use crate::system::sandbox::{self, Access};
+
 /// The maximum number of symbolic links that are followed, as on Linux.
 const LINKS: usize = 40;
 
@@ -30,7 +32,13 @@ impl UnusableStore {
     /// Returns a closure for `map_err` that attaches `path` to a store error.
     pub(crate) fn at(path: &Path) -> impl FnOnce(StoreError) -> Self {
         let path = path.to_owned();
-        |source| Self { path, source }
+        |source| {
+            let source = match source {
+                StoreError::Io(error) => sandbox::explain(error, &path, Access::Write).into(),
+                other => other,
+            };
+            Self { path, source }
+        }
     }
 }
 

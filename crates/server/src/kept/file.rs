@@ -22,6 +22,7 @@ pub(super) use self::snapshot::Snapshot;
 pub(super) use self::worker::start;
 use super::error::RoomsError;
 use super::index::{FORMAT, Room, UnreadableIndex};
+use crate::system::sandbox::{self, Access};
 
 /// The size of redb's cache. The system caches the file too.
 const CACHE_BYTES: usize = 16 << 20;
@@ -77,7 +78,11 @@ enum Fault {
 
 impl Fault {
     fn at(self, path: &Path) -> RoomsError {
-        RoomsError::unusable(path.display(), self)
+        let fault = match self {
+            Self::Io(error) => Self::Io(sandbox::explain(error, path, Access::Write)),
+            fault => fault,
+        };
+        RoomsError::unusable(path.display(), fault)
     }
 
     /// As [`at`](Self::at), with the advice that suits a backup.

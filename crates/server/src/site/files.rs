@@ -27,6 +27,7 @@ use crate::site::page::{PREVIEW, Page, Role, Settings};
 use crate::site::private::PrivateFiles;
 use crate::site::tags::Tags;
 use crate::site::target::{Target, asks_for_page};
+use crate::system::sandbox::{self, Access};
 
 /// The response to `/` if there is no app to serve.
 const NOT_BUILT: &str = "The game is not built yet: run `cargo xtask play`, which builds and \
@@ -108,8 +109,11 @@ impl Site {
         policy: Policy,
         routes: Router,
     ) -> Arc<Self> {
-        if let Some(folder) = dist.filter(|folder| !folder.join(INDEX).exists()) {
-            warn!("there is no page to serve in {}: it has no {INDEX}", folder.display());
+        if let Some(folder) = dist
+            && let Err(error) = check_index(folder)
+        {
+            let error = sandbox::explain(error, &folder.join(INDEX), Access::Read);
+            warn!("there is no page to serve in {}: {error}", folder.display());
         }
         let assets = dist
             .map_or(Assets::Embedded, |folder| Assets::Folder(folder.to_owned(), private.into()));
@@ -286,6 +290,19 @@ impl Site {
             return Ok((StatusCode::NOT_FOUND, headers, html).into_response());
         }
         Ok((StatusCode::NOT_FOUND, "There is no such page here.\n").into_response())
+    }
+}
+
+/// Checks that a folder has a readable `index.html`.
+fn check_index(folder: &Path) -> io::Result<()> {
+    let index = folder.join(INDEX);
+    match index.metadata() {
+        Ok(found) if found.is_file() => std::fs::File::open(index).map(drop),
+        Ok(_) => Err(io::Error::other(format!("its {INDEX} is not a file"))),
+        Err(error) if error.kind() == ErrorKind::NotFound && folder.is_dir() => {
+            Err(io::Error::other(format!("it has no {INDEX}")))
+        }
+        Err(error) => Err(error),
     }
 }
 

@@ -33,3 +33,5 @@ mod site;
 #[cfg(unix)]
 mod socket_log;
 mod support;
+#[cfg(target_os = "linux")]
+mod systemd;

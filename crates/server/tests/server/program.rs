@@ -9,7 +9,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 use tokio::process::{Child, Command};
 
-use crate::support::{Client, TIMEOUT, free_address, request, within};
+use crate::support::{Client, TIMEOUT, free_address, lacks_network, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
     piped(env!("CARGO_BIN_EXE_seesaw-server"), arguments)
@@ -100,9 +100,8 @@ fn modules(lines: &[String]) -> Vec<Vec<Color>> {
 async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
     /// The light modules that a scanner needs on each side.
     const MARGIN: usize = 4;
-    let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
-    if if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local) {
-        return skip::because("this machine is in no network");
+    if lacks_network() {
+        return;
     }
     // `PORT` is not one of the program's own variables.
     let mut command = program(&[]);
@@ -254,7 +253,52 @@ async fn a_folder_without_the_game_is_in_the_log() {
     let (child, address) = start_with(&["--dist", path]).await;
     request(address, "GET", "/healthz", &[]).await;
     let log = log(child).await;
-    assert!(log.contains(path), "{log}");
+    assert!(log.contains(&format!("{path}: it has no index.html")), "{log}");
+}
+
+#[tokio::test]
+async fn a_comment_behind_a_variable_is_in_the_log_and_stays_in_the_value() {
+    for (store, warnings) in
+        [("counter # the likes", 1), ("counter# the likes", 1), ("counter#2", 0)]
+    {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let mut command = program(&["--port=0"]);
+        command.env("SEESAW_STORE", store).current_dir(&folder);
+
+        let (mut child, _) = started(command).await;
+
+        let log = log_until(&mut child, "open files").await;
+        assert_eq!(log.matches("SEESAW_STORE includes `#`").count(), warnings, "{log}");
+        assert!(folder.path().join(store).exists());
+    }
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_certificate_outside_its_dates_is_in_the_log_once() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let file = folder.path().join("both.pem");
+    let issue = |from, until| {
+        let key = rcgen::KeyPair::generate().expect("a key");
+        let mut params = rcgen::CertificateParams::default();
+        params.not_before = rcgen::date_time_ymd(from, 1, 1);
+        params.not_after = rcgen::date_time_ymd(until, 1, 1);
+        let pem = params.self_signed(&key).expect("a certificate").pem() + &key.serialize_pem();
+        std::fs::write(&file, pem).expect("the folder is writable");
+    };
+    let path = file.to_str().expect("text");
+    issue(2019, 2020);
+
+    let (mut child, address) = start_with(&["--tls-cert", path, "--tls-key", path]).await;
+    log_until(&mut child, "expired on Wed, 01 Jan 2020").await;
+    assert!(crate::security::get_over_tls(address, "/healthz", &file).await.is_err());
+
+    for (from, until, warnings) in [(2020, 3000, 0), (2999, 3000, 1), (2020, 2021, 1)] {
+        issue(from, until);
+        signal(&child, "-HUP").await;
+        let log = log_until(&mut child, "is reloaded").await;
+        assert_eq!(log.matches("`--tls-cert`").count(), warnings, "{log}");
+    }
 }
 
 #[tokio::test]
@@ -315,6 +359,7 @@ async fn a_store_key_or_secret_of_another_user_is_refused_with_the_servers_user(
         "--nats-creds=private",
         "--nats-nkey=private",
         "--nats-ca=private",
+        "--domain=seesaw.test --http-port=0 --acme-directory=https://127.0.0.1:1 --state=new",
     ] {
         let mut command = Command::new(&copy);
         command.arg("--port=0").args(options.split(' ')).current_dir(&folder).kill_on_drop(true);
@@ -329,6 +374,13 @@ async fn a_store_key_or_secret_of_another_user_is_refused_with_the_servers_user(
         let message = String::from_utf8(output.stderr).expect("the message is text");
         let hint = format!("the server runs as user {user} and group ");
         assert_eq!(message.matches(&hint).count(), 1, "{options}: {message}");
+
+        // The ids of a service would mislead.
+        command.env("INVOCATION_ID", "1").env("STATE_DIRECTORY", "/var/lib/seesaw");
+        let output = within(command.output()).await.expect("the program starts");
+        let message = String::from_utf8(output.stderr).expect("the message is text");
+        assert_eq!(message.matches("SupplementaryGroups=").count(), 1, "{options}: {message}");
+        assert!(!message.contains(&hint), "{options}: {message}");
     }
     permit(".", 0o755);
 }

@@ -1,0 +1,156 @@
+//! Tests of the program as a systemd service. The tests play systemd's part, with its variables and a socket.
+
+use std::fs::{self, File};
+use std::os::unix::fs::MetadataExt;
+
+use tempfile::TempDir;
+use tokio::net::{TcpListener, UnixDatagram};
+use tokio::process::Command;
+
+use crate::deploy::deploy;
+use crate::program::{log_until, program, signal, started};
+use crate::support::{free_address, request, within};
+
+struct Manager {
+    folder: TempDir,
+    socket: UnixDatagram,
+}
+
+impl Manager {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let socket = UnixDatagram::bind(folder.path().join("notify")).expect("the name is new");
+        Self { folder, socket }
+    }
+
+    fn service(&self, options: &str) -> Command {
+        let mut command = program(&Vec::from_iter(options.split(' ')));
+        command.current_dir(&self.folder).env("SEESAW_PORT", "0").env("SEESAW_LISTEN", "127.0.0.1");
+        command.env("INVOCATION_ID", "1").env("STATE_DIRECTORY", "/var/lib/seesaw");
+        command.env("NOTIFY_SOCKET", self.folder.path().join("notify"));
+        command.env("RUNTIME_DIRECTORY", self.folder.path());
+        command
+    }
+
+    /// The notifications up to the next one with this text.
+    async fn until(&self, text: &str) -> String {
+        let mut all = String::new();
+        while !all.contains(text) {
+            let mut message = [0; 256];
+            let length = within(self.socket.recv(&mut message)).await.expect("the socket is open");
+            all += &String::from_utf8_lossy(&message[..length]);
+        }
+        all
+    }
+}
+
+async fn exit_status(command: &mut Command) -> i32 {
+    within(command.status()).await.expect("the program starts").code().expect("it is not killed")
+}
+
+#[tokio::test]
+async fn the_server_is_ready_while_nats_and_the_authority_do_not_answer() {
+    let manager = Manager::new();
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let silent = listener.local_addr().expect("it is bound");
+    let metrics = free_address();
+    let options = format!(
+        "--metrics={metrics} --nats=nats://{silent} --store=counter --keep-rooms=rooms --domain=seesaw.test \
+         --http-port=0 --state=. --acme-directory=https://{silent}"
+    );
+
+    let mut child = manager.service(&options).spawn().expect("the program starts");
+    manager.until("READY=1").await;
+
+    assert_eq!(request(metrics, "GET", "/healthz", &[]).await.status, 200);
+    signal(&child, "-TERM").await;
+    assert!(within(child.wait()).await.expect("it can be waited for").success());
+}
+
+#[tokio::test]
+async fn a_server_that_can_not_notify_says_so_and_serves() {
+    let manager = Manager::new();
+    fs::remove_file(manager.folder.path().join("notify")).expect("it exists");
+
+    let (mut child, address) = started(manager.service("--port=0")).await;
+
+    log_until(&mut child, "AF_UNIX").await;
+    assert_eq!(request(address, "GET", "/healthz", &[]).await.status, 200);
+}
+
+#[tokio::test]
+async fn only_a_start_that_may_work_later_is_retried() {
+    assert!(deploy("seesaw-server.service").contains("\nRestartPreventExitStatus=2\n"));
+    for (options, as_service, elsewhere) in [
+        ("--port=eighty", 2, 2),
+        ("--listen=8080", 2, 2),
+        ("--relay-only --no-relay", 2, 1),
+        ("--store=missing/counter", 1, 1),
+        ("--counter-secret-file=missing", 1, 2),
+        ("--turn-secret-file=missing", 1, 2),
+        ("--nats-creds=missing", 1, 2),
+        ("--nats-ca=missing", 1, 2),
+    ] {
+        let manager = Manager::new();
+        let mut command = manager.service(options);
+
+        assert_eq!(exit_status(&mut command).await, as_service, "{options}");
+        assert_eq!(exit_status(command.env_remove("NOTIFY_SOCKET")).await, elsewhere, "{options}");
+    }
+}
+
+#[tokio::test]
+async fn a_taken_port_is_retried_after_a_pause_but_a_crash_is_not_delayed() {
+    let manager = Manager::new();
+    let other = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let taken = format!("--port={}", other.local_addr().expect("it is bound").port());
+    for _ in 0..2 {
+        assert_eq!(exit_status(&mut manager.service(&taken)).await, 1);
+    }
+
+    let mut third = manager.service("--port=0").spawn().expect("the program starts");
+    let while_failing = manager.until("waiting 2 s").await;
+    third.kill().await.expect("it runs");
+    let _fourth = started(manager.service("--port=0")).await;
+    let after_crash = manager.until("READY=1").await;
+
+    assert!(!while_failing.contains("READY"), "{while_failing}");
+    assert!(!after_crash.contains("waiting"), "{after_crash}");
+}
+
+#[tokio::test]
+async fn only_the_journal_gets_priorities_in_place_of_times() {
+    for (option, is_journal, first, last) in [
+        ("--store=missing/counter", true, "<4> WARN ", "<3>seesaw-server: "),
+        ("--port=eighty", true, "<3>error: ", "<3>For more"),
+        ("--store=missing/counter", false, "20", "seesaw-server: "),
+    ] {
+        let manager = Manager::new();
+        let path = manager.folder.path().join("log");
+        let stderr = File::create(&path).expect("the folder is writable");
+        let journal = if is_journal { &path } else { manager.folder.path() };
+        let journal = journal.metadata().expect("it exists");
+        let mut command = manager.service(option);
+        command.env("JOURNAL_STREAM", format!("{}:{}", journal.dev(), journal.ino()));
+
+        exit_status(command.env("SEESAW_TYPO", "1").stderr(stderr)).await;
+
+        let log = fs::read_to_string(path).expect("a log is text");
+        assert!(log.starts_with(first), "{log}");
+        assert!(log.lines().last().expect("a line").starts_with(last), "{log}");
+    }
+}
+
+#[tokio::test]
+async fn a_hidden_site_is_not_said_to_lack_its_page_and_a_temporary_store_is_in_the_log() {
+    let manager = Manager::new();
+    let folder = tempfile::tempdir_in("/tmp").expect("a temporary folder");
+    let folder = folder.path().display();
+
+    let options = format!("--dist={folder}/hidden --store={folder}/counter");
+    let (mut child, _) = started(manager.service(&options)).await;
+
+    let log = log_until(&mut child, "no page to serve").await;
+    assert!(log.contains("(os error 2); the unit hides /tmp"), "{log}");
+    assert!(log.contains(&format!("deletes {folder}/counter")), "{log}");
+}
