@@ -25,7 +25,7 @@ use xtask_play::{
 
 use self::{
     binaries::{Binaries, IS_STATIC, Toolchain},
-    tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
+    tree::{EXECUTABLE, READABLE, Tree},
 };
 
 /// Whether this machine is Linux on x86-64, and so can run the static builds for that target.
@@ -116,9 +116,7 @@ fn pack_archive(
             tree.complete(&format!("{top}/completions/{file}"), program, shell)?;
         }
     }
-    for name in DOCUMENTS {
-        tree.copy(&format!("{top}/{name}"), repository.join(name), READABLE)?;
-    }
+    tree.copy_manual(&top, repository)?;
     if IS_STATIC {
         tree.copy(&format!("{top}/{UNIT}"), repository.join("deploy").join(UNIT), READABLE)?;
     }
@@ -155,10 +153,18 @@ mod tests {
     }
 
     #[test]
-    fn what_the_packages_take_from_the_repository_exists() {
-        let workspace = Workspace::load().unwrap();
-        for name in DOCUMENTS {
-            assert!(workspace.root().join(name).is_file(), "{name}");
+    fn the_packages_have_each_page_to_which_the_operators_manual_links() {
+        let tree = Tree::new().unwrap();
+
+        tree.copy_manual("manual", Workspace::load().unwrap().root()).unwrap();
+
+        let docs = tree.root().join("manual/docs");
+        let manual = fs::read_to_string(docs.join("OPERATING.md")).unwrap();
+        let links = manual.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
+        let pages: Vec<_> = links.filter(|link| link.ends_with(".md")).collect();
+        assert!(pages.contains(&"TROUBLESHOOTING.md"));
+        for page in pages {
+            assert!(docs.join(page).is_file(), "{page}");
         }
     }
 }

@@ -17,7 +17,7 @@ use xtask_play::{
 use super::{
     UNIT, VERSION,
     binaries::{Binaries, IS_STATIC},
-    tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
+    tree::{EXECUTABLE, READABLE, Tree},
 };
 
 /// Makes the package in `out`, from the `repository`, and returns its path.
@@ -45,21 +45,43 @@ pub(super) fn pack(
             tree.complete(&format!("usr/share/{file}"), program, shell)?;
         }
     }
-    for name in DOCUMENTS {
-        tree.copy(&format!("usr/share/doc/seesaw/{name}"), repository.join(name), READABLE)?;
-    }
+    add_documents(step, &tree, repository)?;
     let deploy = repository.join("deploy");
     let unit = fs::read_to_string(deploy.join(UNIT))?.replace("/usr/local/bin/", "/usr/bin/");
-    tree.write(&format!("lib/systemd/system/{UNIT}"), unit, READABLE)?;
+    tree.write(&format!("usr/lib/systemd/system/{UNIT}"), unit, READABLE)?;
     // Only root may read it, because it may come to hold a secret.
     tree.copy("etc/seesaw/server.env", deploy.join("debian/server.env"), 0o600)?;
     let architecture = describe(&tree, &deploy.join("debian"))?;
 
+    // The name has no `~`, which GitHub would replace in the name of a download.
     let package = out.join(format!("seesaw_{VERSION}_{architecture}.deb"));
     let mut dpkg = command("dpkg-deb", "--root-owner-group -Zxz --build");
     dpkg.arg(tree.root()).arg(&package);
     run_quietly(step, dpkg)?;
     Ok(package)
+}
+
+/// Adds the manual, and the files that Debian's policy requires.
+fn add_documents(step: &Step, tree: &Tree, repository: &Path) -> Result<()> {
+    let folder = "usr/share/doc/seesaw";
+    tree.copy_manual(folder, repository)?;
+    let templates = repository.join("deploy/debian");
+    tree.copy("usr/share/lintian/overrides/seesaw", templates.join("lintian-overrides"), READABLE)?;
+
+    let choice = fs::read_to_string(templates.join("copyright"))?;
+    let mit = fs::read_to_string(repository.join("LICENSE-MIT"))?;
+    tree.write(&format!("{folder}/copyright"), format!("{choice}\n{mit}"), READABLE)?;
+
+    let changelog = format!("{folder}/changelog");
+    tree.copy(&changelog, repository.join("CHANGELOG.md"), READABLE)?;
+    let mut gzip = command("gzip", "--best --no-name");
+    gzip.arg(tree.root().join(changelog));
+    run_quietly(step, gzip).map(drop)
+}
+
+/// Converts a version of Cargo. In Debian, a pre-release follows `~`, and `-` would begin a later revision.
+fn debian_version(version: &str) -> String {
+    version.replace('-', "~")
 }
 
 /// Adds what dpkg reads about the package, and returns Debian's name of the processor.
@@ -75,12 +97,30 @@ fn describe(tree: &Tree, templates: &Path) -> Result<&'static str> {
     }
     let control = fs::read_to_string(templates.join("control"))?;
     let size = bytes.div_ceil(1_024);
+    let version = debian_version(VERSION);
     let fields =
-        format!("Version: {VERSION}\nArchitecture: {architecture}\nInstalled-Size: {size}\n");
+        format!("Version: {version}\nArchitecture: {architecture}\nInstalled-Size: {size}\n");
     tree.write("DEBIAN/control", control + &fields, READABLE)?;
     tree.write("DEBIAN/conffiles", "/etc/seesaw/server.env\n", READABLE)?;
     for script in ["postinst", "prerm", "postrm"] {
         tree.copy(&format!("DEBIAN/{script}"), templates.join(script), EXECUTABLE)?;
     }
     Ok(architecture)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pre_release_sorts_below_its_release() {
+        let versions = ["0.1.10", "0.2.0-rc.1", "0.2.0-rc.2", "0.2.0"].map(debian_version);
+        for pair in versions.windows(2) {
+            let comparison = format!("--compare-versions {} lt {}", pair[0], pair[1]);
+            let Ok(status) = command("dpkg", &comparison).status() else {
+                return skip::because("there is no dpkg on PATH");
+            };
+            assert!(status.success(), "{comparison}");
+        }
+    }
 }

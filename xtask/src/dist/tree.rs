@@ -7,13 +7,23 @@ use fs_err as fs;
 
 use tempfile::TempDir;
 use xtask_play::{
-    files::permit,
+    files::{files_below, permit},
     process::{capture, command},
 };
 
-/// The documents in every package.
-pub(super) const DOCUMENTS: [&str; 5] =
-    ["README.md", "CHANGELOG.md", "docs/OPERATING.md", "LICENSE-MIT", "LICENSE-APACHE"];
+/// The documents in every package, beside the pages in `docs`.
+const DOCUMENTS: [&str; 10] = [
+    "README.md",
+    "ARCHITECTURE.md",
+    "CHANGELOG.md",
+    "SECURITY.md",
+    "LICENSE-MIT",
+    "LICENSE-APACHE",
+    "static/fredoka-licence",
+    "deploy/nginx.conf",
+    "deploy/nats/hub.conf",
+    "deploy/nats/leaf.conf",
+];
 
 /// The permissions of a file that everybody may read, and of a program or a folder.
 pub(super) const READABLE: u32 = 0o644;
@@ -45,6 +55,18 @@ impl Tree {
     /// Adds a copy of `source`.
     pub(super) fn copy(&self, name: &str, source: impl Into<PathBuf>, mode: u32) -> Result<()> {
         self.write(name, fs::read(source.into())?, mode)
+    }
+
+    /// Adds the manual to `folder`. It has the layout of the `repository`, so that the links between its pages work.
+    pub(super) fn copy_manual(&self, folder: &str, repository: &Path) -> Result<()> {
+        let mut files = files_below(&repository.join("docs"))?;
+        files.retain(|file| file.extension().is_some_and(|extension| extension == "md"));
+        files.extend(DOCUMENTS.map(|name| repository.join(name)));
+        for file in files {
+            let name = format!("{folder}/{}", file.strip_prefix(repository)?.display());
+            self.copy(&name, file, READABLE)?;
+        }
+        Ok(())
     }
 
     /// Adds the script by which `shell` completes the options of `program`.
