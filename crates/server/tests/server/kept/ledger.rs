@@ -106,7 +106,13 @@ async fn kill_leaders(cluster: &mut [Bus; 3], ledger: &Ledger) {
     let context = cluster[0].context().await;
     let leader = async || {
         let stream = context.get_stream(STREAM).await.ok()?;
-        stream.cached_info().cluster.as_ref()?.leader.as_ref()?.strip_prefix('n')?.parse().ok()
+        let group = stream.cached_info().cluster.as_ref()?;
+        // Two servers confirm changes while the third is still rejoining. A kill at that time is a second failure, after
+        // which NATS may elect no leader.
+        if group.replicas.iter().filter(|replica| replica.current).count() < 2 {
+            return None;
+        }
+        group.leader.as_ref()?.strip_prefix('n')?.parse().ok()
     };
     for _ in 0..KILLS {
         ledger.until_more_are_confirmed().await;
