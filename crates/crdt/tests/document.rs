@@ -6,7 +6,6 @@ mod concurrency;
 mod editing;
 mod export;
 mod missing_deltas;
-mod mistakes;
 mod model;
 mod order;
 mod plain_rust;

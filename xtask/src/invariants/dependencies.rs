@@ -17,6 +17,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
     ("crdt-bench", &["delta-crdt"]),
+    ("derive-tests", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
     ("seesaw-catalogue", &[]),
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
