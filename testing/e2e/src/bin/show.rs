@@ -39,7 +39,7 @@ fn main() -> Result<()> {
         connect_bare_pages(players).await?;
         Ok(row("bare pages", 2, 1, press(players).await?))
     })?];
-    for &(count, slowdown) in comparison.choose(&ROUNDS[..], &ROUNDS[1..2]) {
+    for &(count, slowdown) in comparison.choose(&ROUNDS[..], &ROUNDS[..2]) {
         for build in &comparison.builds {
             rows.push(row(
                 &build.label("Seesaw"),
