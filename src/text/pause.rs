@@ -38,8 +38,9 @@ fn status_of_lobby(words: &Words, snapshot: &Snapshot) -> String {
     let name = |player| super::name(words, snapshot, player);
     let lacks_opponent = view_model::lacks_opponent(snapshot);
     let other_host = snapshot.players.iter().find(|player| player.host && player.id != snapshot.me);
-    let are_guests_ready =
-        view_model::waited_for(snapshot).all(|player| player.ready || player.host);
+    let guests = || view_model::waited_for(snapshot).filter(|player| !player.host);
+    let all = guests().count() as u64;
+    let ready = guests().filter(|guest| guest.ready).count() as u64;
     match (view_model::absent_host(snapshot), other_host) {
         (Some(absent), Some(stand_in)) if !lacks_opponent => {
             fill(words.host_is_away(), &[&name(absent), &name(stand_in)])
@@ -47,15 +48,9 @@ fn status_of_lobby(words: &Words, snapshot: &Snapshot) -> String {
         (Some(absent), _) => fill(words.waiting_for(), &[&name(absent)]),
         (None, _) if lacks_opponent => words.waiting_for_player().into(),
         (None, Some(host)) => fill(words.waiting_for_start(), &[&name(host)]),
-        (None, None) if are_guests_ready => words.all_are_ready().into(),
-        (None, None) => how_many_ready(words, snapshot),
+        (None, None) if ready == all => words.all_are_ready().into(),
+        (None, None) => fill_in(words.how_many_ready(), &[], &[ready, all]),
     }
-}
-
-fn how_many_ready(words: &Words, snapshot: &Snapshot) -> String {
-    let all = view_model::waited_for(snapshot).count();
-    let ready = view_model::waited_for(snapshot).filter(|player| player.ready).count();
-    fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64])
 }
 
 fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
@@ -63,7 +58,7 @@ fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let missing: Vec<_> = view_model::waited_for(snapshot).filter(|player| !player.ready).collect();
     let is_missing = |id| missing.iter().any(|player| player.id == id);
     let ready = all - missing.len();
-    let how_many = || how_many_ready(words, snapshot);
+    let how_many = || fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64]);
     Some(match snapshot.next_in {
         Some(left) if ready == 0 => next_in(words, left, &snapshot.phase),
         Some(left) => format!("{} ({})", next_in(words, left, &snapshot.phase), how_many()),
@@ -185,7 +180,7 @@ mod tests {
         };
         let mut lobby = snapshot(&[("Ana", 0), ("Ben", 0), ("Cy", 0)]);
         lobby.players[1].ready = true;
-        assert_eq!(status(&lobby, 0), "1 of 3 ready");
+        assert_eq!(status(&lobby, 0), "1 of 2 ready");
         assert_eq!(status(&lobby, 2), "Waiting for Ana to start");
         lobby.players[2].ready = true;
         assert_eq!(status(&lobby, 0), "Everybody here is ready");

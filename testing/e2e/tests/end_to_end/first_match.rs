@@ -41,7 +41,7 @@ fn ready_guests_wait_for_a_host_who_plays_or_only_watches() -> Result<()> {
         let cy = testbed.player("Cy", Device::Phone).await?;
         cy.join_game(&link).await?;
         ana.lobby().await?.toggle_watching().await?;
-        ana.wait_for_text("1 of 2 ready").await?;
+        ben.wait_for_text("watching").await?;
         cy.lobby().await?.ready().await?;
         ana.wait_for_text("Everybody here is ready").await?;
 
