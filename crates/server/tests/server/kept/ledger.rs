@@ -23,6 +23,9 @@ const CHANGES: usize = 80;
 /// How long the cluster may take to recover. NATS can hold on to a lost message's id for two minutes.
 const RECOVERY: Duration = Duration::from_mins(3);
 
+/// How long a restarted NATS server may take to catch up. It usually needs a few seconds.
+const REJOINING: Duration = Duration::from_secs(30);
+
 /// Each change is a random id.
 type Changes = BTreeSet<PieceId>;
 
@@ -104,7 +107,7 @@ async fn until<T>(mut ask: impl AsyncFnMut() -> Option<T>) -> T {
 
 async fn kill_leaders(cluster: &mut [Bus; 3], ledger: &Ledger) {
     let context = cluster[0].context().await;
-    let leader = async || {
+    let leader_of_all = async || {
         let stream = context.get_stream(STREAM).await.ok()?;
         let group = stream.cached_info().cluster.as_ref()?;
         // Two servers confirm changes while the third is still rejoining. A kill at that time is a second failure, after
@@ -116,10 +119,16 @@ async fn kill_leaders(cluster: &mut [Bus; 3], ledger: &Ledger) {
     };
     for _ in 0..KILLS {
         ledger.until_more_are_confirmed().await;
-        let leader: usize = until(leader).await;
+        let leader: usize = until(leader_of_all).await;
         cluster[leader].nats.process.kill().expect("it runs");
         ledger.until_more_are_confirmed().await;
         cluster[leader].nats.restart().expect("it starts");
+        // After a kill, NATS 2.10.27 occasionally starts without ever rejoining the stream.
+        if timeout(REJOINING, until(leader_of_all)).await.is_err() {
+            println!("n{leader} has not rejoined, and is restarted once more");
+            cluster[leader].nats.process.kill().expect("it runs");
+            cluster[leader].nats.restart().expect("it starts");
+        }
     }
 }
 
