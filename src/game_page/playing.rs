@@ -186,13 +186,14 @@ impl Playing {
             && let Some(snapshot) = self.shown.snapshot()
             && let Some(encoded_round) = self.challenge()
         {
-            best_round::keep(snapshot, &encoded_round);
+            best_round::keep(snapshot.me, snapshot.match_no, &encoded_round);
         }
     }
 
     /// This player's best round of the match, encoded for the URL of a challenge.
     pub(super) fn challenge(&self) -> Option<String> {
-        let before_reload = self.shown.snapshot().and_then(|snapshot| best_round::kept(snapshot));
+        let snapshot = self.shown.snapshot()?;
+        let before_reload = best_round::kept(snapshot.me, snapshot.match_no);
         let since_reload = self.records.challenge(&self.identity.profile);
         let score = |encoded: &String| Ghost::decode(encoded).map_or(0, |ghost| ghost.balanced());
         before_reload.into_iter().chain(since_reload).max_by_key(score)

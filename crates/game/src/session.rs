@@ -9,11 +9,10 @@
 //!
 //! An owner puts its messages into the room's outbox, and returns whatever concerns the other owner. [`game`] routes
 //! what the player does and what the owners return, [`application`] answers the room, and [`messages`] routes the
-//! messages of peers. [`lobby`] finds the host for whom a lobby waits.
+//! messages of peers.
 
 mod application;
 mod game;
-mod lobby;
 mod messages;
 mod replication;
 mod rounds;

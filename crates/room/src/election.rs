@@ -220,7 +220,7 @@ impl Election {
             }
             (Input::AskedToHost, _) => self.take_over(context),
             (Input::Slept, State::Host(_)) if !context.is_alone() => {
-                self.lobby.begin_return(context)
+                self.lobby.begin_return(context);
             }
             // A newcomer starts over: dials that failed during the sleep don't show that the host is unreachable.
             (Input::Woke, State::Searching(_)) if !context.is_member() => {

@@ -1,5 +1,7 @@
 //! The game's part of a session. It routes what the player does, and what the owners return.
 
+mod lobby;
+
 use alloc::collections::VecDeque;
 
 use seesaw_protocol::delta::{Delta, Profile};

@@ -7,12 +7,12 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::Stage;
 use seesaw_room::{Application, Room};
 
-use super::game::Game;
-use super::rounds::Rounds;
+use super::Game;
+use crate::session::rounds::Rounds;
 
 impl Game {
     /// The host for whom the lobby waits, if the game is in a lobby.
-    pub(super) fn awaited_host(&self, room: &Room) -> Option<PlayerId> {
+    pub(crate) fn awaited_host(&self, room: &Room) -> Option<PlayerId> {
         let is_in_lobby = self.lobby_caller().is_some();
         if !is_in_lobby {
             return None;
@@ -26,14 +26,14 @@ impl Game {
     }
 
     /// As a new host: becomes the stand-in of the lobby's caller, if that player is away.
-    pub(super) fn stand_in_for_caller(&self, room: &mut Room) {
+    pub(crate) fn stand_in_for_caller(&self, room: &mut Room) {
         if let Some(caller) = self.absent_caller(room) {
             room.await_host(caller);
         }
     }
 
     /// As a host that stands in for nobody: calls the lobby again, if another player has called it.
-    pub(super) fn adopt_lobby(&mut self, room: &mut Room) {
+    pub(crate) fn adopt_lobby(&mut self, room: &mut Room) {
         let Some(caller) = self.lobby_caller() else { return };
         let me = room.view().identity.me.player;
         if caller != me && room.awaited_host(self.state()).is_none() {
