@@ -12,7 +12,7 @@
 use std::collections::BTreeSet;
 
 use game::{Session, limits};
-use seesaw_protocol::id::Replica;
+use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::{self, Hello, Message};
 use seesaw_protocol::stage::{Stage, StageRecord, Term};
 use seesaw_protocol::time::GameTime;
@@ -111,10 +111,19 @@ impl StageChecker {
     /// Whether a host went back in a round, or has started it again.
     fn goes_back(&self, before: &StageRecord, record: &StageRecord) -> bool {
         let has_met = self.rivals.contains(&record.term.host);
-        let is_of_others = |start: &GameTime| {
-            self.called.iter().any(|it| {
-                (it.round == record.round && it.term != record.term)
-                    && matches!(it.stage, Stage::Round { starts_at, .. } if starts_at == *start)
+        let rounds_of_others = || {
+            let others =
+                self.called.iter().filter(|it| it.round == record.round && it.term != record.term);
+            others.filter_map(|it| match &it.stage {
+                Stage::Round { starts_at, roster } => Some((starts_at, roster)),
+                _ => None,
+            })
+        };
+        let is_of_others = |start: &GameTime| rounds_of_others().any(|(theirs, _)| theirs == start);
+        // In one step, a host may return to the other group's round and give further players a countdown.
+        let extends_others = |start: &GameTime, roster: &[PlayerId]| {
+            rounds_of_others().any(|(first, few)| {
+                first < start && few.len() < roster.len() && roster.starts_with(few)
             })
         };
         before.round == record.round
@@ -127,7 +136,12 @@ impl StageChecker {
                     let is_joined = first < starts_at && few.len() < roster.len();
                     first != starts_at && !(is_joined && (has_met || is_of_others(starts_at)))
                 }
-                (_, Stage::Round { starts_at, .. }) if has_met && is_of_others(starts_at) => false,
+                (_, Stage::Round { starts_at, roster })
+                    if has_met
+                        && (is_of_others(starts_at) || extends_others(starts_at, roster)) =>
+                {
+                    false
+                }
                 (before, stage) => before > stage,
             }
     }
@@ -147,4 +161,41 @@ fn is_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
     };
     let ends_soon = |at| record.stage.is_pause() && is_near(at, limits::DEADLINE_AHEAD);
     is_right && round <= record.settings.rounds() && record.next_at.is_none_or(ends_soon)
+}
+
+#[cfg(test)]
+mod tests {
+    use seesaw_protocol::settings::Settings;
+    use seesaw_protocol::stage::RoundId;
+
+    use super::*;
+
+    fn called_by(host: u64, stage: Stage) -> StageRecord {
+        let host = Replica { player: PlayerId::from_random(host), incarnation: 0 };
+        let round = RoundId { match_no: 1, round_no: 1 };
+        StageRecord::new(round, Term { number: 2, host }, 1, Settings::default(), stage)
+    }
+
+    fn round(start_micros: u64, players: u64) -> Stage {
+        let roster = (0..players).map(PlayerId::from_random).collect();
+        Stage::Round { starts_at: GameTime::from_micros(start_micros), roster }
+    }
+
+    #[test]
+    fn two_allowed_calls_in_one_step_are_allowed_but_a_plain_restart_is_not() {
+        let result = called_by(0, Stage::Result);
+        let returned = called_by(0, round(10, 2));
+        let extended = called_by(0, round(20, 3));
+        let restarted = called_by(0, round(20, 2));
+        let mut checker = StageChecker::new(0);
+        checker.called.insert(called_by(1, round(10, 2)));
+        assert!(checker.goes_back(&result, &extended), "the hosts have not met");
+
+        checker.rivals.insert(result.term.host);
+
+        assert!(!checker.goes_back(&result, &returned));
+        assert!(!checker.goes_back(&returned, &extended));
+        assert!(!checker.goes_back(&result, &extended));
+        assert!(checker.goes_back(&result, &restarted));
+    }
 }
