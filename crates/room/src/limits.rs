@@ -240,6 +240,9 @@ pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 /// use the relay. That is long enough to send the invitation from a phone, and to read the first replies.
 pub(crate) const LOBBY_ABSENCE: Duration = Duration::from_mins(5);
 
+/// After a shorter sleep or stall, a host's guests have often not given up yet.
+pub(crate) const BRIEF_SLEEP: Duration = Duration::from_secs(5);
+
 /// How long a host that returns to a lobby expects to find its guests, and then to be asked to host again. Each step
 /// takes about a second. After this time, the page accepts that it is alone or a guest.
 pub(crate) const LOBBY_RETURN: Duration = Duration::from_secs(5);

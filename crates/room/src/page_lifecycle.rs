@@ -17,6 +17,7 @@ pub(crate) struct PageLifecycle {
     last_timer_or_message_at: Instant,
     stall_detector: StallDetector,
     woke_at: Option<Instant>,
+    was_last_sleep_brief: bool,
     /// How long the present stall has lasted so far. Each of the user's actions during a stall reveals a part of it.
     stall_so_far: Duration,
     log: Log,
@@ -42,6 +43,7 @@ impl PageLifecycle {
             last_timer_or_message_at: now,
             stall_detector: StallDetector::default(),
             woke_at: None,
+            was_last_sleep_brief: false,
             stall_so_far: Duration::ZERO,
             log: Log::new("seesaw_room::page"),
         }
@@ -73,6 +75,7 @@ impl PageLifecycle {
         let stalled_for = self.stall_detector.record(now, tick_due_at, is_timer_or_message);
         let has_slept = wake.is_some_and(is_long_ago);
         if has_slept && let Some(due_at) = tick_due_at {
+            self.was_last_sleep_brief = now < due_at + limits::BRIEF_SLEEP;
             let span = seconds(now.saturating_since(due_at));
             self.log.warn(
                 now,
@@ -109,6 +112,10 @@ impl PageLifecycle {
     /// When to wake a session whose next work is due at `wake`.
     pub(crate) fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
         self.stall_detector.next_wake(wake)
+    }
+
+    pub(crate) const fn was_last_sleep_brief(&self) -> bool {
+        self.was_last_sleep_brief
     }
 
     /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.

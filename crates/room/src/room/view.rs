@@ -147,8 +147,12 @@ impl Room {
     /// Until then, its role and the list of connected players change several times.
     #[doc(hidden)]
     #[must_use]
-    pub const fn is_returning_host(&self) -> bool {
-        self.election.is_returning_host()
+    pub fn is_returning_host(&self) -> bool {
+        // A mere stall must not take the lobby off the screen, which would close its open dialogs.
+        let may_have_kept_guests = self.page.was_last_sleep_brief()
+            && self.role().is_host()
+            && self.peers.iter().any(|(_, peer)| peer.follows(self.identity.me));
+        self.election.is_returning_host() && !may_have_kept_guests
     }
 
     /// This page's knowledge of who hosts.

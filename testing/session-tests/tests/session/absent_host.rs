@@ -111,3 +111,16 @@ fn a_host_whose_guests_have_gone_meanwhile_gets_an_empty_lobby_after_some_second
     clients.pass(5 * SECOND);
     assert_eq!(page(&clients, 0).connection, CONNECTED);
 }
+
+#[test]
+fn a_host_whose_page_has_only_stalled_keeps_the_lobby_before_a_guest_answers() {
+    let mut clients = lobby(2);
+    clients.fall_asleep(0);
+    clients.fall_asleep(1);
+    clients.pass(4 * SECOND);
+
+    clients.wake_up(0);
+    clients.pass(SECOND / 10);
+
+    assert_eq!(page(&clients, 0).connection, CONNECTED);
+}
