@@ -14,9 +14,14 @@ use crate::relay::{RECORD_PATHS, wait_for_direct_paths};
 
 /// Two players play a round, and both screens show every press.
 pub(crate) async fn play_round(players: &[Rc<Player>]) -> Result<()> {
+    start_match(players, 1, round_length::FEW_PRESSES).await?;
+    finish_round(players).await
+}
+
+/// Like [`play_round`], for a round that is already running.
+pub(crate) async fn finish_round(players: &[Rc<Player>]) -> Result<()> {
     let first = &players[0];
     let second = &players[1];
-    start_match(players, 1, round_length::FEW_PRESSES).await?;
     try_join!(first.press_alternately(3), second.press_alternately(5))?;
     first.round().await?.wait_for_score(second.name(), Score::of(5, 5)).await?;
     let rows = [ResultRow::of(second.name(), 5, 5, 8), ResultRow::of(first.name(), 3, 3, 0)];

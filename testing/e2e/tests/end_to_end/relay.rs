@@ -6,11 +6,11 @@ use e2e::{
     pages::{ResultRow, Score},
     round_length, run_test, start_match,
     wait::{Poll, until, until_page},
-    wait_for_result,
+    wait_for_result, wait_for_round,
 };
 use tokio::try_join;
 
-use crate::networks::play_round;
+use crate::networks::{finish_round, play_round};
 
 /// Keeps the peer connections that have opened their control channel in `paths`.
 pub(crate) const RECORD_PATHS: &str = "window.paths = [];
@@ -69,8 +69,14 @@ fn relayed_guests_play_on_together_when_their_host_leaves() -> Result<()> {
         ana.wait_for_statistics("ms, relayed").await?;
         ana.browser().close_tab().await?;
         ben.wait_for_announcement("You are the host now").await?;
-        ben.lobby().await?.wait_for_players(&["Ben", "Cat"]).await?;
-        play_round(&players[1..]).await
+
+        // She may open the link again, so the lobby still expects her.
+        ben.wait_for_text("Waiting for Ana").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cat"]).await?;
+        ben.lobby().await?.choose(1, round_length::FEW_PRESSES).await?;
+        ben.browser().click(Role::Button, "Start without Ana").await?;
+        wait_for_round(&players[1..]).await?;
+        finish_round(&players[1..]).await
     })
 }
 
