@@ -10,7 +10,7 @@ use e2e::{
 };
 use tokio::try_join;
 
-use crate::networks::{finish_round, play_round};
+use crate::networks::finish_round;
 
 /// Keeps the peer connections that have opened their control channel in `paths`.
 pub(crate) const RECORD_PATHS: &str = "window.paths = [];
