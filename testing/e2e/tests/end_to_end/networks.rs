@@ -13,7 +13,7 @@ use tokio::try_join;
 use crate::relay::{RECORD_PATHS, wait_for_direct_paths};
 
 /// Two players play a round, and both screens show every press.
-pub(crate) async fn play_round(players: &[Rc<Player>]) -> Result<()> {
+async fn play_round(players: &[Rc<Player>]) -> Result<()> {
     start_match(players, 1, round_length::FEW_PRESSES).await?;
     finish_round(players).await
 }
