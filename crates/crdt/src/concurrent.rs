@@ -16,6 +16,8 @@ mod atomic {
 
 /// A counter that goes both ways, for many writers and readers of one process.
 ///
+/// Requires the `concurrent` feature of `delta-crdt`.
+///
 /// It is a PN-Counter whose replicas are in one memory: each writer has a *shard* of its own, with
 /// its increments (P) and its decrements (N), and a reader adds the shards up. Nobody waits for
 /// anybody:
@@ -55,6 +57,8 @@ pub struct ConcurrentCounter {
 }
 
 /// The only writer of one shard of a [`ConcurrentCounter`].
+///
+/// Requires the `concurrent` feature of `delta-crdt`.
 ///
 /// When it is dropped, the shard keeps its counts, and the next writer goes on with them.
 #[derive(Debug)]

@@ -1,5 +1,7 @@
 //! A replica of a [`Shared`] type, which is edited in place.
 //!
+//! Requires the `shared` feature of `delta-crdt`.
+//!
 //! ```
 //! use delta_crdt::{Error, List, Register, Shared, document::Document};
 //!
@@ -60,6 +62,8 @@ use self::{
 use crate::error::Error;
 
 /// A replica of a `T`: a [`Tree`], and the `T` that the tree stands for.
+///
+/// Requires the `shared` feature of `delta-crdt`.
 ///
 /// The `T` depends on the tree alone. What `T` has no field for stays in the tree and is passed
 /// on, so replicas with different versions of `T` can work together. To store a document, store

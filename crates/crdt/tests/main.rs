@@ -9,6 +9,7 @@ mod encoding;
 mod handoff;
 mod laws;
 mod model;
+mod package;
 mod released_example;
 mod walks;
 mod worked_examples;

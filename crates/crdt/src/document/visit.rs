@@ -19,6 +19,8 @@ use super::{
 /// [`Set`](crate::Set), [`Map`](crate::Map) or [`List`](crate::List), or a struct of such types with
 /// `#[derive(Shared)]`.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// ```
 /// use delta_crdt::{List, Register, Shared};
 ///

@@ -15,6 +15,8 @@ use crate::{
 
 /// A number to which all replicas add. Concurrent additions all count.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// To reset a counter, assign `Counter::default()`. A writer that adds at the same time keeps its
 /// whole share, including what it added before.
 ///

@@ -25,11 +25,15 @@ use crate::document::{
 
 /// The id of a row of a [`List`]. It is the same at all replicas, and stays when the row moves.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// The default is the id of no row. The order of ids is not the order of the rows.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RowId(Dot);
 
 /// A list whose rows are [`Shared`] types and have stable ids.
+///
+/// Requires the `shared` feature of `delta-crdt`.
 ///
 /// - The removal of a row wins over concurrent edits and moves of it.
 /// - Of concurrent moves of one row, all replicas pick the same one.

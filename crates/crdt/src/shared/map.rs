@@ -20,6 +20,8 @@ use crate::document::{
 
 /// A sorted map whose values are [`Shared`] types. `K` needs `Ord` and serde's traits.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// - The removal of a key wins over concurrent edits of its value.
 /// - An insertion wins over a concurrent removal, and starts afresh.
 /// - The values of concurrent insertions of one key are merged.

@@ -18,6 +18,8 @@ use crate::{
 
 /// A value that is replaced as a whole. It is `T::default()` until somebody sets it.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// A write replaces every value that its replica has seen. Of concurrent writes, all replicas pick
 /// the same one, which need not be the later one. `T` needs `Default` and serde's traits.
 ///

@@ -13,6 +13,8 @@ use crate::document::{Visit, visit::Kind};
 
 /// A sorted set to which a removed value can return.
 ///
+/// Requires the `shared` feature of `delta-crdt`.
+///
 /// A removal undoes the insertions that its replica has seen. So of an insertion and a concurrent
 /// removal, the insertion wins. `T` needs `Ord` and serde's traits.
 ///
