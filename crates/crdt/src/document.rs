@@ -155,6 +155,8 @@ impl<T: Shared> Document<T> {
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
     ///
+    /// These rules apply to the writes of others that this document has already merged:
+    ///
     /// - A new row goes, with all that others have written into it. A redo brings both back.
     /// - All else that others have written stays. An edit that they have replaced entirely is skipped.
     /// - A concurrent write to the same register or key stays too. If that write is also undone,
@@ -164,6 +166,13 @@ impl<T: Shared> Document<T> {
     /// - A new key into which others have written stays, with the values of its registers. That edit
     ///   is not skipped, so the delta can be empty.
     /// - A removed row returns to its place with all its fields, but with a new id.
+    ///
+    /// To other replicas, an undo is a new edit, which has two consequences:
+    ///
+    /// - It merges like any edit with a write that has not arrived here yet. So the value that it
+    ///   restores to a register can win over that write.
+    /// - If Ben replaces Ana's edit and undoes that, the restored value is his write. Her next undo
+    ///   skips her edit and takes back the edit before it, which may have added the row.
     ///
     /// A document remembers its last edit, and up to 1,000 edits within 4 MiB of memory. They are
     /// not part of its tree.

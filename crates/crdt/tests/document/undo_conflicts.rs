@@ -133,6 +133,39 @@ fn a_third_concurrent_write_outlasts_two_undos() {
     }
 }
 
+/// `Document::undo` documents this limit.
+#[test]
+fn an_undo_competes_like_any_edit_with_a_write_that_has_not_arrived() {
+    for [mut ana, mut ben, _] in conflicts(&[], &[]) {
+        ana.write("milk");
+        ben.write("rice");
+
+        ben.undo();
+        ana.sync(&mut ben);
+
+        let winner = if ben.writer > ana.writer { "tea" } else { "milk" };
+        ana.assert_shows(winner);
+        ben.assert_shows(winner);
+    }
+}
+
+/// `Document::undo` documents this limit.
+#[test]
+fn a_step_that_another_writer_has_replaced_and_restored_is_skipped() {
+    let (mut ana, [tea]) = shopping(["tea"]);
+    ana.edit(|list| list.items[tea].is_done.set(true));
+    let mut ben = ana.fork::<Shopping>(2);
+    ben.edit(|list| list.items[tea].is_done.set(false));
+    ben.undo();
+    ana.sync(&mut ben);
+
+    ana.undo();
+    assert!(ana.state().items.is_empty());
+
+    ana.redo();
+    assert_eq!(texts(ana.state()), ["tea"]);
+}
+
 #[test]
 fn two_undone_moves_return_the_row_to_its_last_place() {
     let (mut ana, [tea, ..]) = shopping(["tea", "milk", "rice", "jam"]);
