@@ -61,8 +61,10 @@ pub struct Knocker {
     /// Whether the host has said since its last `wait` that it is in a round.
     has_heard_of_round: bool,
     waits_for_round: bool,
-    /// Whether the knocks go on while the answer is [`Answer::Unknown`].
+    /// Whether the knocks go on while the answer is [`Answer::Unknown`] or [`Answer::Unreachable`].
     is_patient: bool,
+    /// [`PATIENCE`] after the host's last reply, or after the first knock.
+    patient_until: Instant,
     next_knock: Instant,
     gives_up_at: Instant,
 }
@@ -97,6 +99,7 @@ impl Knocker {
             has_heard_of_round: false,
             waits_for_round: false,
             is_patient: false,
+            patient_until: now + PATIENCE,
             next_knock: now,
             gives_up_at: now + REPLY_TIMEOUT,
         };
@@ -104,8 +107,8 @@ impl Knocker {
         knocker
     }
 
-    /// Keeps knocking for five minutes after [`Answer::Unknown`], which is then final only once there is no
-    /// [next wake](Side::next_wake). Our server counts the repeated knocks as one guess.
+    /// Keeps knocking for five minutes without a reply. [`Answer::Unknown`] and [`Answer::Unreachable`] are then final
+    /// only once there is no [next wake](Side::next_wake). Our server counts the repeated knocks as one guess.
     #[doc(hidden)]
     #[must_use]
     pub const fn patient(mut self) -> Self {
@@ -128,23 +131,41 @@ impl Knocker {
     const fn waits(&self) -> bool {
         match self.answer {
             Answer::NotYet | Answer::Heard => true,
-            Answer::Unknown => self.is_patient,
+            Answer::Unknown | Answer::Unreachable => self.is_patient,
             _ => false,
         }
     }
 
     fn set_answer(&mut self, now: Instant, answer: Answer) {
         self.answer = answer;
-        self.gives_up_at = now + if answer == Answer::Unknown { PATIENCE } else { REPLY_TIMEOUT };
+        if answer == Answer::Heard {
+            self.patient_until = now + PATIENCE;
+        }
+        self.gives_up_at = if self.has_failed() { self.patient_until } else { now + REPLY_TIMEOUT };
+    }
+
+    const fn has_failed(&self) -> bool {
+        matches!(self.answer, Answer::Unknown | Answer::Unreachable)
     }
 
     fn time_out(&mut self, now: Instant) {
-        if !self.connection.is_open() {
-            self.set_answer(now, Answer::Unreachable);
-        } else if self.answer == Answer::Unknown {
+        if self.has_failed() {
             self.is_patient = false;
-        } else {
+        } else if self.connection.is_open() {
             self.set_answer(now, Answer::Unknown);
+        } else {
+            self.set_answer(now, Answer::Unreachable);
+        }
+    }
+
+    /// Extends the timeouts by the time for which the page was suspended. It has not knocked in that time, so the
+    /// silence says nothing about the host or the server.
+    fn discount_sleep(&mut self, now: Instant) {
+        let overdue = now.saturating_since(self.next_knock);
+        if overdue > REPEAT {
+            self.gives_up_at = self.gives_up_at + overdue;
+            self.patient_until = self.patient_until + overdue;
+            self.next_knock = now;
         }
     }
 
@@ -208,14 +229,23 @@ impl Side for Knocker {
         if !self.waits() {
             return;
         }
+        self.discount_sleep(now);
         match heard {
             Heard::Signal(envelope) => {
+                if self.answer == Answer::Unreachable {
+                    // Any message shows that the server is back.
+                    self.set_answer(now, Answer::NotYet);
+                }
                 if let Some(answer) = self.read(&envelope) {
                     self.set_answer(now, answer);
                 }
             }
-            Heard::Closed if self.answer == Answer::NotYet => self.answer = Answer::Unreachable,
-            Heard::Closed => self.connection.close(),
+            Heard::Closed => {
+                self.connection.close();
+                if self.answer == Answer::NotYet {
+                    self.set_answer(now, Answer::Unreachable);
+                }
+            }
             Heard::Tick if self.gives_up_at <= now => self.time_out(now),
             Heard::Tick if self.next_knock <= now => self.knock(now),
             Heard::Tick => {}

@@ -199,6 +199,67 @@ fn a_patient_friend_gives_up_after_five_minutes() {
 }
 
 #[test]
+fn a_friend_who_returns_from_a_chat_knocks_again_without_seeing_a_failure() {
+    for (absence_secs, loses_socket) in [(20, true), (20, false), (600, true)] {
+        let case = format!("after {absence_secs} s, without the socket: {loses_socket}");
+        let mut server = Server::default();
+        let mut host = keeper();
+        let mut friend = knocker(START, 2).patient();
+        server.run(3, &mut [&mut host, &mut friend]);
+        server.run(absence_secs, &mut [&mut host]);
+        assert_eq!(host.waiting().count(), 0, "{case}");
+
+        if loses_socket {
+            friend.handle_input(server.now(), Heard::Closed);
+        }
+        friend.handle_input(server.now(), Heard::Tick);
+        assert_eq!(friend.answer(), Answer::Heard, "{case}");
+
+        server.run(1, &mut [&mut host, &mut friend]);
+        assert_eq!(host.waiting().count(), 1, "{case}");
+    }
+}
+
+/// Closes each socket that `friend` opens, for some seconds.
+fn stay_offline(server: &mut Server, friend: &mut Knocker, secs: u64) {
+    for _ in 0..secs {
+        friend.handle_input(server.now(), Heard::Tick);
+        friend.handle_input(server.now(), Heard::Closed);
+        while friend.poll_output().is_some() {}
+        server.run(1, &mut []);
+    }
+}
+
+#[test]
+fn a_patient_friend_knocks_again_when_the_network_is_back() {
+    for (has_host, expected) in [(true, Answer::Heard), (false, Answer::Unknown)] {
+        let mut server = Server::default();
+        let mut friend = knocker(START, 2).patient();
+        stay_offline(&mut server, &mut friend, 60);
+        assert_eq!(friend.answer(), Answer::Unreachable);
+
+        if has_host {
+            let mut host = Keeper::new(server.now(), link(), Secret([1; 32]));
+            server.run(3, &mut [&mut host, &mut friend]);
+        } else {
+            server.run(3, &mut [&mut friend]);
+        }
+
+        assert_eq!(friend.answer(), expected);
+    }
+}
+
+#[test]
+fn a_patient_friend_gives_up_after_five_minutes_without_the_server() {
+    let mut friend = knocker(START, 2).patient();
+
+    stay_offline(&mut Server::default(), &mut friend, 302);
+
+    assert_eq!(friend.answer(), Answer::Unreachable);
+    assert_eq!(friend.next_wake(), None);
+}
+
+#[test]
 fn a_host_who_wakes_up_is_asked_only_about_those_who_still_knock() {
     let mut server = Server::default();
     let mut host = keeper();
