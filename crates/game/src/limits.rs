@@ -79,6 +79,9 @@ pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 #[doc(alias = "HOST_TIMEOUT")]
 pub const HOST_PATIENCE: Duration = Duration::from_secs(10);
 
+/// How long a lost player is shown as away: as long as a lobby waits for a lost host.
+pub(crate) const AWAY: Duration = Duration::from_mins(5);
+
 /// How far ahead the deadline of a pause can be at most: the longest pause, and the margin of
 /// [`START_AHEAD`].
 pub const DEADLINE_AHEAD: Duration = Duration::from_secs(60 + 30);

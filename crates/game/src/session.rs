@@ -1,17 +1,19 @@
 //! One player's session in a game, as the host or as a guest.
 //!
 //! A [`Session`] is a [`Room`] whose application is the [`Game`]. The room knows the links, the members, the
-//! host and the clock. The game divides its own state between two *owners*, which may read the room:
+//! host and the clock. The game divides its own state among three *owners*, which may read the room:
 //!
 //! 1. [`replication`] has the replicated state, and knows what each peer lacks of it.
 //! 2. [`rounds`] handles presses, seals and pauses, and announces the stages if this player hosts. It may read
 //!    `replication`.
+//! 3. [`attendance`] knows who is away while the group waits for a match.
 //!
-//! An owner puts its messages into the room's outbox, and returns whatever concerns the other owner. [`game`] routes
+//! An owner puts its messages into the room's outbox, and returns whatever concerns another owner. [`game`] routes
 //! what the player does and what the owners return, [`application`] answers the room, and [`messages`] routes the
 //! messages of peers.
 
 mod application;
+mod attendance;
 mod game;
 mod messages;
 mod replication;
@@ -19,6 +21,8 @@ mod rounds;
 mod snapshot;
 #[cfg(test)]
 mod tests;
+
+use alloc::vec::Vec;
 
 use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::id::{PlayerId, Replica};
@@ -60,8 +64,9 @@ impl Session {
         self.room.act(&mut self.game, now, |game, room| game.act(room, action));
     }
 
-    /// From now on, a lobby that this player hosts ends only with [`Control::Start`](crate::Control::Start). Otherwise
-    /// the players' votes end it too, which suits a host without a person, such as a bot.
+    /// From now on, a lobby that this player hosts ends only with [`Control::Start`](crate::Control::Start), and no
+    /// vote ends a podium on which this player stands in for the host. Otherwise the players' votes end both, which
+    /// suits a host without a person, such as a bot.
     #[doc(hidden)]
     pub const fn require_start(&mut self) {
         self.game.rounds.require_start();
@@ -103,26 +108,35 @@ impl Session {
     /// The data to show at `now`.
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
-        self.snapshot_with(now, None)
+        self.snapshot_with(now, &[])
     }
 
-    /// The [snapshot](Self::snapshot), adjusted for a host who goes away between matches. The lobby lists that host,
-    /// and the host's own page is reconnecting until it has its place and its guests back.
+    /// The [snapshot](Self::snapshot), adjusted for players who are [away](Self::away) between matches. It lists them,
+    /// and a returning host's own page is reconnecting until it has its place and its guests back.
     #[doc(hidden)]
     #[must_use]
     pub fn snapshot_for_page(&self, now: Instant) -> Snapshot {
-        let mut snapshot = self.snapshot_with(now, self.game.awaited_host(&self.room));
+        let mut snapshot = self.snapshot_with(now, &self.game.away_players(&self.room));
         if self.room.is_returning_host() && self.room.ending().is_none() {
             snapshot.connection = Connection::Reconnecting;
         }
         snapshot
     }
 
-    fn snapshot_with(&self, now: Instant, awaited_host: Option<PlayerId>) -> Snapshot {
+    /// The players who are away from the lobby or the podium, and the one among them who hosts again on returning.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn away(&self) -> (Vec<PlayerId>, Option<PlayerId>) {
+        let players = self.game.away_players(&self.room);
+        let host = self.game.away_host(&self.room, &players);
+        (players, host)
+    }
+
+    fn snapshot_with(&self, now: Instant, away: &[PlayerId]) -> Snapshot {
         let Game { replication, rounds, .. } = &self.game;
         let room = seesaw_room::View { now, ..self.room.view() };
         let connection = self.room.connection(&self.game).into();
-        snapshot::View { room, connection, replication, rounds, awaited_host }.snapshot()
+        snapshot::View { room, connection, replication, rounds, away }.snapshot()
     }
 
     /// The replicated state.

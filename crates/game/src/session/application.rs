@@ -13,6 +13,7 @@ use seesaw_room::{
     Application, Change, Checks, Conditions, LinkId, Received, RefusalReason, Room, RoomState, Step,
 };
 
+use super::attendance::next_lobby;
 use super::game::Game;
 use super::rounds::Rounds;
 use crate::action::Control;
@@ -39,13 +40,10 @@ impl Application for Game {
     }
 
     fn lobby(&self) -> Option<RoundId> {
-        let record = self.replication.state().stage()?;
-        match record.stage {
-            Stage::Lobby => Some(record.round),
+        let state = self.replication.state();
+        match state.stage()?.stage {
             // A group waits for the next match on the podium, so the podium counts as that match's lobby.
-            Stage::Podium { .. } => {
-                Some(RoundId { match_no: record.round.match_no.saturating_add(1), round_no: 0 })
-            }
+            Stage::Lobby | Stage::Podium { .. } => next_lobby(state),
             Stage::Round { .. } | Stage::Result => None,
         }
     }
@@ -106,6 +104,7 @@ impl Application for Game {
             Change::Presence { came, left } => {
                 replication.record_presence(came, left, &view);
                 if view.role.is_host() {
+                    self.attendance.record_presence(came, left, replication.state(), &view);
                     // The room is about to report who is connected. The guests must have the profiles of the new
                     // arrivals before that report names them.
                     replication.flush_at_once(&view, out);
@@ -120,7 +119,10 @@ impl Application for Game {
                 self.run_rounds(room, |rounds, _, _| rounds.attach_signature(statement, signed_by));
             }
             Change::Stopping => self.reveal_hidden_presses(room, None),
-            Change::Leaving(link) => replication.flush_reliably(link, view.role, out),
+            Change::Leaving(link) => {
+                replication.flush_reliably(link, view.role, out);
+                self.announce_absence(room, link);
+            }
         }
     }
 
@@ -175,13 +177,14 @@ impl Application for Game {
         Ok(())
     }
 
-    /// Sends the room's presence report with the players' votes filled in, and then whether the scores are final.
+    /// Sends who is away, the room's presence report with the players' votes filled in, and whether the scores are final.
     fn send_presence(&self, room: &mut Room, link: LinkId, mut players: Vec<Present>) {
         let state = self.replication.state();
         for present in &mut players {
             present.ready = self.rounds.is_ready(present.player, state);
         }
         let pause = state.stage().and_then(StageRecord::pause_id);
+        self.send_away_players(room, link);
         room.outbox().send(link, Message::Presence { pause, players });
         self.send_final_scores(room, link);
     }

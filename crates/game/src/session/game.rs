@@ -1,5 +1,6 @@
 //! The game's part of a session. It routes what the player does, and what the owners return.
 
+mod away;
 mod lobby;
 
 use alloc::collections::VecDeque;
@@ -11,6 +12,7 @@ use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Task;
 use seesaw_room::{Ending, LinkId, Outbox, Output, Room};
 
+use super::attendance::Attendance;
 use super::replication::Replication;
 use super::rounds::{self, Rounds};
 use crate::action::{Action, Control};
@@ -22,6 +24,8 @@ use crate::limits;
 pub(crate) struct Game {
     pub(super) replication: Replication,
     pub(super) rounds: Rounds,
+    pub(super) attendance: Attendance,
+    has_chosen_to_leave: bool,
     /// The tasks to hand out before the room's outbox: the game's own events, and the room's outputs that preceded
     /// them.
     tasks: VecDeque<Task<GameEvent>>,
@@ -33,6 +37,8 @@ impl Game {
         Self {
             replication: Replication::new(me, saved, now),
             rounds: Rounds::new(now),
+            attendance: Attendance::default(),
+            has_chosen_to_leave: false,
             tasks: VecDeque::new(),
         }
     }
@@ -85,7 +91,10 @@ impl Game {
                 let mechanical_in = room.view().membership.profile().mechanical_in;
                 room.set_profile(self, Profile { mechanical_in, ..chosen });
             }
-            Control::Leave => room.end(self, Ending::Left),
+            Control::Leave => {
+                self.has_chosen_to_leave = true;
+                room.end(self, Ending::Left);
+            }
             Control::Ready(_)
             | Control::Hold
             | Control::React(_)

@@ -52,7 +52,10 @@ impl Game {
                     self.replication.receive_push(link, *last, is_incumbent, &room.view())?;
                 self.receive_delta(room, origin, delta)?;
             }
-            Message::Presence { pause, players } => self.rounds.receive_votes(*pause, players),
+            Message::Presence { pause, players } => {
+                self.rounds.receive_votes(*pause, players);
+                self.attendance.adopt_announced(view.now);
+            }
             Message::Vote { pause, vote } => {
                 self.run_rounds(room, |rounds, context, _| {
                     rounds.receive_vote(link, *pause, *vote, context)
@@ -81,10 +84,17 @@ impl Game {
             (Notice::Understands(feature), relation) => {
                 self.replication.record_feature(link, feature);
                 if relation == Relation::Guest {
-                    // Notices are sent only to peers that are known to understand them. If the scores became final
-                    // before this guest announced its features, the guest has not been told yet.
-                    self.send_final_scores(room, link);
+                    // Notices are sent only to peers that are known to understand them. So this guest has not been
+                    // told yet who is away, or that the scores are final. A presence report says both.
+                    if self.away_players(room).is_empty() {
+                        self.send_final_scores(room, link);
+                    } else {
+                        room.send_presence(self, link);
+                    }
                 }
+            }
+            (Notice::CountClosed { round, .. }, _) if Some(round) == self.lobby() => {
+                self.receive_absence(room, link);
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
@@ -96,7 +106,7 @@ impl Game {
                 self.rounds.finality_mut().record_declaration(hash);
             }
             (Notice::CompleteCounts(counts), Relation::Host) => {
-                self.rounds.finality_mut().record_complete(counts);
+                self.receive_complete_counts(counts);
             }
             _ => {}
         }

@@ -26,8 +26,8 @@ pub(super) struct View<'a> {
     pub(super) connection: Connection,
     pub(super) replication: &'a Replication,
     pub(super) rounds: &'a Rounds,
-    /// A player who is listed even while not connected.
-    pub(super) awaited_host: Option<PlayerId>,
+    /// The players who are listed even while not connected.
+    pub(super) away: &'a [PlayerId],
 }
 
 impl View<'_> {
@@ -269,7 +269,7 @@ impl View<'_> {
         let is_shown = |player: &PlayerId| {
             let takes_part = self.presence().contains(*player)
                 || *player == self.me()
-                || Some(*player) == self.awaited_host
+                || self.away.contains(player)
                 || tallies.contains_key(player)
                 || standings.contains_key(player);
             takes_part && !self.state().room().is_display(*player)

@@ -48,14 +48,20 @@ fn everybody_sees_a_lost_host_as_away_for_five_minutes() {
 
 #[test]
 fn nobody_waits_for_a_host_who_has_left_or_handed_over() {
-    for control in [Control::Leave, Control::HandOver(player(2))] {
+    // After a hand-over, the former host is a guest like any other.
+    for (control, away) in [(Control::Leave, None), (Control::HandOver(player(2)), Some(player(0)))]
+    {
         let mut clients = lobby(3);
 
         clients.control(0, control);
         clients.pass(5 * SECOND);
         clients.vanish(0);
 
-        assert_away(&mut clients, &[]);
+        assert_away(&mut clients, away.as_slice());
+        for client in 1..clients.count() {
+            let (_, awaited_host) = clients.session(client).away();
+            assert_eq!(awaited_host, None, "client {client}");
+        }
     }
 }
 

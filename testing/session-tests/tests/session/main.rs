@@ -4,6 +4,7 @@
 mod absences;
 mod absent_host;
 mod attacks;
+mod away;
 mod connections;
 mod drifted_groups;
 mod extensions;

@@ -30,7 +30,7 @@ const ROOM: Layers = Layers {
 const GAME: Layers = Layers {
     sources: "crates/game/src",
     parent: &["crate", "session"],
-    owners: &["replication", "rounds", "snapshot"],
+    owners: &["replication", "rounds", "attendance", "snapshot"],
     routers: &["game", "application", "messages"],
 };
 

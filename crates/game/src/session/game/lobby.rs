@@ -11,20 +11,6 @@ use super::Game;
 use crate::session::rounds::Rounds;
 
 impl Game {
-    /// The host for whom the lobby waits, if the game is in a lobby.
-    pub(crate) fn awaited_host(&self, room: &Room) -> Option<PlayerId> {
-        let is_in_lobby = self.lobby_caller().is_some();
-        if !is_in_lobby {
-            return None;
-        }
-        let known_to_room = room.awaited_host(self.state());
-        if room.role().is_host() {
-            // The host's room decides who gets the place back.
-            return known_to_room;
-        }
-        known_to_room.or(self.absent_caller(room))
-    }
-
     /// As a new host: becomes the stand-in of the lobby's caller, if that player is away.
     pub(crate) fn stand_in_for_caller(&self, room: &mut Room) {
         if let Some(caller) = self.absent_caller(room) {
@@ -43,7 +29,7 @@ impl Game {
 
     /// The lobby's caller, if it is away and has joined the game before this player. A caller who joined later may be
     /// this player's own stand-in, who has changed the settings.
-    fn absent_caller(&self, room: &Room) -> Option<PlayerId> {
+    pub(super) fn absent_caller(&self, room: &Room) -> Option<PlayerId> {
         let caller = self.lobby_caller()?;
         let view = room.view();
         if view.presence().contains(caller) {

@@ -43,6 +43,7 @@ impl Owners {
             role,
             is_waking: false,
             has_server: true,
+            awaited_host: None,
             clock,
             peers,
             membership,

@@ -1,12 +1,13 @@
 //! How long votes, holds and deadlines last.
 
 use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{Message, Vote};
 use seesaw_protocol::stage::{Stage, StageRecord};
 use seesaw_protocol::time::GameTime;
 use seesaw_room::count;
 
-use super::{Play, ROUND, SECOND, Script, calling, hello, record};
+use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, record, term};
 use crate::session::rounds::Event;
 use crate::{Action, Control, Phase, Session, limits};
 
@@ -130,4 +131,39 @@ fn an_idle_host_that_requires_a_start_does_not_stall_the_podium() {
     script.pass(limits::HOST_PATIENCE + SECOND);
 
     assert_eq!(script.snapshot().match_no, 2);
+}
+
+/// The scripted session, player 1, on a podium whose host it has just lost. Player 2 is ready.
+fn stand_in_on_podium() -> Script {
+    let mut script = Script::guest(1, 3);
+    script.session.require_start();
+    script.skip_to(ROUND, Stage::Podium { last: 1 });
+    script.lose(0);
+    script.connect(Side::Answerer, &hello(2, Some(term(2, 1))));
+    ready(&mut script, 2);
+    script
+}
+
+#[test]
+fn no_vote_starts_a_match_without_the_host_who_is_away_from_the_podium() {
+    for is_ready in [false, true] {
+        let mut script = stand_in_on_podium();
+
+        script.control(Control::Ready(is_ready));
+        script.pass(2 * limits::HOST_PATIENCE);
+        assert_eq!(script.snapshot().match_no, 1, "the stand-in is ready: {is_ready}");
+        assert_eq!(deadline(&script), None);
+
+        script.control(Control::Rematch(script.snapshot().settings));
+        assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
+    }
+}
+
+#[test]
+fn the_votes_of_a_podium_count_again_when_its_host_is_no_longer_awaited() {
+    let mut script = stand_in_on_podium();
+
+    script.pass(301 * SECOND + limits::HOST_PATIENCE);
+
+    assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
 }

@@ -1,0 +1,84 @@
+//! Says who is away from the lobby or the podium, and tells the other pages.
+//!
+//! Two notices about a round's counts serve for this. They name the lobby as their round, which has no counts, so a page
+//! of an earlier release accepts them and shows nothing.
+
+use alloc::vec::Vec;
+
+use seesaw_protocol::extension::Notice;
+use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::stage::RoundId;
+use seesaw_room::{Application, LinkId, Room};
+
+use super::Game;
+
+impl Game {
+    /// The players who are away, in order of arrival. Empty except in the lobby and on the podium.
+    pub(crate) fn away_players(&self, room: &Room) -> Vec<PlayerId> {
+        let Some(lobby) = self.lobby() else { return Vec::new() };
+        let view = room.view();
+        // The lobby's host has no mark if this page, or a stand-in of an earlier release, has not recorded the loss.
+        let lost_host = if view.role.is_host() {
+            room.awaited_host(self.state())
+        } else {
+            self.absent_caller(room)
+        };
+        let is_away = |&player: &PlayerId| {
+            let is_expected =
+                Some(player) == lost_host || self.attendance.is_marked(player, lobby, view.now);
+            is_expected && !view.presence().contains(player) && !self.state().is_display(player)
+        };
+        self.state().members().into_iter().filter(is_away).collect()
+    }
+
+    /// The one among the `away` players who hosts again on returning.
+    pub(crate) fn away_host(&self, room: &Room, away: &[PlayerId]) -> Option<PlayerId> {
+        let awaited = room.awaited_host(self.state()).filter(|host| away.contains(host));
+        if room.role().is_host() {
+            // The host's room decides who gets the place back.
+            return awaited;
+        }
+        // A guest may not have seen the loss, but the stage names the host who has called it.
+        let caller = self.replication.state().stage().map(|record| record.term.host.player);
+        awaited.or(caller.filter(|host| away.contains(host)))
+    }
+
+    /// As the host, just before a presence report: tells a guest who is away, if anybody is.
+    pub(crate) fn send_away_players(&self, room: &mut Room, link: LinkId) {
+        let Some(lobby) = self.lobby() else { return };
+        let away = self.away_players(room);
+        if away.is_empty() {
+            return;
+        }
+        // The notice replaces the guest's list of complete counts, so it must repeat them.
+        let mut counts = self.rounds.finality().complete_counts().to_vec();
+        counts.extend(away.into_iter().map(|player| (lobby, player)));
+        let (view, out) = room.split();
+        view.peers.notify(link, &Notice::CompleteCounts(counts), out);
+    }
+
+    /// As a guest: divides the host's notice into the players who are away and the complete counts.
+    pub(crate) fn receive_complete_counts(&mut self, counts: Vec<(RoundId, PlayerId)>) {
+        let (away, complete) = counts.into_iter().partition(|(round, _)| round.round_no == 0);
+        self.attendance.receive_list(away);
+        self.rounds.finality_mut().record_complete(complete);
+    }
+
+    /// Just before a goodbye: tells a peer that this player may come back, because the page is only closed or reloaded.
+    pub(crate) fn announce_absence(&self, room: &mut Room, link: LinkId) {
+        if let Some(lobby) = self.lobby()
+            && !self.has_chosen_to_leave
+        {
+            let (view, out) = room.split();
+            view.peers.notify(link, &Notice::CountClosed { round: lobby, hash: None }, out);
+        }
+    }
+
+    /// Marks a peer as away, although its goodbye follows.
+    pub(crate) fn receive_absence(&mut self, room: &Room, link: LinkId) {
+        let view = room.view();
+        if let Some(peer) = view.peers.get(link) {
+            self.attendance.mark(peer.player(), self.replication.state(), view.now);
+        }
+    }
+}
