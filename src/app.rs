@@ -19,7 +19,7 @@ use gloo::timers::callback::Timeout;
 use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::GameId;
 use seesaw_protocol::invitation::Invitation;
-use seesaw_protocol::join_code;
+use seesaw_protocol::join_code::{self, JoinCode};
 use yew::prelude::*;
 
 use self::content::Content;
@@ -66,6 +66,8 @@ enum Msg {
     Named(Profile),
     /// The host has answered a knock with the link.
     Admitted(Invitation),
+    /// The person returns to the landing page to correct the code of a knock.
+    CorrectCode(EnteredCode),
     Newcomer(newcomer::Msg),
     PreferenceChosen(Preference),
     /// The person wants the scores of the present name to be forgotten.
@@ -73,6 +75,13 @@ enum Msg {
     /// The strings of the chosen language are loaded.
     LanguageSet,
     Shortcut(Shortcut),
+}
+
+/// A code, and the form in which it was entered.
+#[derive(Clone, Copy)]
+struct EnteredCode {
+    code: JoinCode,
+    is_for_display: bool,
 }
 
 struct App {
@@ -86,6 +95,8 @@ struct App {
     suggestion: Profile,
     /// Whether the person has already given a name with which to knock at the code in the address.
     is_named: bool,
+    /// The code that the landing page offers for correction.
+    code_to_correct: Option<EnteredCode>,
     /// Whether the statistics are open. They are shown in a game only.
     statistics: bool,
     page_focus: PageFocus,
@@ -116,6 +127,7 @@ impl Component for App {
             second_part: SecondPart::Coming,
             suggestion,
             is_named: false,
+            code_to_correct: None,
             statistics: false,
             page_focus: PageFocus::default(),
             failures: 0,
@@ -171,6 +183,10 @@ impl Component for App {
                 if newcomer::host_of_lobby(invitation.game).is_none() {
                     self.resume();
                 }
+            }
+            Msg::CorrectCode(entered) => {
+                self.go(ctx, &Route::Landing);
+                self.code_to_correct = Some(entered);
             }
             Msg::Newcomer(msg) => {
                 let Some(newcomer) = &mut self.newcomer else { return false };
@@ -235,6 +251,7 @@ impl App {
             self.newcomer = newcomer(ctx, content);
             self.content = content;
             self.key = key;
+            self.code_to_correct = None;
             self.prepare();
         }
         is_new

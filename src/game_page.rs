@@ -39,7 +39,7 @@ use yew::prelude::*;
 
 use self::confirmation::Confirmation;
 use self::entry::JoinFlow;
-use self::notices::Notices;
+use self::notices::{Audience, Notices};
 use self::playing::Playing;
 use self::reception::Reception;
 use self::window_state::WindowState;
@@ -349,6 +349,10 @@ impl GamePage {
     ) -> bool {
         let words = ctx.props().language.words();
         let Some(playing) = self.join_flow.playing_mut() else { return false };
+        // A practice in front of the lobby hides what the lobby shows.
+        let is_redundant = !self.is_practising_in_lobby
+            && playing.shown().view().is_some_and(|view| view_model::is_redundant(effect, view));
+        let audience = if is_redundant { Audience::ScreenReader } else { Audience::Everybody };
         match effect {
             Effect::ChangeColour(colour) => playing.change_colour(colour),
             Effect::RestoreSettings => playing.restore_settings(),
@@ -364,9 +368,11 @@ impl GamePage {
             Effect::AnnounceToScreenReader(news) => self.notices.announce(news, playing),
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::ToastReconnected => {
-                self.notices.toast(words.connected_again().into());
+                self.notices.toast_to(audience, words.connected_again().into());
                 return true;
             }
+            // A screen reader speaks the status, which says that the player is away.
+            Effect::ToastDeparture(_) if is_redundant => {}
             Effect::ToastDeparture(name) => {
                 let text = text::departure(words, name, playing.driver().has_said_goodbye(name));
                 self.notices.toast(text.into());
@@ -375,7 +381,7 @@ impl GamePage {
             Effect::ToastEvent(event) => {
                 let Some(snapshot) = playing.shown().snapshot() else { return false };
                 let Some(text) = text::event(words, event, snapshot) else { return false };
-                self.notices.toast(text.into());
+                self.notices.toast_to(audience, text.into());
                 return true;
             }
             Effect::ReplaceInvitation(invitation) => {

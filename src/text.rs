@@ -21,6 +21,7 @@
 //    `TRANSLATIONS` in `crates/lab/src/text.rs`.
 // 5. Run `cargo test --package seesaw text`, and check with `cargo xtask screenshots` that the words fit on a phone.
 
+mod attendance;
 mod failure;
 mod keys;
 mod labels;
@@ -41,8 +42,10 @@ use game::{Connection, Direction, GameEvent, Phase, PlayerSnapshot, RefusalReaso
 use seesaw_protocol::name::Name;
 use seesaw_room::Event;
 
+use self::pause::waiting_in_pause;
 use crate::view_model::{self, News};
 
+pub(crate) use attendance::{start_without, status, who_has_joined};
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
     unanswered_code, unreadable_challenge, wrong_link,
@@ -53,7 +56,7 @@ pub(crate) use language::{
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{counts, decimal, team_numbers};
-pub(crate) use pause::{lack, settings, twist_rule, waiting_in_pause};
+pub(crate) use pause::{lack, settings, twist_rule};
 pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
@@ -213,15 +216,17 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
 /// The sentences that name the winners, this player's score and the end of the pause; empty before there is a
 /// result.
 fn outcome(words: &Words, snapshot: &Snapshot) -> String {
-    let (template, score): (_, fn(&PlayerSnapshot) -> u64) = match &snapshot.phase {
-        Phase::Result { .. } => (words.you_got(), |me| me.balanced),
-        Phase::Podium { .. } => (words.you_end_with(), |me| me.points),
+    let (template, score): (_, fn(&Words, &PlayerSnapshot) -> String) = match &snapshot.phase {
+        Phase::Result { .. } => (words.you_got(), |_, me| me.balanced.to_string()),
+        Phase::Podium { .. } => {
+            (words.you_end_with(), |words, me| number::points(words, me.points))
+        }
         _ => return String::new(),
     };
     // Between teams a player's points decide nothing.
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
-    let own = me.map(|me| fill_in(template, &[], &[score(me), me.rank.into()]));
+    let own = me.map(|me| fill_in(template, &[&score(words, me)], &[me.rank.into()]));
     let next =
         snapshot.next_in.and(waiting_in_pause(words, snapshot)).map(|next| format!(" {next}."));
     format!("{}. {}{}", who_won(words, snapshot), own.unwrap_or_default(), next.unwrap_or_default())
@@ -302,6 +307,11 @@ mod tests {
         snapshot.phase = Phase::Podium { winners };
         let over = news(words, News::MatchOver { won: true }, &snapshot);
         assert_eq!(over, "Ana wins the match. You have 7 points, place 1.");
+        snapshot.players[0].points = 1;
+        for (code, expected) in [("en", " 1 point,"), ("de", " 1 Punkt,"), ("es", " 1 punto,")] {
+            let over = news(words_of(code), News::MatchOver { won: true }, &snapshot);
+            assert!(over.contains(expected), "{over}");
+        }
         snapshot.players[0].rank = 0;
         assert_eq!(news(words, News::MatchOver { won: false }, &snapshot), "Ana wins the match. ");
         assert_eq!(news(words, News::Count(3), &snapshot), "3");

@@ -12,6 +12,7 @@ mod cues;
 mod effect;
 mod game_view;
 mod lobby;
+mod redundant_toasts;
 mod results;
 mod round;
 mod shared;
@@ -26,6 +27,7 @@ pub(crate) use lobby::reach::Reach;
 pub(crate) use lobby::route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
+pub(crate) use redundant_toasts::is_redundant;
 pub(crate) use results::awards::{Award, Deed, awards};
 pub(crate) use results::chart;
 pub(crate) use results::early_end::follow_up;
@@ -59,12 +61,13 @@ pub(crate) use shared::connection::ConnectionQuality;
 pub(crate) use shared::page::Page;
 pub(crate) use shared::place::{Gap, Place, TieBreak, place_of};
 pub(crate) use shared::player::{
-    Lack, absent_host, can_start_match, has_won, is_reconnecting_on_podium, keep_row_order, lack,
+    Lack, can_start_match, has_won, is_reconnecting_on_podium, keep_row_order, lack,
     lacks_opponent, on_podium, taken_colours, waited_for, winners,
 };
 pub(crate) use shared::shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use shared::statistics::{Flow, Statistics, Traffic};
 pub(crate) use shared::text_width::text_width;
+pub(crate) use shared::waiting::{Away, guests, waiting_guests};
 
 /// Snapshots and statistics for the tests of other folders.
 #[cfg(test)]

@@ -126,7 +126,7 @@ class World extends HTMLElement {
   }
 
   // The language of the page has changed.
-  static observedAttributes = ['text'];
+  static observedAttributes = ['text', 'text-of-one'];
 
   attributeChangedCallback() {
     if (this.latest) this.show(this.latest);
@@ -157,7 +157,8 @@ class World extends HTMLElement {
   show(latest) {
     this.latest = latest;
     const presses = (BigInt(latest.p) + BigInt(latest.n)).toLocaleString(document.documentElement.lang);
-    this.textContent = this.getAttribute('text').replace('{0}', presses);
+    const singular = presses === '1' ? this.getAttribute('text-of-one') : null;
+    this.textContent = singular ?? this.getAttribute('text').replace('{0}', presses);
   }
 }
 

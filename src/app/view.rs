@@ -12,7 +12,7 @@ use super::newcomer::{self, Newcomer, OtherTab};
 use super::own_players::{OwnPlayer, OwnPlayers, Tab};
 use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
-use super::{App, Msg};
+use super::{App, EnteredCode, Msg};
 use crate::browser::{self, address};
 use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
@@ -91,9 +91,11 @@ impl App {
                 let name = name.unwrap_or_else(|| self.suggestion.name.clone());
                 let profile = Profile::new(name, self.suggestion.colour);
                 let on_admitted = link.callback(Msg::Admitted);
+                let entered = EnteredCode { code, is_for_display: is_display };
+                let on_other_code = link.callback(move |()| Msg::CorrectCode(entered));
                 knock(
                     self.key.as_str().into(),
-                    KnockPageProps { code, profile, on_admitted, on_leave },
+                    KnockPageProps { code, profile, on_admitted, on_other_code, on_leave },
                 )
             }
             (Content::Game { game, is_display }, SecondPart::Loaded(GameCode { draw, .. })) => {
@@ -121,9 +123,14 @@ impl App {
         let words = text::current_language().words();
         let link = ctx.link();
         let on_join = link.callback(|link| Msg::LinkEntered(link, true));
+        let (players_code, displays_code) = match self.code_to_correct {
+            Some(EnteredCode { code, is_for_display: false }) => (Some(code), None),
+            Some(EnteredCode { code, is_for_display: true }) => (None, Some(code)),
+            None => (None, None),
+        };
         let form = html! {
             <StartForm suggestion={self.suggestion.clone()} on_change={link.callback(Msg::ProfileChosen)}
-                on_start={link.callback(Msg::GameStarted)} on_join={&on_join}
+                on_start={link.callback(Msg::GameStarted)} on_join={&on_join} code={players_code}
                 on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
         };
         let way_back = match self.second_part {
@@ -139,9 +146,8 @@ impl App {
                 ..person::suggestion()
             })
         });
-        let tv = self
-            .second_part
-            .sheet(words, |code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
+        let tv_choice = TvChoiceProps { code: displays_code, on_screen, on_link: on_join };
+        let tv = self.second_part.sheet(words, |code| (code.tv_choice)(tv_choice));
         self.home(ctx, form, way_back, Some(tv))
     }
 

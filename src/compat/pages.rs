@@ -5,9 +5,9 @@ use std::rc::Rc;
 use game::{Control, Direction, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Canvas, Invitation, SharedLink};
+use crate::components::{Canvas, Invitation, Room, SharedLink};
 use crate::pages::{GameMenu, Lobby, Podium, Round, RoundResult};
-use crate::view_model::{self, Best, Highlights, Recording};
+use crate::view_model::{self, Away, Best, Highlights, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
 /// touched paddle, and the event's time stamp in milliseconds.
@@ -20,9 +20,15 @@ pub fn lobby(
     on_press: &Callback<(Direction, f64)>,
 ) -> Html {
     let invitation = html! { <Invitation link={link.clone()} is_closed={snapshot.door_closed} /> };
+    // A snapshot does not say who has hosted before. That is usually the player who came first.
+    let absent = snapshot.players.iter().filter(|player| !player.connected);
+    let host = snapshot.players.first().filter(|first| !first.connected).map(|first| first.id);
+    let away = Away { players: absent.map(|player| player.id).collect(), host };
     html! {
-        <Lobby snapshot={Rc::new(snapshot.clone())} {invitation} sound_offer={Some(sounds)} reaction_switch={reactions}
-            {on_control} {on_press} />
+        <ContextProvider<Rc<Room>> context={Rc::new(Room { away, ..Room::default() })}>
+            <Lobby snapshot={Rc::new(snapshot.clone())} {invitation} sound_offer={Some(sounds)}
+                reaction_switch={reactions} {on_control} {on_press} />
+        </ContextProvider<Rc<Room>>>
     }
 }
 

@@ -7,7 +7,7 @@ use seesaw_room::engine::Engine;
 use seesaw_room::transport::{Transport, WebRtc};
 
 use crate::browser::address;
-use crate::view_model::{GameView, Obstacle, Penalty, Scorecard};
+use crate::view_model::{Away, GameView, Obstacle, Penalty, Scorecard};
 
 /// Builds the view for `now`: the session's snapshot, and the details that the pages need besides.
 pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
@@ -36,7 +36,9 @@ pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
     let with_name = |player| Some((player, state.profile(player)?.name.clone()));
     let mut linked_replicas =
         transport.links().filter_map(|(link, _)| session.linked_replica(link));
+    let (players, host) = session.away();
     GameView {
+        away: Away { players, host },
         obstacle: obstacle(session, transport),
         is_undecided: session.is_result_provisional(),
         missing: missing.into_iter().filter_map(with_name).collect(),

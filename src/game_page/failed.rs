@@ -1,5 +1,6 @@
 //! The page of a game that has failed. If the server can't be reached, it asks whether the site has a server at all.
 
+use seesaw_protocol::join_code::JoinCode;
 use yew::prelude::*;
 
 use super::copy_details::{CopyDetails, page_says};
@@ -16,12 +17,15 @@ pub(super) struct FailedProps {
     /// Whether the page keeps trying. The screen then stays on, because a sleeping phone can't join.
     #[prop_or_default]
     pub(super) is_retrying: bool,
+    /// The code that the person has entered, if any.
+    #[prop_or_default]
+    pub(super) code: Option<JoinCode>,
     pub(super) on_remedy: Callback<Remedy>,
 }
 
 #[component]
 pub(super) fn Failed(
-    FailedProps { failure, is_display, is_retrying, on_remedy }: &FailedProps,
+    FailedProps { failure, is_display, is_retrying, code, on_remedy }: &FailedProps,
 ) -> Html {
     let words = use_words();
     use_wake_lock(*is_retrying);
@@ -40,8 +44,14 @@ pub(super) fn Failed(
         // Nobody plays at a display, so it offers only a retry.
         failure.remedies = &[Remedy::TryAgain];
     }
+    let subject = match code {
+        Some(code) if failure.remedies.contains(&Remedy::OtherCode) => {
+            html! { <strong class="code">{ code.grouped() }</strong> }
+        }
+        _ => Html::default(),
+    };
     html! {
-        <FailurePage {failure} {on_remedy}>
+        <FailurePage {failure} {subject} {on_remedy}>
             <CopyDetails summary={page_says(failure.problem.heading)} />
         </FailurePage>
     }

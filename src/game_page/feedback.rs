@@ -3,6 +3,7 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
+use gloo::events::EventListener;
 use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
 
@@ -10,16 +11,22 @@ use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
 use crate::driver::Callbacks;
 use crate::storage::preferences;
 use crate::text;
-use crate::view_model::{self, Cue, Cues, GameView};
+use crate::view_model::{self, Cue, Cues, GameMode, GameView};
 
 /// Returns callbacks that play the sounds and vibrations ([`Cues`]) of each view, and then pass it on to
-/// `page_callbacks`.
+/// `page_callbacks`. The listener must live as long as they do.
 ///
 /// The callbacks also update the title of a hidden tab during a round. Neither job can be left to the page component:
 /// after a slow render, Yew defers further updates to a timer, which takes a second in a hidden tab. A player whose tab
 /// is hidden follows the countdown only by its sounds and the title, and would get both late.
-pub(super) fn with_cues(page_callbacks: Callbacks) -> Callbacks {
-    let cues = RefCell::new(Cues::default());
+pub(super) fn with_cues(page_callbacks: Callbacks, mode: GameMode) -> (Callbacks, EventListener) {
+    let cues = Rc::new(RefCell::new(Cues::new(mode)));
+    let shared_cues = Rc::clone(&cues);
+    let visibility_listener = page_lifecycle::when_seen_or_hidden(move |is_visible| {
+        if !is_visible {
+            shared_cues.borrow_mut().handle_tab_hidden();
+        }
+    });
     let on_view = page_callbacks.on_view.reform(move |view: Rc<GameView>| {
         for cue in cues.borrow_mut().follow(&view) {
             play(cue);
@@ -30,7 +37,7 @@ pub(super) fn with_cues(page_callbacks: Callbacks) -> Callbacks {
         }
         view
     });
-    Callbacks { on_view, ..page_callbacks }
+    (Callbacks { on_view, ..page_callbacks }, visibility_listener)
 }
 
 /// Plays a cue. The switch for sounds also turns vibration off.

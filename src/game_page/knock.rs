@@ -23,6 +23,8 @@ pub(crate) struct KnockPageProps {
     /// Who knocks.
     pub(crate) profile: Profile,
     pub(crate) on_admitted: Callback<Invitation>,
+    /// The person wants to correct the code.
+    pub(crate) on_other_code: Callback<()>,
     /// The person gives up.
     pub(crate) on_leave: Callback<()>,
 }
@@ -55,6 +57,7 @@ impl Component for KnockPage {
         match msg {
             Msg::EventQueued => self.knocker.process_events(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
+            Msg::RemedyChosen(Remedy::OtherCode) => ctx.props().on_other_code.emit(()),
             Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
         }
 
@@ -75,7 +78,7 @@ impl Component for KnockPage {
         let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
         if let Some(failure) = self.failure() {
             let on_remedy = ctx.link().callback(Msg::RemedyChosen);
-            return html! { <Failed {failure} is_retrying={self.is_knocking()} {on_remedy} /> };
+            return html! { <Failed {failure} code={*code} is_retrying={self.is_knocking()} {on_remedy} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());

@@ -20,8 +20,17 @@ pub(crate) enum Msg {
     Expired(u32),
 }
 
+/// Who gets a toast.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Audience {
+    Everybody,
+    /// The page shows the change, but a screen reader would not notice it.
+    ScreenReader,
+}
+
 struct Toast {
     id: u32,
+    audience: Audience,
     text: AttrValue,
     _expiry: Timeout,
 }
@@ -48,6 +57,11 @@ impl Notices {
 
     /// Shows a toast for [`TOAST_DURATION_MS`].
     pub(super) fn toast(&mut self, text: AttrValue) {
+        self.toast_to(Audience::Everybody, text);
+    }
+
+    /// As [`Self::toast`], for this audience.
+    pub(super) fn toast_to(&mut self, audience: Audience, text: AttrValue) {
         self.last_id += 1;
         if self.toasts.len() == MAX_TOASTS {
             self.toasts.remove(0);
@@ -55,7 +69,7 @@ impl Notices {
         let id = self.last_id;
         let send = self.send.clone();
         let _expiry = Timeout::new(TOAST_DURATION_MS, move || send.emit(Msg::Expired(id)));
-        self.toasts.push(Toast { id, text, _expiry });
+        self.toasts.push(Toast { id, audience, text, _expiry });
     }
 
     /// Sets the text that a screen reader speaks. Up to four parts follow each other: who ended the match early, any
@@ -85,16 +99,22 @@ impl Notices {
     }
 
     pub(super) fn latest_toast(&self) -> Option<AttrValue> {
-        self.toasts.last().map(|toast| toast.text.clone())
+        self.toasts_to(Audience::Everybody).last().map(|toast| toast.text.clone())
     }
 
-    /// Renders the toasts. Their container is rendered even when empty, because a screen reader announces changes only
-    /// in an element that already existed.
+    fn toasts_to(&self, audience: Audience) -> impl Iterator<Item = &Toast> {
+        self.toasts.iter().filter(move |toast| toast.audience == audience)
+    }
+
+    /// Renders the toasts. Their containers are rendered even when empty, because a screen reader announces changes
+    /// only in an element that already existed.
     pub(super) fn view_toasts(&self) -> Html {
+        let line = |toast: &Toast| html! { <p key={toast.id}>{ &toast.text }</p> };
         html! {
-            <div class="toasts" role="status">
-                { for self.toasts.iter().map(|toast| html! { <p key={toast.id}>{ &toast.text }</p> }) }
-            </div>
+            <>
+                <div class="toasts" role="status">{ for self.toasts_to(Audience::Everybody).map(line) }</div>
+                <div class="said" role="status">{ for self.toasts_to(Audience::ScreenReader).map(line) }</div>
+            </>
         }
     }
 

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use game::{Connection, Control, Ending, Snapshot};
+use gloo::events::EventListener;
 use practice::Ghost;
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::{Colour, Profile};
@@ -37,6 +38,7 @@ pub(super) struct Playing {
     hosted_lobby: Option<HostedLobby>,
     /// Tells other tabs of this player. A display has no player, and a practice exists in this tab only.
     _other_tabs: Option<(TabResponder, Parking)>,
+    _cue_listener: EventListener,
 }
 
 impl Playing {
@@ -59,7 +61,8 @@ impl Playing {
             _ => Invitation::public(game),
         };
         let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
-        let driver = Driver::start(config, backend, feedback::with_cues(callbacks.driver.clone()));
+        let (with_cues, _cue_listener) = feedback::with_cues(callbacks.driver.clone(), mode);
+        let driver = Driver::start(config, backend, with_cues);
 
         let is_online_player = mode == GameMode::Online && !identity.profile.is_display();
         let _other_tabs = if is_online_player {
@@ -81,6 +84,7 @@ impl Playing {
             records: Records::default(),
             hosted_lobby: None,
             _other_tabs,
+            _cue_listener,
         })
     }
 

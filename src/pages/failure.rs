@@ -13,6 +13,9 @@ const TIPPED: Balance = Balance { tilt: 1_500, counts: None, press: None };
 #[derive(PartialEq, Properties)]
 pub(crate) struct FailurePageProps {
     pub(crate) failure: Failure,
+    /// What the failure is about, shown below its heading.
+    #[prop_or_default]
+    pub(crate) subject: Html,
     pub(crate) on_remedy: Callback<Remedy>,
     /// Shown at the end of the page.
     #[prop_or_default]
@@ -22,7 +25,7 @@ pub(crate) struct FailurePageProps {
 /// Shows what happened, and a button or link for each remedy.
 #[component]
 pub(crate) fn FailurePage(
-    FailurePageProps { failure, on_remedy, children }: &FailurePageProps,
+    FailurePageProps { failure, subject, on_remedy, children }: &FailurePageProps,
 ) -> Html {
     let words = use_words();
     let Failure { problem, remedies, .. } = failure;
@@ -40,6 +43,7 @@ pub(crate) fn FailurePage(
             <PlainSeesaw balance={TIPPED} rider={Rider::at_rest(Colour::from(4), Mood::Worried)} />
             <div class="problem" role="alert">
                 <h1 tabindex="-1">{ problem.heading }</h1>
+                { subject.clone() }
                 <p>{ problem.sentence }</p>
             </div>
             <div class="remedies">{ for remedies.iter().map(remedy) }</div>

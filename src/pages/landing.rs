@@ -64,7 +64,7 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                     <a href={LAB_LINK}>{ words.how_it_works() }</a>
                 </div>
                 // `static/counter.js` fills this in where the server has a world counter.
-                <seesaw-world text={words.world()} />
+                <seesaw-world text={words.world()} text-of-one={words.world_once()} />
             </div>
         </Frame>
     }

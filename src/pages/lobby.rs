@@ -10,7 +10,7 @@ use super::parts::{MainAction, Waiting, profile, rest, trouble};
 use crate::components::icon;
 use crate::components::{
     Crowd, EarlyEnd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, WhoMayJoin,
-    keycaps, party_card, show_sheet, use_keys, use_words,
+    keycaps, party_card, show_sheet, use_keys, use_room, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Balance, Page, Press};
@@ -39,6 +39,7 @@ pub(crate) struct LobbyProps {
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let words = use_words();
     let keys = use_keys();
+    let room = use_room();
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
@@ -47,13 +48,16 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let button_class = is_inviting.then_some("replaced");
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
-    let next = (!is_alone).then(|| (start_label(words, snapshot), Control::Start));
+    let start = text::start_without(words, snapshot, &room.away).unwrap_or(words.start().into());
+    let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
     html! {
         <Frame page={Page::Lobby}>
             <div class="said"><h1 tabindex="-1">{ words.lobby() }</h1></div>
             <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />
                 <Sheet name={words.invite()} class="unfolds invite" {button_class} {dialog}>
+                    // The open sheet covers the players.
+                    <p class="joined" role="status">{ text::who_has_joined(words, snapshot) }</p>
                     <GameCode />
                     { props.invitation.clone() }
                 </Sheet>
@@ -83,16 +87,6 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
             </div>
             { warm_up(words, keys, snapshot, &props.on_press) }
         </Frame>
-    }
-}
-
-/// The label of the button that starts the match. It warns a stand-in that the host would miss the first round.
-fn start_label(words: &Words, snapshot: &Snapshot) -> AttrValue {
-    match view_model::absent_host(snapshot) {
-        Some(host) => {
-            text::fill(words.start_without(), &[&text::name(words, snapshot, host)]).into()
-        }
-        None => words.start().into(),
     }
 }
 

@@ -7,7 +7,8 @@ use seesaw_protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{
-    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, keycaps, use_keys, use_words,
+    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, keycaps, use_keys, use_room,
+    use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model;
@@ -28,9 +29,10 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
 #[component]
 pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let words = use_words();
+    let room = use_room();
     // Screen readers would say each second of a countdown.
     let role = snapshot.next_in.is_none().then_some("status");
-    html! { <p class="waiting" {role}>{ text::waiting_in_pause(words, snapshot) }</p> }
+    html! { <p class="waiting" {role}>{ text::status(words, snapshot, &room.away) }</p> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -99,7 +101,8 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
 #[component]
 fn Deadline(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     let words = use_words();
-    let text = text::waiting_in_pause(words, snapshot);
+    let room = use_room();
+    let text = text::status(words, snapshot, &room.away);
     // Screen readers are told once, and not of each second.
     let first = use_state(|| text.clone());
     html! {

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, rest, trouble};
 use crate::components::{
     Caveats, Column, EarlyEnd, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards,
-    confetti, match_chart, scorecard, steps, use_words,
+    confetti, match_chart, scorecard, steps, use_room, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
 use crate::view_model::{Page, Scorecard, can_start_match};
@@ -32,12 +32,15 @@ pub(crate) struct PodiumProps {
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let words = use_words();
+    let room = use_room();
     let PodiumProps { snapshot, scorecard: card, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
     let is_online = reaction_switch.is_some();
     let (place, distance) = text::own_place(words, snapshot).unzip();
     let note = text::came_close(words, snapshot, card).or(distance.flatten());
-    let again = (words.play_again().into(), Control::Rematch(snapshot.settings));
+    let label =
+        text::start_without(words, snapshot, &room.away).unwrap_or(words.play_again().into());
+    let again = (label.into(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
@@ -54,7 +57,10 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
             <div class="actions">
                 <MainAction {snapshot} next={Some(again)} {on_control} />
                 if is_online {
-                    { party_offer(words, snapshot, on_control).unwrap_or_default() }
+                    // This button does not say that it would start without the host.
+                    if room.away.host.is_none() {
+                        { party_offer(words, snapshot, on_control).unwrap_or_default() }
+                    }
                     <Waiting {snapshot} />
                 }
                 <div class="links">

@@ -37,7 +37,8 @@ pub(crate) struct TvProps {
 pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Html {
     let words = use_words();
     let canvas_element = use_canvas(canvas);
-    let has_code = use_room().code.is_some();
+    let room = use_room();
+    let has_code = room.code.is_some();
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(words, snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
@@ -51,7 +52,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
         Page::Playing if view_model::is_swapped(snapshot) => Some(words.sides_swapped().into()),
         Page::Playing => None,
         Page::Lobby if !can_be_joined(snapshot) => None,
-        _ => text::waiting_in_pause(words, snapshot),
+        _ => text::status(words, snapshot, &room.away),
     };
     let has_wide_table =
         !scorecard.is_empty() && ScorecardText { words, snapshot, card: scorecard }.has_totals();

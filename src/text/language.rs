@@ -194,4 +194,21 @@ pub(crate) mod tests {
         let code = |tag| language_of_tag(tag).map(|language| language.code);
         assert_eq!(["es-MX", "en", "est", ""].map(code), [Some("es"), Some("en"), None, None]);
     }
+
+    #[test]
+    fn no_plural_follows_a_number_that_can_be_one() {
+        let plurals = "points presses rounds seconds samples times others people \
+            Punkte Punkten Anschläge Runden Sekunden Messungen weitere Leute \
+            puntos pulsaciones rondas segundos muestras veces listos personas";
+        // Each of these has a singular beside it, or takes a number that is at least 2 or has a decimal.
+        let never_one = "world number_of_points one_round several_rounds single_round rounds_to_go you_need feats \
+            and_others many_people";
+        let translations = translations().into_iter().map(|language| language.catalogue);
+
+        for line in translations.chain([Words::CATALOGUE]).flat_map(str::lines) {
+            let (name, text) = line.split_once('=').unwrap();
+            let has_plural = plurals.split(' ').any(|word| text.contains(&format!("}} {word}")));
+            assert!(!has_plural || never_one.split(' ').any(|it| it == name), "{line}");
+        }
+    }
 }

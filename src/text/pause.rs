@@ -8,13 +8,13 @@ use seesaw_protocol::settings::{Settings, Twist};
 use super::{Words, fill, fill_in, listing};
 use crate::view_model::{self, Lack};
 
-/// The maximum number of players that a pause lists by name when it waits for them.
-const FEW: usize = 2;
+/// The maximum number of players that a pause lists by name.
+pub(super) const FEW: usize = 2;
 
 /// Says how long a pause lasts, for which players it waits, or both. On the podium, a TV and a spectator are also
 /// told what it waits for.
 #[must_use]
-pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
+pub(super) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if view_model::is_reconnecting_on_podium(snapshot) {
         return None;
     }
@@ -35,22 +35,23 @@ pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
 
 /// Tells the guests who starts the match, and the host who is ready.
 fn status_of_lobby(words: &Words, snapshot: &Snapshot) -> String {
-    let name = |player| super::name(words, snapshot, player);
-    let lacks_opponent = view_model::lacks_opponent(snapshot);
     let other_host = snapshot.players.iter().find(|player| player.host && player.id != snapshot.me);
-    let guests = || view_model::waited_for(snapshot).filter(|player| !player.host);
-    let all = guests().count() as u64;
-    let ready = guests().filter(|guest| guest.ready).count() as u64;
-    match (view_model::absent_host(snapshot), other_host) {
-        (Some(absent), Some(stand_in)) if !lacks_opponent => {
-            fill(words.host_is_away(), &[&name(absent), &name(stand_in)])
-        }
-        (Some(absent), _) => fill(words.waiting_for(), &[&name(absent)]),
-        (None, _) if lacks_opponent => words.waiting_for_player().into(),
-        (None, Some(host)) => fill(words.waiting_for_start(), &[&name(host)]),
-        (None, None) if ready == all => words.all_are_ready().into(),
-        (None, None) => fill_in(words.how_many_ready(), &[], &[ready, all]),
+    if view_model::lacks_opponent(snapshot) {
+        words.waiting_for_player().into()
+    } else if let Some(host) = other_host {
+        fill(words.waiting_for_start(), &[&super::name(words, snapshot, host)])
+    } else if view_model::guests(snapshot).all(|guest| guest.ready) {
+        words.all_are_ready().into()
+    } else {
+        ready_guests(words, snapshot)
     }
+}
+
+/// Says how many of the guests are ready.
+pub(super) fn ready_guests(words: &Words, snapshot: &Snapshot) -> String {
+    let all = view_model::guests(snapshot).count() as u64;
+    let ready = view_model::guests(snapshot).filter(|guest| guest.ready).count() as u64;
+    fill_in(words.how_many_ready(), &[], &[ready, all])
 }
 
 fn status_of_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
@@ -184,14 +185,6 @@ mod tests {
         assert_eq!(status(&lobby, 2), "Waiting for Ana to start");
         lobby.players[2].ready = true;
         assert_eq!(status(&lobby, 0), "Everybody here is ready");
-
-        lobby.players[0].connected = false;
-        lobby.players[0].host = false;
-        lobby.players[1].host = true;
-        assert_eq!(status(&lobby, 1), "Waiting for Ana");
-        assert_eq!(status(&lobby, 2), "Ana is away. Ben can start.");
-        lobby.players.pop();
-        assert_eq!(status(&lobby, 99), "Waiting for Ana", "Ben can't start alone");
     }
 
     #[test]

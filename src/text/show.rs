@@ -4,6 +4,7 @@
 use game::party::RoundKind;
 use game::{Phase, Snapshot};
 
+use super::attendance::who_waits;
 use super::number::seconds;
 use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule};
 use crate::view_model::{self, Feat};
@@ -70,6 +71,7 @@ pub(crate) fn title(words: &Words, snapshot: Option<&Snapshot>, knocker: Option<
             format!("{} {}", words.go(), round_of(words, snapshot))
         }
         (_, Some(knocker)) => fill(words.knocks(), &[knocker]),
+        (Some((snapshot, _)), None) if let Some(waiting) = who_waits(words, snapshot) => waiting,
         _ => return words.title().into(),
     };
     format!("{news} · {}", words.title())

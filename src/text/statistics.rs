@@ -131,7 +131,7 @@ mod tests {
             "Connected",
             "You: Ben, incarnation 0",
             "Host: Ana, term 2",
-            "Clock: synchronised, 8 samples",
+            "Clock: synchronised (samples: 8)",
             "Frames drawn: 60/s",
             "control: 0/s, 0 B/s out; 0/s, 0 B/s in",
             "live: 1/s, 20 B/s out; 0/s, 0 B/s in",

@@ -64,6 +64,7 @@ catalogue_with_groups! {
         right: "Right",
         /// `{0}`: a number.
         world: "The world has pressed {0} times",
+        world_once: "The world has pressed once",
         /// The alternative text of the picture.
         seesaw: "Seesaw",
         your_name: "Your name",
@@ -486,7 +487,8 @@ catalogue_with_groups! {
         and: " and ",
         /// Ends a list of which only the first names are told; 0 is the number of the others.
         and_others: " and {0} others",
-        reconnecting: "The host can’t be reached. Reconnecting…",
+        /// A host who returns reads this too, so it blames nobody.
+        reconnecting: "Reconnecting to the game…",
         /// Said while the device has no network.
         no_network: "You are offline. You rejoin the game when your network is back.",
         no_new_players: "The server can’t be reached. Nobody new can join for now.",
@@ -518,7 +520,7 @@ catalogue_with_groups! {
         /// Said by a screen reader after a round; 0 is a number of balanced presses, 1 a place.
         you_got: "Your score is {0}, place {1}.",
         /// Said by a screen reader after a match; 0 is a number of points, 1 a place.
-        you_end_with: "You have {0} points, place {1}.",
+        you_end_with: "You have {0}, place {1}.",
         /// Shown in a round while another window has the keyboard.
         keys_go_elsewhere: "Click here, or your keys don’t count",
         copy: "Copy",
@@ -535,7 +537,7 @@ catalogue_with_groups! {
         /// 0 is a name, 1 a number.
         host_line: "Host: {0}, term {1}",
         /// 0 is a time in milliseconds, 1 a number of measurements.
-        clock_line: "Clock: synchronised, {0} samples",
+        clock_line: "Clock: synchronised (samples: {0})",
         /// 0 is a number.
         frames_line: "Frames drawn: {0}/s",
         /// 0 is the channel; 1 and 2 are messages and bytes sent a second, 3 and 4 those received.
@@ -657,9 +659,16 @@ catalogue_with_groups! {
         /// Tells the guests of a lobby who starts the match.
         waiting_for_start: "Waiting for {0} to start",
         /// The same while the host, 0, has a stand-in, 1.
-        host_is_away: "{0} is away. {1} can start.",
+        can_start: "{0} can start",
         /// For the host of a lobby, whose other friends may still be on their way.
         all_are_ready: "Everybody here is ready",
+        one_is_away: "{0} is away",
+        several_are_away: "{0} are away",
+        one_is_waiting: "{0} is waiting",
+        several_are_waiting: "{0} are waiting",
+        many_people: "{0} people",
+        who_has_joined: "Joined ({1}): {0}",
+        nobody_has_joined: "Nobody has joined yet",
         /// On the podium of a TV or a spectator; 0 says who is ready, or who is missing.
         about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.

@@ -1,9 +1,11 @@
 //! What a player hears and feels of each new snapshot.
 
+use super::effect::GameMode;
 use super::game_view::GameView;
+use super::lobby::doorbell::Doorbell;
 use super::round::news::news_of_view;
 use super::round::rhythm::{Feedback, Rhythm};
-use super::round::sounds::{Note, beat, notes};
+use super::round::sounds::{DOORBELL, Note, beat, notes};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Cue {
@@ -17,9 +19,23 @@ pub(crate) enum Cue {
 pub(crate) struct Cues {
     last: Option<GameView>,
     rhythm: Rhythm,
+    /// Only an online game has one.
+    doorbell: Option<Doorbell>,
 }
 
 impl Cues {
+    #[must_use]
+    pub(crate) fn new(mode: GameMode) -> Self {
+        Self { doorbell: (mode == GameMode::Online).then(Doorbell::default), ..Self::default() }
+    }
+
+    /// Lets the doorbell ring again, for a host who can no longer see who comes.
+    pub(crate) fn handle_tab_hidden(&mut self) {
+        if let Some(doorbell) = &mut self.doorbell {
+            doorbell.reset();
+        }
+    }
+
     /// Takes the next view, and returns its cues. Nobody is cheered while the result is undecided.
     pub(crate) fn follow(&mut self, view: &GameView) -> Vec<Cue> {
         let new = &view.snapshot;
@@ -28,7 +44,15 @@ impl Cues {
         self.rhythm = self.rhythm.after(old, new);
         let news = news_of_view(last.as_ref(), view);
         let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
-        tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::PressFeedback)).collect()
+        let mut cues: Vec<_> = tunes.map(Cue::Play).collect();
+        cues.extend(self.rhythm.feedback(old, new).map(Cue::PressFeedback));
+        if let (Some(doorbell), Some(old)) = (&mut self.doorbell, old) {
+            let rings = doorbell.follow(old, new);
+            if rings {
+                cues.push(Cue::Play(DOORBELL));
+            }
+        }
+        cues
     }
 }
 

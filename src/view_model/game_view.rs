@@ -10,6 +10,7 @@ use seesaw_protocol::stage::RoundId;
 
 use super::results::scorecard::Scorecard;
 use super::shared::page::Page;
+use super::shared::waiting::Away;
 
 /// The session's snapshot, and the details that only this app shows.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,6 +27,7 @@ pub(crate) struct GameView {
     pub(crate) has_display: bool,
     pub(crate) penalty: Penalty,
     pub(crate) scorecard: Scorecard,
+    pub(crate) away: Away,
 }
 
 /// What this player's presses on red have cost it in a final.
@@ -61,6 +63,7 @@ impl From<Snapshot> for GameView {
             has_display: false,
             penalty: Penalty::default(),
             scorecard: Scorecard::default(),
+            away: Away::default(),
         }
     }
 }
@@ -77,10 +80,12 @@ impl GameView {
             has_display,
             penalty,
             scorecard,
+            away,
         } = other;
         (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
             && (self.has_display, self.penalty) == (*has_display, *penalty)
             && (&self.missing, &self.corrected, &self.scorecard) == (missing, corrected, scorecard)
+            && self.away == *away
     }
 
     /// Whether the player waits in vain, because its browser can reach nobody.

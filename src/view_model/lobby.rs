@@ -1,5 +1,6 @@
 //! What a player sees on the way into a game: its address, a pasted link, and the landing page's seesaw.
 
+pub(super) mod doorbell;
 pub(super) mod first_presses;
 pub(super) mod pasted;
 pub(super) mod reach;

@@ -8,3 +8,4 @@ pub(super) mod player;
 pub(super) mod shortcut;
 pub(super) mod statistics;
 pub(super) mod text_width;
+pub(super) mod waiting;

@@ -123,7 +123,11 @@ mod tests {
                 let world = place.history().replay();
                 assert_eq!(sentences.len(), SCENES[place.scene].steps.len());
                 let bare = seesaw_catalogue::fill_with(sentences[place.step], &mut |name, _| {
-                    assert!(number(name, &world).is_some(), "{name}");
+                    let number = number(name, &world).expect(name);
+                    let has_plural = ["times", "presses", "guests", "veces", "pulsaciones"]
+                        .iter()
+                        .any(|word| sentences[place.step].contains(&format!("{{{name}}} {word}")));
+                    assert!(number != 1 || !has_plural, "{}", sentences[place.step]);
                 });
                 assert!(!bare.contains(|letter: char| letter.is_ascii_digit()), "{bare}");
             }

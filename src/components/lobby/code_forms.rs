@@ -1,7 +1,7 @@
 //! The forms that accept a code or a link: the player's form on the landing page, and the form for a big screen.
 
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::join_code::ALPHABET;
+use seesaw_protocol::join_code::{ALPHABET, JoinCode};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -15,6 +15,8 @@ use crate::view_model::{Pasted, Route};
 pub(crate) struct StartFormProps {
     /// The profile that the form starts with.
     pub(crate) suggestion: Profile,
+    /// The code that the form starts with.
+    pub(crate) code: Option<JoinCode>,
     /// Receives the profile whenever the name changes, and before the form joins a game.
     pub(crate) on_change: Callback<Profile>,
     /// The person starts a game.
@@ -32,7 +34,7 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     let words = use_words();
     let name = use_node_ref();
     let code = use_node_ref();
-    let has_code = use_state_eq(|| false);
+    let has_code = use_state_eq(|| props.code.is_some());
     let onchange = {
         let name = name.clone();
         let profile = props.suggestion.clone();
@@ -71,7 +73,7 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     html! {
         <form class="name-form" novalidate=true {onsubmit} {onchange} {oninput}>
             <NameField field={name} suggestion={props.suggestion.name.clone()} />
-            <CodeField field={code} placeholder={words.code_to_join()} />
+            <CodeField field={code} code={props.code} placeholder={words.code_to_join()} />
             <button class="primary">{ if *has_code { words.join() } else { words.start_a_game() } }</button>
         </form>
     }
@@ -79,6 +81,8 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct TvChoiceProps {
+    /// The code that the form starts with.
+    pub(crate) code: Option<JoinCode>,
     /// The person starts a game that this screen only shows.
     pub(crate) on_screen: Callback<MouseEvent>,
     /// Gets the route to the display of the game that was entered.
@@ -88,7 +92,7 @@ pub(crate) struct TvChoiceProps {
 /// Offers to start a game on this screen, or to show an existing game by its code. An on-screen keypad lets a remote
 /// control enter the code.
 #[component]
-pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> Html {
+pub(crate) fn TvChoice(TvChoiceProps { code, on_screen, on_link }: &TvChoiceProps) -> Html {
     let words = use_words();
     let field = use_node_ref();
     let edit = |letter: Option<char>| {
@@ -119,7 +123,7 @@ pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> 
             <button class="primary" onclick={on_screen}>{ words.start_on_tv() }</button>
             <h3>{ words.tv_has_game() }</h3>
             <form class="code-form" novalidate=true {onsubmit}>
-                <CodeField field={field.clone()} placeholder={words.code_or_link()} />
+                <CodeField field={field.clone()} code={*code} placeholder={words.code_or_link()} />
                 <button>{ words.show_the_game() }</button>
             </form>
             <div class="keypad">
@@ -133,16 +137,17 @@ pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> 
 #[derive(PartialEq, Properties)]
 struct CodeFieldProps {
     field: NodeRef,
+    code: Option<JoinCode>,
     placeholder: &'static str,
 }
 
 #[component]
-fn CodeField(CodeFieldProps { field, placeholder }: &CodeFieldProps) -> Html {
+fn CodeField(CodeFieldProps { field, code, placeholder }: &CodeFieldProps) -> Html {
     let words = use_words();
     html! {
         <input ref={field} type="text" name="code" aria-label={words.code_or_link()} placeholder={*placeholder}
             autocomplete="off" autocapitalize="characters" spellcheck="false" enterkeyhint="go"
-            oninput={accept_again} />
+            ~defaultValue={code.map(|code| code.to_string()).unwrap_or_default()} oninput={accept_again} />
     }
 }
 

@@ -68,7 +68,9 @@ fn grid_on_tv(largest: usize, groups: usize) -> String {
 }
 
 fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
-    let &PlayerSnapshot { id, host, connected, plays, ready, .. } = player;
+    let &PlayerSnapshot { id, host, connected, plays, .. } = player;
+    // The host keeps the vote of a player who is away, but it does not count.
+    let ready = player.ready && connected;
     let tags = [
         (id == snapshot.me).then(|| words.you()),
         host.then(|| words.host()),

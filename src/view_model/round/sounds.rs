@@ -83,6 +83,9 @@ pub(super) static POPS: [Note; 8] = [
 /// Another player is overtaken: up an octave.
 pub(super) const OVERTAKING: &[Note] = &[note(1046.5, 0.0, 0.05), note(2093.0, 0.05, 0.12)];
 
+/// Friends wait for the host: down a major third.
+pub(crate) const DOORBELL: &[Note] = &[note(659.3, 0.0, 0.5), note(523.3, 0.25, 0.8)];
+
 /// The notes for a piece of news; empty if it has no sound.
 #[must_use]
 pub(crate) fn notes(news: News) -> &'static [Note] {

@@ -61,12 +61,6 @@ pub(crate) fn waited_for(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSna
     snapshot.players.iter().filter(|player| player.connected).filter(wants_to_play)
 }
 
-/// The host who is away from the lobby, and may still get the place back. A lobby lists no other absent player.
-#[must_use]
-pub(crate) fn absent_host(lobby: &Snapshot) -> Option<&PlayerSnapshot> {
-    lobby.players.iter().find(|player| !player.connected)
-}
-
 /// Whether the main button of this player's page starts a match.
 #[must_use]
 pub(crate) fn can_start_match(snapshot: &Snapshot) -> bool {

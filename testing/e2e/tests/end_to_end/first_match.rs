@@ -1,4 +1,4 @@
-//! A group gathers while its host goes to a chat and back. Only a tap on Start begins the match.
+//! A group gathers while its members go to a chat and back. Only a tap on Start begins the match.
 
 use anyhow::{Result, ensure};
 use e2e::{
@@ -12,6 +12,11 @@ const WATCH_BUTTONS: &str = "window.offered = new Map();
             offered.set(button.textContent, getComputedStyle(button).pointerEvents !== 'none');
         }
     })).observe(document.body, { subtree: true, childList: true, characterData: true })";
+
+/// Keeps each toast that the page shows from now on.
+const WATCH_TOASTS: &str = "window.toasts = new Set();
+    new MutationObserver(() => document.querySelectorAll('.toasts p').forEach(toast => toasts.add(toast.textContent)))
+        .observe(document.body, { subtree: true, childList: true })";
 
 /// Waits until a host that `witness` has just lost has been away for longer than `SHORT_ABSENCE`, within which any host
 /// gets its place back.
@@ -56,6 +61,9 @@ fn a_host_who_goes_to_a_chat_is_waited_for_and_hosts_again() -> Result<()> {
         let [ana, ben, cy] = testbed.game(["Ana", "Ben", "Cy"]).await?;
         let link = ana.lobby().await?.link().await?;
         ana.browser().script::<()>(WATCH_BUTTONS, vec![]).await?;
+        for player in [&ana, &ben, &cy] {
+            player.browser().script::<()>(WATCH_TOASTS, vec![]).await?;
+        }
         ben.lobby().await?.ready().await?;
 
         ana.browser().suspend()?;
@@ -74,6 +82,10 @@ fn a_host_who_goes_to_a_chat_is_waited_for_and_hosts_again() -> Result<()> {
         dan.wait_for_text("Waiting for Ana to start").await?;
         ana.lobby().await?.wait_for_number(4).await?;
         ensure_only_offered(&ana, "Start now").await?;
+        for player in [&ana, &ben, &cy] {
+            let toasts: Vec<String> = player.browser().script("return [...toasts]", vec![]).await?;
+            ensure!(toasts.is_empty(), "{player:?} was shown {toasts:?}");
+        }
         ana.lobby().await?.start().await?;
         wait_for_round(&[ana, ben, cy, dan]).await
     })
@@ -131,8 +143,11 @@ fn a_host_who_goes_to_a_chat_on_the_podium_hosts_again() -> Result<()> {
         ana.browser().script::<()>(WATCH_BUTTONS, vec![]).await?;
 
         ana.browser().suspend()?;
-        cy.wait_for_announcement("Ben is the host now").await?;
+        cy.wait_for_text("Ana is away. Ben can start.").await?;
+        cy.browser().click(Role::Button, "Ready to play again").await?;
+        ben.wait_for_text("Ana is away. 1 of 1 ready.").await?;
         outlast_short_absence(ben).await?;
+        ben.browser().find(Role::Button, "Start without Ana").await?;
         ana.browser().resume()?;
 
         cy.wait_for_announcement("Ana is the host now").await?;
@@ -155,6 +170,54 @@ fn a_friend_who_types_the_code_before_the_host_is_back_gets_in_without_another_t
         ben.browser().find(Role::Button, "Enter another code").await?;
         ben.inspect("3-still-knocking").await?;
         ana.browser().resume()?;
+
+        ana.browser().click(Role::Button, "Let in").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
+
+#[test]
+fn a_ready_guest_whose_phone_locks_is_away_and_one_who_leaves_is_gone() -> Result<()> {
+    run_test_alone(async |testbed| {
+        let [ana, ben, cy] = &testbed.game(["Ana", "Ben", "Cy"]).await?;
+        ben.lobby().await?.ready().await?;
+        cy.lobby().await?.ready().await?;
+        ana.wait_for_text("Everybody here is ready").await?;
+
+        cy.browser().suspend()?;
+        ana.wait_for_text("Cy is away. 1 of 1 ready.").await?;
+        until_page(ben, "document.querySelector('[data-player-name=Cy][data-away]')").await?;
+        ana.inspect("7-guest-away").await?;
+        ensure!(ana.lobby().await?.can_start().await?, "an away guest blocks the start");
+        cy.browser().resume()?;
+        ana.wait_for_text("Everybody here is ready").await?;
+
+        cy.lobby().await?.leave().await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
+
+#[test]
+fn a_friend_who_goes_to_a_chat_while_knocking_knocks_again_without_a_tap() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        let landing = ben.open_landing_page().await?;
+        let keep_sockets = "window.sockets = new Set();
+            const { send } = WebSocket.prototype;
+            WebSocket.prototype.send = function (data) { sockets.add(this); send.call(this, data); }";
+        ben.browser().script::<()>(keep_sockets, vec![]).await?;
+        landing.enter_code("Ben", &code).await?;
+        ben.wait_for_text("Waiting for the host to let you in").await?;
+
+        // A phone closes the sockets of a page that it suspends.
+        ben.browser().script::<()>("sockets.forEach(socket => socket.close())", vec![]).await?;
+        ben.browser().suspend()?;
+        until_page(ana, "!document.querySelector('.question')").await?;
+        outlast_short_absence(ana).await?;
+        ben.browser().resume()?;
 
         ana.browser().click(Role::Button, "Let in").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await

@@ -82,7 +82,11 @@ fn a_code_ends_with_its_game_and_a_text_that_is_none_is_refused() -> Result<()> 
 
         landing.enter_code("Ben", &code).await?;
         ben.failure().await?.wait_for_heading("No game has this code right now").await?;
+        ben.wait_for_text(&code[..3]).await?;
         ben.failure().await?.click("Enter another code").await?;
-        ben.landing().await.map(drop)
+        ben.landing().await?;
+        let field = "document.querySelector('.actions > form > [name=code]')";
+        until_page(ben, &format!("{field}.value === '{code}'")).await?;
+        ben.browser().find(Role::Button, "Join").await.map(drop)
     })
 }

@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use e2e::{
     Arrow::{Left, Right},
-    run_test,
+    Device, Role, run_test,
 };
 
 #[test]
@@ -66,5 +66,27 @@ fn a_new_name_and_watching_are_shown_to_all_and_survive_a_reload() -> Result<()>
             player.lobby().await?.wait_for_players(&["Ana", "watching"]).await?;
         }
         Ok(())
+    })
+}
+
+#[test]
+fn the_open_invitation_says_who_has_joined_and_keeps_its_place() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Desktop).await?;
+        let link = ana.start_game().await?;
+        ana.lobby().await?.code().await?;
+        ana.browser().click(Role::Button, "Invite friends").await?;
+        ana.wait_for_text("Nobody has joined yet").await?;
+        let place = "const { offsetTop, offsetHeight } = document.querySelector('dialog[open] .invitation');
+            return [offsetTop, offsetHeight]";
+        let before: [i32; 2] = ana.browser().script(place, vec![]).await?;
+
+        ben.join_game(&link).await?;
+
+        ana.wait_for_text("Joined (1): Ben").await?;
+        let after: [i32; 2] = ana.browser().script(place, vec![]).await?;
+        ensure!(after == before, "the invitation has moved from {before:?} to {after:?}");
+        ana.inspect("7-invitation-with-guest").await
     })
 }

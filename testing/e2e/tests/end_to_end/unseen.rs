@@ -51,3 +51,22 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
         Ok(())
     })
 }
+
+#[test]
+fn a_host_in_another_tab_hears_that_a_friend_waits_and_reads_it_in_the_title() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        let link = ana.start_game().await?;
+        ana.browser().script::<()>(RECORD, vec![]).await?;
+        ana.browser().click(Role::Button, "Turn sound on").await?;
+        until_page(ana, "!document.querySelector('.offer')").await?;
+        ana.browser().script::<()>(HIDE, vec![]).await?;
+
+        ben.join_game(&link).await?;
+        until_page(ana, "document.title === 'Ben is waiting · Seesaw' && notes.length === 2")
+            .await?;
+
+        ben.lobby().await?.ready().await?;
+        until_page(ana, "notes.length === 4").await
+    })
+}

@@ -1,0 +1,149 @@
+//! Strings about a group that waits for a match: who has joined, who is away, and who waits for the host.
+
+use game::{Phase, PlayerSnapshot, Snapshot};
+
+use super::pause::{FEW, ready_guests, waiting_in_pause};
+use super::{Words, fill, fill_in, joined, listing, name};
+use crate::view_model::{self, Away};
+
+/// The status line of a pause: who is away, and what the pause waits for.
+#[must_use]
+pub(crate) fn status(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<String> {
+    let usual = waiting_in_pause(words, snapshot)?;
+    let templates = [words.one_is_away(), words.several_are_away()];
+    let Some(who_is_away) = about(words, snapshot, &away.players_in(snapshot), templates) else {
+        return Some(usual);
+    };
+    if view_model::lacks_opponent(snapshot) {
+        return Some(who_is_away);
+    }
+
+    let has_stand_in = away.host.is_some() && snapshot.next_in.is_none();
+    let needs_start = has_stand_in || snapshot.phase == Phase::Lobby && snapshot.next_in.is_none();
+    let next = match snapshot.players.iter().find(|player| player.host) {
+        // "Everybody here is ready" would invite the host to start without reading on.
+        Some(host) if needs_start && host.id == snapshot.me => ready_guests(words, snapshot),
+        Some(host) if has_stand_in => fill(words.can_start(), &[&name(words, snapshot, host)]),
+        _ => usual,
+    };
+    Some(format!("{who_is_away}. {next}."))
+}
+
+/// The label that warns a stand-in that the host would miss the first round. `None` unless the host is away, and the
+/// match could start.
+#[must_use]
+pub(crate) fn start_without(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<String> {
+    if view_model::lacks_opponent(snapshot) {
+        return None;
+    }
+    let host = snapshot.player(away.host?)?;
+    Some(fill(words.start_without(), &[&name(words, snapshot, host)]))
+}
+
+/// The other players of a lobby and their number. The latest comes first, because a long line is cut off.
+#[must_use]
+pub(crate) fn who_has_joined(words: &Words, snapshot: &Snapshot) -> String {
+    let label = |player: &PlayerSnapshot| {
+        let name = name(words, snapshot, player);
+        if player.connected { name } else { format!("{name} ({})", words.away()) }
+    };
+    let others = snapshot.players.iter().rev().filter(|player| player.id != snapshot.me);
+    let names: Vec<_> = others.map(label).collect();
+    if names.is_empty() {
+        return words.nobody_has_joined().into();
+    }
+    fill_in(words.who_has_joined(), &[&joined(&names, ", ")], &[names.len() as u64])
+}
+
+/// Tells the host who waits for the start, if anybody does.
+pub(super) fn who_waits(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let templates = [words.one_is_waiting(), words.several_are_waiting()];
+    about(words, snapshot, &view_model::waiting_guests(snapshot)?, templates)
+}
+
+/// A sentence that names a few players, or counts many. `None` without players.
+fn about(
+    words: &Words,
+    snapshot: &Snapshot,
+    players: &[&PlayerSnapshot],
+    [singular, plural]: [&str; 2],
+) -> Option<String> {
+    let subject = match players.len() {
+        0 => return None,
+        1..=FEW => {
+            let names: Vec<_> = players.iter().map(|it| name(words, snapshot, it)).collect();
+            listing(words, &names)
+        }
+        count => fill_in(words.many_people(), &[], &[count as u64]),
+    };
+    let template = if players.len() == 1 { singular } else { plural };
+    Some(fill(template, &[&subject]))
+}
+
+#[cfg(test)]
+mod tests {
+    use seesaw_protocol::id::PlayerId;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    const PODIUM: Phase = Phase::Podium { winners: Vec::new() };
+
+    /// Ana's game of five, in which Ben is ready and the `absent` players are away. Ben stands in for Ana.
+    fn group(phase: Phase, absent: &[u64]) -> (Snapshot, Away) {
+        let mut snapshot = snapshot(&["Ana", "Ben", "Cy", "Dan", "Eva"].map(|name| (name, 0)));
+        let players: Vec<_> = absent.iter().copied().map(PlayerId::from_random).collect();
+        let host = absent.contains(&0).then_some(snapshot.me);
+        for player in &mut snapshot.players {
+            player.connected = !players.contains(&player.id);
+        }
+        snapshot.players[0].host = host.is_none();
+        snapshot.players[1].host = host.is_some();
+        snapshot.players[1].ready = true;
+        (Snapshot { phase, ..snapshot }, Away { players, host })
+    }
+
+    #[test]
+    fn every_reader_is_told_who_is_away() {
+        const TV: u64 = 99;
+        for (phase, absent, reader, expected) in [
+            (Phase::Lobby, &[][..], 0, "1 of 4 ready"),
+            (Phase::Lobby, &[2], 0, "Cy is away. 1 of 3 ready."),
+            (Phase::Lobby, &[2, 3], 1, "Cy and Dan are away. Waiting for Ana to start."),
+            (Phase::Lobby, &[2, 3, 4], 0, "3 people are away. 1 of 1 ready."),
+            (Phase::Lobby, &[0], 1, "Ana is away. 0 of 3 ready."),
+            (Phase::Lobby, &[0], 2, "Ana is away. Ben can start."),
+            (Phase::Lobby, &[0, 2, 3, 4], TV, "4 people are away"),
+            (PODIUM, &[2], 0, "Cy is away. 1 of 4 ready."),
+            (PODIUM, &[2], TV, "Cy is away. Play again? 1 of 4 ready."),
+            (PODIUM, &[0], 1, "Ana is away. 0 of 3 ready."),
+            (PODIUM, &[0], TV, "Ana is away. Ben can start."),
+        ] {
+            let (mut snapshot, away) = group(phase, absent);
+            snapshot.me = PlayerId::from_random(reader);
+            assert_eq!(status(&Words::english(), &snapshot, &away).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn only_an_away_host_changes_the_start_button() {
+        let label = |absent: &[u64]| {
+            let (snapshot, away) = group(PODIUM, absent);
+            start_without(&Words::english(), &snapshot, &away)
+        };
+        assert_eq!(label(&[0, 2]).unwrap(), "Start without Ana");
+        assert_eq!(label(&[2]), None);
+        assert_eq!(label(&[0, 2, 3, 4]), None, "Ben can't start alone");
+    }
+
+    #[test]
+    fn the_host_reads_who_has_joined_and_who_waits() {
+        let words = &Words::english();
+        let (lobby, _) = group(Phase::Lobby, &[3]);
+        let (podium, _) = group(PODIUM, &[]);
+        assert_eq!(who_has_joined(words, &lobby), "Joined (4): Eva, Dan (away), Cy, Ben");
+        assert_eq!(who_has_joined(words, &snapshot(&[("Ana", 0)])), "Nobody has joined yet");
+        assert_eq!(who_waits(words, &lobby).unwrap(), "3 people are waiting");
+        assert_eq!(who_waits(words, &podium).unwrap(), "Ben is waiting");
+    }
+}

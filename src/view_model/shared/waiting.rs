@@ -1,0 +1,44 @@
+//! A group that waits for a match, in the lobby or on the podium: who is away, and who waits for the host.
+
+use game::{Connection, Phase, PlayerSnapshot, Snapshot};
+use seesaw_protocol::id::PlayerId;
+
+use super::player::waited_for;
+
+/// The players who have lost their connection, and may come back. A snapshot alone does not tell them from those who
+/// have left, because the podium lists both.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Away {
+    pub(crate) players: Vec<PlayerId>,
+    /// The one among them who hosts again on returning.
+    pub(crate) host: Option<PlayerId>,
+}
+
+impl Away {
+    pub(crate) fn players_in<'a>(&self, snapshot: &'a Snapshot) -> Vec<&'a PlayerSnapshot> {
+        self.players.iter().filter_map(|&id| snapshot.player(id)).collect()
+    }
+}
+
+#[must_use]
+pub(crate) const fn is_between_matches(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.phase, Phase::Lobby | Phase::Podium { .. })
+}
+
+/// The players other than the host who are there and want to play.
+pub(crate) fn guests(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnapshot> {
+    waited_for(snapshot).filter(|player| !player.host)
+}
+
+/// The guests who wait for this player to start a match: all in a lobby, and on the podium those who are ready. `None`
+/// unless this player hosts a lobby or a podium.
+#[must_use]
+pub(crate) fn waiting_guests(snapshot: &Snapshot) -> Option<Vec<&PlayerSnapshot>> {
+    // A TV and the screen of a duel are not among the players.
+    let me = snapshot.player(snapshot.me)?;
+    let is_connected = matches!(snapshot.connection, Connection::Connected { .. });
+    if !me.host || !is_connected || !is_between_matches(snapshot) {
+        return None;
+    }
+    Some(guests(snapshot).filter(|guest| guest.ready || snapshot.phase == Phase::Lobby).collect())
+}
