@@ -10,6 +10,7 @@ mod kept;
 mod nats;
 pub(crate) mod rooms;
 mod signalling;
+mod unexpanded;
 mod words;
 
 use std::error::Error;
@@ -270,6 +271,7 @@ impl Cli {
         }
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
+        words.warnings.extend(unexpanded::warnings(command, &matches));
         let stores = STORES.into_iter().flat_map(paths);
         words.warnings.extend(stores.filter_map(|store| sandbox::warning_if_temporary(&store)));
         Ok((cli, matches, words.warnings))

@@ -27,6 +27,7 @@ mod relay;
 mod released;
 #[cfg(unix)]
 mod restart;
+mod secrets;
 mod security;
 mod signalling;
 mod site;

@@ -59,6 +59,8 @@ pub(crate) fn configurations(folder: &Path, hub: SocketAddr, to_hub: SocketAddr)
     let folder = folder.to_string_lossy().replace('\\', "/");
     ["nats/hub.conf", "nats/leaf.conf"].map(|file| {
         deploy(file)
+            .replace("$CHANGE-ME", "\"s3cret\"")
+            .replace("CHANGE-ME", "s3cret")
             .replace("0.0.0.0:7422", &hub.to_string())
             .replace("hub.example:7422", &to_hub.to_string())
             .replace("/etc/nats", &folder)
