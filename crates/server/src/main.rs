@@ -84,19 +84,21 @@ fn reject_options(error: &clap::Error, startup: Option<Startup>) -> ExitCode {
     if !error.use_stderr() || (startup.is_none() && !systemd::logs_to_journal()) {
         error.exit();
     }
-    print_error(error.to_string().trim_end().to_owned());
+    let message = error.to_string();
+    print_error(message.trim_end().to_owned());
     match startup {
-        Some(startup) => startup.fail(error),
+        Some(startup) => startup.fail(error, &message),
         None => startup::WRONG_OPTION.into(),
     }
 }
 
 /// Prints why the program ends, and returns the exit status.
 fn report_failure(error: &(dyn Error + 'static), startup: Option<Startup>) -> ExitCode {
-    print_error(format!("seesaw-server: {}", with_causes(error)));
+    let message = with_causes(error);
+    print_error(format!("seesaw-server: {message}"));
     let has_started = error.is::<RealmFailed>();
     match startup {
-        Some(startup) if !has_started => startup.fail(error),
+        Some(startup) if !has_started => startup.fail(error, &message),
         _ => ExitCode::FAILURE,
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::os::unix::fs::MetadataExt;
+use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 use tokio::net::{TcpListener, UnixDatagram};
@@ -32,11 +33,17 @@ impl Manager {
         command
     }
 
+    /// Runs a start that fails, and returns the notifications up to its first status.
+    async fn fail(&self, options: &str) -> String {
+        assert_ne!(exit_status(&mut self.service(options)).await, 0);
+        self.until("STATUS=").await
+    }
+
     /// The notifications up to the next one with this text.
     async fn until(&self, text: &str) -> String {
         let mut all = String::new();
         while !all.contains(text) {
-            let mut message = [0; 256];
+            let mut message = [0; 4_096];
             let length = within(self.socket.recv(&mut message)).await.expect("the socket is open");
             all += &String::from_utf8_lossy(&message[..length]);
         }
@@ -100,22 +107,51 @@ async fn only_a_start_that_may_work_later_is_retried() {
 }
 
 #[tokio::test]
-async fn a_taken_port_is_retried_after_a_pause_but_a_crash_is_not_delayed() {
-    let manager = Manager::new();
+async fn the_status_has_the_cause_of_a_failed_start_and_no_secret() {
     let other = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-    let taken = format!("--port={}", other.local_addr().expect("it is bound").port());
-    for _ in 0..2 {
-        assert_eq!(exit_status(&mut manager.service(&taken)).await, 1);
+    let taken = other.local_addr().expect("it is bound").port().to_string();
+    for (option, cause) in [
+        (&*format!("--port={taken}"), &*taken),
+        ("--tls-cert=alone", "--tls-key"),
+        ("--counter-secret=s3cret", "at least 16"),
+    ] {
+        let status = Manager::new().fail(option).await;
+
+        assert!(status.lines().last().expect("a line").contains(cause), "{status}");
+        assert!(!status.contains("s3cret"), "{status}");
     }
+}
 
-    let mut third = manager.service("--port=0").spawn().expect("the program starts");
-    let while_failing = manager.until("waiting 2 s").await;
-    third.kill().await.expect("it runs");
-    let _fourth = started(manager.service("--port=0")).await;
-    let after_crash = manager.until("READY=1").await;
+#[tokio::test]
+async fn a_repeated_failure_pauses_but_a_corrected_start_does_not() {
+    let manager = Manager::new();
+    manager.fail("--store=missing/counter").await;
 
-    assert!(!while_failing.contains("READY"), "{while_failing}");
-    assert!(!after_crash.contains("waiting"), "{after_crash}");
+    let began = Instant::now();
+    manager.fail("--store=missing/counter").await;
+    let took = began.elapsed();
+    let while_pausing = manager.until("waiting 2 s").await;
+    let _server = started(manager.service("--port=0")).await;
+    let corrected = manager.until("READY=1").await;
+
+    assert!(took >= Duration::from_secs(2), "{took:?}");
+    assert!(while_pausing.contains("missing/counter"), "{while_pausing}");
+    assert!(!corrected.contains("waiting"), "{corrected}");
+}
+
+#[tokio::test]
+async fn the_first_failure_after_a_crash_does_not_pause() {
+    let manager = Manager::new();
+    manager.fail("--store=missing/counter").await;
+    let (mut crashing, _) = started(manager.service("--port=0")).await;
+    manager.until("READY=1").await;
+    crashing.kill().await.expect("it runs");
+
+    manager.fail("--store=missing/counter").await;
+    let _server = started(manager.service("--port=0")).await;
+
+    let notifications = manager.until("READY=1").await;
+    assert!(!notifications.contains("waiting"), "{notifications}");
 }
 
 #[tokio::test]
