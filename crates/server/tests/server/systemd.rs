@@ -86,6 +86,26 @@ async fn a_server_that_can_not_notify_says_so_and_serves() {
 }
 
 #[tokio::test]
+async fn the_unit_waits_long_only_for_a_server_that_asks_for_it() {
+    let manager = Manager::new();
+
+    let _server = started(manager.service("--port=0")).await;
+
+    assert!(manager.until("READY=1").await.contains("EXTEND_TIMEOUT_USEC=3600000000"));
+    assert!(deploy("seesaw-server.service").contains("\nTimeoutStartSec=90\n"));
+}
+
+#[test]
+fn the_unit_needs_no_other_program_than_a_shell() {
+    let unit = deploy("seesaw-server.service");
+
+    let commands = unit.lines().filter(|line| line.starts_with("Exec"));
+    let programs = Vec::from_iter(commands.filter_map(|line| line.split(['=', ' ']).nth(1)));
+
+    assert_eq!(programs, ["/usr/local/bin/seesaw-server", "/bin/sh"]);
+}
+
+#[tokio::test]
 async fn only_a_start_that_may_work_later_is_retried() {
     assert!(deploy("seesaw-server.service").contains("\nRestartPreventExitStatus=2\n"));
     for (options, as_service, elsewhere) in [
