@@ -10,7 +10,10 @@ pub(crate) fn with_hint(message: String) -> String {
         return message;
     }
     let Some(user) = user() else { return message };
-    format!("{message}; the server runs as {user}, which needs access to that path and its folder")
+    format!(
+        "{message}; this process runs as {user}, which needs access to that path, to the target of any link \
+         in it, and to all folders above them"
+    )
 }
 
 /// The ids of this process, as `chown` takes them. A container has no names for its users.

@@ -3,7 +3,7 @@
 
 use std::io::{self, ErrorKind};
 use std::iter::successors;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use super::systemd::state_directory;
 
@@ -51,12 +51,12 @@ pub(crate) fn warning_if_temporary(path: &Path) -> Option<String> {
 
 fn advice(
     error: ErrorKind,
-    path: &Path,
+    given: &Path,
     access: Access,
     state: &Path,
     is_hidden: impl Fn(&str) -> bool,
 ) -> Option<String> {
-    let path = resolve(path);
+    let path = resolve(given);
     let is_state = path.starts_with(resolve(state));
     let hidden_home = HOMES.into_iter().find(|home| path.starts_with(home) && is_hidden(home));
     let state = state.display();
@@ -75,8 +75,9 @@ fn advice(
             format!("the unit hides {home} from the service (`ProtectHome=`): {remedy}")
         }
         (ErrorKind::PermissionDenied, None) => format!(
-            "the service has its own user: give a group access to that path and its folder, and add the group to \
-             `SupplementaryGroups=` {EDIT}"
+            "the service has its own user: give a group access to that path, to {}, and to all folders above them, \
+             and add the group to `SupplementaryGroups=` {EDIT}",
+            describe_target(given, &path)
         ),
         (ErrorKind::ReadOnlyFilesystem, _) => format!(
             "the unit restricts where the service may write: {remedy}, or add the folder to `ReadWritePaths=` {EDIT}"
@@ -90,6 +91,22 @@ fn advice(
         _ => return None,
     };
     Some(advice)
+}
+
+fn describe_target(given: &Path, resolved: &Path) -> String {
+    if given == resolved {
+        // The service can't see a link in a folder that it may not enter.
+        return "the target of any link in it".to_owned();
+    }
+    let mut target = PathBuf::new();
+    for part in resolved.components() {
+        if part == Component::ParentDir && target.file_name().is_some() {
+            target.pop();
+        } else {
+            target.push(part);
+        }
+    }
+    format!("its target {}", target.display())
 }
 
 fn is_temporary(path: &Path) -> bool {
@@ -147,6 +164,20 @@ mod tests {
         assert_eq!(advice_at(NotFound, "/srv/a"), None);
         assert_eq!(advice_at(StorageFull, "/srv/a"), None);
         assert_eq!(advice_at(ReadOnlyFilesystem, "/var/lib/seesaw/a"), None);
+    }
+
+    #[test]
+    fn the_target_of_certbots_link_is_named() {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path().canonicalize().unwrap();
+        let link = root.join("live/games/privkey.pem");
+        std::fs::create_dir_all(root.join("live/games")).unwrap();
+        std::os::unix::fs::symlink("../../archive/games/privkey1.pem", &link).unwrap();
+
+        let advice = advice_at(PermissionDenied, link).unwrap();
+
+        let target = format!("its target {}/archive/games/privkey1.pem,", root.display());
+        assert!(advice.contains(&target), "{advice}");
     }
 
     #[test]

@@ -372,7 +372,7 @@ async fn a_store_key_or_secret_of_another_user_is_refused_with_the_servers_user(
         let output = within(command.output()).await.expect("the program starts");
 
         let message = String::from_utf8(output.stderr).expect("the message is text");
-        let hint = format!("the server runs as user {user} and group ");
+        let hint = format!("this process runs as user {user} and group ");
         assert_eq!(message.matches(&hint).count(), 1, "{options}: {message}");
 
         // The ids of a service would mislead.
@@ -382,6 +382,15 @@ async fn a_store_key_or_secret_of_another_user_is_refused_with_the_servers_user(
         assert_eq!(message.matches("SupplementaryGroups=").count(), 1, "{options}: {message}");
         assert!(!message.contains(&hint), "{options}: {message}");
     }
+
+    // A command need not run as the server's user.
+    let mut export = Command::new(&copy);
+    export.args(["counter", "export", "--store=private"]).current_dir(&folder);
+    if rustix::process::geteuid().is_root() {
+        export.uid(NOBODY).gid(NOBODY);
+    }
+    let output = within(export.output()).await.expect("the program starts");
+    assert!(String::from_utf8_lossy(&output.stderr).contains("this process runs as"), "{output:?}");
     permit(".", 0o755);
 }
 
