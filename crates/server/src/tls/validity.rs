@@ -17,34 +17,70 @@ pub(crate) fn validity(certificate: &[u8]) -> der::Result<Range<SystemTime>> {
     Ok(start..end)
 }
 
-/// The period of the certificate in `--tls-cert`, until the one warning about that certificate has been logged.
+/// Warns once if the certificate in `--tls-cert` is not valid yet, and once when it has expired.
 #[derive(Debug, Default)]
-pub(super) struct ValidityWatch(Mutex<Option<Range<SystemTime>>>);
+pub(super) struct ValidityWatch(Mutex<Limits>);
+
+/// The limits of the certificate's period. Each is removed with its warning.
+#[derive(Debug, Default)]
+struct Limits {
+    start: Option<SystemTime>,
+    end: Option<SystemTime>,
+}
 
 impl ValidityWatch {
     /// Checks a newly loaded certificate, which replaces the previous one.
     pub(super) fn watch(&self, certificate: &[u8]) {
-        // rustls serves some certificates that this stricter parser rejects. Those are not checked.
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = validity(certificate).ok();
+        let limits = match validity(certificate) {
+            Ok(period) => Limits { start: Some(period.start), end: Some(period.end) },
+            // rustls serves some certificates that this stricter parser rejects. Those are not checked.
+            Err(_) => Limits::default(),
+        };
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = limits;
         self.check();
     }
 
     pub(super) fn check(&self) {
         let now = SystemTime::now();
-        let mut watched = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(period) = watched.take_if(|period| !period.contains(&now)) else { return };
-        drop(watched);
-        if now < period.start {
-            let start = fmt_http_date(period.start);
-            warn!(
-                "the certificate of `--tls-cert` is not valid until {start}; check this machine's clock"
-            );
-        } else {
-            let end = fmt_http_date(period.end);
-            warn!(
-                "the certificate of `--tls-cert` expired on {end}, so browsers refuse it; renew it, and restart or \
-                 reload the server (with `--self-signed`, delete both files and restart)"
-            );
+        let warning = self.0.lock().unwrap_or_else(PoisonError::into_inner).take_warning(now);
+        if let Some(warning) = warning {
+            warn!("the certificate of `--tls-cert` {warning}");
         }
+    }
+}
+
+impl Limits {
+    fn take_warning(&mut self, now: SystemTime) -> Option<String> {
+        if let Some(start) = self.start.take_if(|start| now < *start) {
+            let start = fmt_http_date(start);
+            return Some(format!("is not valid until {start}; check this machine's clock"));
+        }
+        if let Some(end) = self.end.take_if(|end| now >= *end) {
+            let end = fmt_http_date(end);
+            return Some(format!(
+                "expired on {end}, so browsers refuse it; renew it, and restart or reload the server (with \
+                 `--self-signed`, delete both files and restart)"
+            ));
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn a_certificate_that_was_not_valid_yet_gets_the_warning_of_its_expiry() {
+        let hour = |number| SystemTime::UNIX_EPOCH + Duration::from_hours(number);
+        let mut limits = Limits { start: Some(hour(2)), end: Some(hour(3)) };
+
+        assert!(limits.take_warning(hour(0)).unwrap().contains("not valid until"));
+        assert_eq!(limits.take_warning(hour(1)), None);
+        assert_eq!(limits.take_warning(hour(2)), None);
+        assert!(limits.take_warning(hour(3)).unwrap().contains("expired"));
+        assert_eq!(limits.take_warning(hour(4)), None);
     }
 }
