@@ -1,6 +1,7 @@
 //! A shopping list that is shared by everybody who opens the page's address. It works offline, and
 //! is still there tomorrow.
 
+use gloo::events::EventListener;
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
 use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, kept_rooms};
 use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
@@ -205,8 +206,23 @@ fn Lists() -> Html {
     }
 }
 
+/// Whether the browser knows that it has no network.
+#[hook]
+fn use_offline() -> bool {
+    let component = use_force_update();
+    use_effect_with((), move |()| {
+        let listeners = ["online", "offline"].map(|event| {
+            let component = component.clone();
+            EventListener::new(&gloo::utils::window(), event, move |_| component.force_update())
+        });
+        || drop(listeners)
+    });
+    !gloo::utils::window().navigator().on_line()
+}
+
 #[component]
 fn Status() -> Html {
+    let is_offline = use_offline();
     let connection = use_connection();
     let kept = use_kept();
     let here = use_people().len();
@@ -214,8 +230,9 @@ fn Status() -> Html {
         Connection::Ended(reason) => return html! { <p role="alert">{ reason.to_string() }</p> },
         Connection::Connected { server: true } if here > 1 => format!("{kept} · {here} here"),
         Connection::Connected { server: true } => kept.to_string(),
-        Connection::FindingHost | Connection::CatchingUp => format!("{kept} · connecting"),
-        _ => format!("offline · {kept}"),
+        _ if is_offline => format!("offline · {kept}"),
+        // The other states prove no failure, because a page also passes through them as it opens.
+        _ => format!("connecting · {kept}"),
     };
     html! { <p role="status">{ status }</p> }
 }

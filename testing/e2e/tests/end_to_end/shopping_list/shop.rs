@@ -15,6 +15,13 @@ use super::{
     serve, start,
 };
 
+const IS_CONNECTED: &str =
+    "document.querySelector('[role=status]')?.textContent.startsWith('saved')";
+
+const RECORD_STATUSES: &str = "window.statuses = new Set();
+    new MutationObserver(() => statuses.add(document.querySelector('[role=status]')?.textContent))
+        .observe(document, { subtree: true, childList: true, characterData: true });";
+
 /// Adds an item, and waits until the server has the item and the browser has the page.
 async fn prepare(list: &ShoppingList) -> Result<String> {
     list.add("tea").await?;
@@ -23,6 +30,27 @@ async fn prepare(list: &ShoppingList) -> Result<String> {
     list.browser().script::<()>(watch, Vec::new()).await?;
     until_page(list, "window.worker?.state === 'activated'").await?;
     list.browser().address().await
+}
+
+#[test]
+fn a_list_that_opens_on_a_working_network_never_says_offline() -> Result<()> {
+    run_test(async |testbed| {
+        let server = serve(testbed).await?;
+        let ana = visit(testbed, "Ana", server.address()).await?;
+        prepare(&ana).await?;
+        ana.browser().add_preload_script(RECORD_STATUSES).await?;
+
+        for _ in 0..4 {
+            ana.browser().reload().await?;
+            until_page(&ana, IS_CONNECTED).await?;
+
+            let shown: String =
+                ana.browser().script("return [...statuses].join()", Vec::new()).await?;
+            ensure!(shown.contains("saved"), "no status was recorded");
+            ensure!(!shown.contains("offline"), "the statuses were {shown}");
+        }
+        Ok(())
+    })
 }
 
 #[test]
@@ -38,8 +66,13 @@ fn a_tick_in_a_shop_without_signal_reaches_a_friend() -> Result<()> {
         proxy.set_blocked(true)?;
         let ana = visit(testbed, "Ana", &home).await?;
         ana.browser().click(Role::Checkbox, "tea").await?;
+        ana.wait_for_status(&format!("connecting · {ON_DEVICE}")).await?;
+        ana.browser().enable_network_emulation().await?;
+        ana.browser().set_offline(true).await?;
         ana.wait_for_status(&format!("offline · {ON_DEVICE}")).await?;
         ana.inspect("shopping-list-offline").await?;
+        ana.browser().set_offline(false).await?;
+        ana.wait_for_status("connecting").await?;
         proxy.set_blocked(false)?;
         ana.wait_for_status(ON_SERVER).await?;
         check_no_error(&ana).await?;
@@ -54,8 +87,9 @@ fn on_a_connection_that_hangs_the_list_says_so_and_opens_at_any_route() -> Resul
         let server = serve(testbed).await?;
         let ana = visit(testbed, "Ana", &format!("{}poll/7", server.address())).await?;
         prepare(&ana).await?;
+        until_page(&ana, IS_CONNECTED).await?;
         server.suspend()?;
-        ana.wait_for_status("offline").await?;
+        ana.wait_for_status("connecting").await?;
         for route in ["", "another/route/"] {
             ana.open(&format!("{}{route}", server.address())).await?;
             ana.wait_for_items(&["tea"]).await?;
