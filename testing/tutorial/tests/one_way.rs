@@ -23,3 +23,10 @@ fn no_import_fails_with_a_missing_field() {
         assert_eq!(below, "#[serde(default)]");
     }
 }
+
+#[test]
+fn the_recipe_for_a_deadline_has_a_timer() {
+    let recipe = TUTORIAL.split("```").find(|block| block.contains("fn is_open"));
+
+    assert!(recipe.expect("the tutorial has the recipe").contains("Interval::new"));
+}
