@@ -815,6 +815,7 @@ catalogue_with_groups! {
         },
         /// Stands before the names of the spectators.
         also_watching: "Watching",
+        without_team: "No team",
         /// Stands above a host who is away from a lobby with teams.
         also_away: "Away",
         awards: "Awards",

@@ -15,13 +15,21 @@ use crate::view_model::{Balance, ConnectionQuality, Mood};
 /// The player counts at which the characters shrink by one size.
 const SIZES: [usize; 4] = [4, 7, 15, 41];
 
+/// The first size at which a phone's list scrolls.
+const SMALL: usize = 3;
+
 /// The player counts at which a TV adds a row.
 const TV_ROWS: [usize; 6] = [7, 15, 25, 41, 61, 91];
+
+/// The host keeps the vote of a player who is away, but that vote does not count.
+const fn is_ready(player: &PlayerSnapshot) -> bool {
+    player.ready && player.connected
+}
 
 /// A player's character in the warm-up.
 fn warming_up(player: &PlayerSnapshot) -> Rider {
     let (positive, negative) = player.warm_up;
-    let mood = Mood::of(i64::from(positive) - i64::from(negative), player.ready);
+    let mood = Mood::of(i64::from(positive) - i64::from(negative), is_ready(player));
     Rider { colour: player.colour, mood, presses: u64::from(positive) + u64::from(negative) }
 }
 
@@ -44,7 +52,13 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
         grid_on_tv(largest, groups.len())
     );
     let has_spectator = members(None).any(|player| player.connected);
-    let without_team = if has_spectator { words.also_watching() } else { words.also_away() };
+    let has_away_player = members(None).any(|player| !player.connected);
+    let without_team = match (has_spectator, has_away_player) {
+        (true, true) => words.without_team(),
+        (true, false) => words.also_watching(),
+        (false, _) => words.also_away(),
+    };
+    let is_crowded = groups.len() > Team::ALL.len() && size >= SMALL;
     let group = |&team: &Option<Team>| {
         let heading = text::team(words, team).or(has_teams.then_some(without_team));
         html! {
@@ -57,7 +71,9 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
             </div>
         }
     };
-    html! { <div class="gathering" {style}>{ for groups.iter().map(group) }</div> }
+    html! {
+        <div class="gathering" {style} data-crowded={is_crowded.then_some("")}>{ for groups.iter().map(group) }</div>
+    }
 }
 
 /// The CSS properties with the rows and columns of each group on a TV, where the crowd fills a wide strip and can't be
@@ -69,8 +85,7 @@ fn grid_on_tv(largest: usize, groups: usize) -> String {
 
 fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
     let &PlayerSnapshot { id, host, connected, plays, .. } = player;
-    // The host keeps the vote of a player who is away, but it does not count.
-    let ready = player.ready && connected;
+    let ready = is_ready(player);
     let tags = [
         (id == snapshot.me).then(|| words.you()),
         host.then(|| words.host()),
