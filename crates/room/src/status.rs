@@ -75,7 +75,7 @@ impl fmt::Display for Connection {
             Self::CatchingUp => "receiving the state",
             Self::Connected { server: true } => "connected",
             Self::Connected { server: false } => {
-                "the server does not answer, so other members may be out of reach"
+                "not connected to the server, so other members may be out of reach"
             }
             Self::Reconnecting => "reconnecting",
             Self::Ended(ending) => return ending.fmt(f),
