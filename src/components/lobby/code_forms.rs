@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::name_form::{NameField, accept_again, entered, handle_no_name, refuse};
 use crate::components::shared::icon::{LEFT, icon_button};
+use crate::components::shared::sheet::show_sheet_around;
 use crate::components::use_words;
 use crate::text::Words;
 use crate::view_model::{Pasted, Route};
@@ -95,6 +96,12 @@ pub(crate) struct TvChoiceProps {
 pub(crate) fn TvChoice(TvChoiceProps { code, on_screen, on_link }: &TvChoiceProps) -> Html {
     let words = use_words();
     let field = use_node_ref();
+    use_effect_with((*code, field.clone()), |(code, field)| {
+        if code.is_some() {
+            // Otherwise the person would type the corrected code into the players' form.
+            show_sheet_around(field);
+        }
+    });
     let edit = |letter: Option<char>| {
         let field = field.clone();
         Callback::from(move |_| {

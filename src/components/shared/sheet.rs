@@ -110,3 +110,13 @@ pub(crate) fn show_sheet(dialog: &NodeRef) {
         let _ = dialog.show_modal();
     }
 }
+
+/// Opens the sheet that contains `content`.
+pub(crate) fn show_sheet_around(content: &NodeRef) {
+    if let Some(content) = content.cast::<Element>()
+        && let Ok(Some(dialog)) = content.closest("dialog")
+    {
+        // `show_modal` throws only if the dialog is already open.
+        let _ = dialog.unchecked_into::<HtmlDialogElement>().show_modal();
+    }
+}

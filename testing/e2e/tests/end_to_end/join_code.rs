@@ -90,3 +90,20 @@ fn a_code_ends_with_its_game_and_a_text_that_is_none_is_refused() -> Result<()> 
         ben.browser().find(Role::Button, "Join").await.map(drop)
     })
 }
+
+#[test]
+fn a_wrong_code_for_a_television_is_corrected_in_the_televisions_form() -> Result<()> {
+    run_test(async |testbed| {
+        let tv = testbed.player("TV", Device::Desktop).await?;
+        let field = "document.querySelector('dialog[open] [name=code]')";
+        tv.open_landing_page().await?;
+        tv.browser().click(Role::Button, "TV").await?;
+        until_page(&tv, field).await?;
+        let enter = format!("{field}.value = 'KTW482'; {field}.form.requestSubmit()");
+        tv.browser().script::<()>(&enter, vec![]).await?;
+
+        tv.failure().await?.click("Enter another code").await?;
+
+        until_page(&tv, &format!("{field}?.value === 'KTW482'")).await
+    })
+}
