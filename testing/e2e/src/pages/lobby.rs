@@ -50,10 +50,11 @@ impl Lobby<'_> {
         .await
     }
 
-    /// Waits until the list shows this many players. It finds them without WebDriver, which would hold on to
-    /// the list.
+    /// Waits until the list shows this many players who are not away. It finds them without WebDriver, which would
+    /// hold on to the list.
     pub async fn wait_for_number(self, number: usize) -> Result<()> {
-        let script = "return document.querySelectorAll('li[data-player-name]').length";
+        let script =
+            "return document.querySelectorAll('li[data-player-name]:not([data-away])').length";
         until(format!("{number} players in the lobby"), async || {
             let shown: usize = self.0.script(script, vec![]).await?;
             Ok(Poll::ready_if(shown == number, shown))
