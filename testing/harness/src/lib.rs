@@ -4,11 +4,13 @@
 
 #[cfg(feature = "http")]
 pub mod http;
+mod name_server;
 mod nats;
 mod ports;
 mod process;
 mod statistics;
 
+pub use name_server::NameServer;
 pub use nats::Nats;
 pub use ports::{free_address, is_open};
 pub use process::{Process, wait_until};

@@ -4,9 +4,9 @@ use std::{path::Path, process::Command};
 
 use anyhow::Result;
 use fs_err as fs;
-use harness::{Process, free_address};
+use harness::{NameServer, Process, free_address};
 use serde_json::json;
-use xtask_play::process::command;
+use xtask_play::{process::command, progress::Skip};
 
 /// The authority, which ends when this is dropped.
 pub(super) struct Pebble {
@@ -25,15 +25,12 @@ impl Pebble {
         signer.arg(&certificate).arg("--tls-key").arg(&key);
         Process::start(&mut signer)?.wait_for_line("listening on")?;
 
-        let dns = free_address().port();
+        let dns = free_address();
         let directory = free_address().port();
         let http = free_address().port();
-        let only_dns = format!(
-            "-http01= -https01= -tlsalpn01= -defaultIPv6= -management=127.0.0.1:0 -dns01=127.0.0.1:{dns}"
-        );
-        let mut names = command(pebble.with_file_name("pebble-challtestsrv"), &only_dns);
-        let names = Process::start(&mut names)?;
-        names.wait_for_port(dns)?;
+        let names = NameServer::find(pebble.with_file_name("pebble-challtestsrv"))
+            .map_err(|error| Skip(format!("{error:#}")))?;
+        let names = names.start(dns)?;
 
         let settings = json!({ "pebble": {
             "listenAddress": format!("127.0.0.1:{directory}"),
@@ -41,7 +38,7 @@ impl Pebble {
         }});
         fs::write(&config, settings.to_string())?;
         let mut authority = Command::new(pebble);
-        authority.arg(format!("-dnsserver=127.0.0.1:{dns}")).arg("-config").arg(config);
+        authority.arg(format!("-dnsserver={dns}")).arg("-config").arg(config);
         // By default it pauses and refuses requests at random.
         authority.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
         let authority = Process::start(&mut authority)?;

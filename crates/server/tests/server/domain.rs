@@ -8,7 +8,7 @@ use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use harness::{Process, http};
+use harness::{NameServer, Process, http};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -27,6 +27,8 @@ use crate::program::{log_until, program, start_with};
 use crate::support::{over_tls_to, request, within};
 
 const DOMAIN: &str = "seesaw.test";
+
+const NAME_SERVER: &str = "pebble-challtestsrv";
 
 /// The validity of certificates, in seconds: one that no test outlasts, and one with a renewal after 6 s.
 const LONG_S: u32 = 86_400;
@@ -50,10 +52,14 @@ struct Public {
 }
 
 impl World {
-    /// `None`, with a message, if there is no pebble.
+    /// `None`, with a message, if there is no pebble that the tests can use.
     fn new() -> Option<Self> {
         if !cfg!(unix) || Command::new("pebble").arg("-h").output().is_err() {
             skip::because("there is no pebble for Unix on PATH");
+            return None;
+        }
+        if let Err(error) = NameServer::find(NAME_SERVER) {
+            skip::because(&format!("{error:#}"));
             return None;
         }
         Some(Self::without_pebble())
@@ -78,19 +84,24 @@ impl World {
         let config = json!({ "pebble": {
             "listenAddress": self.directory, "managementListenAddress": self.management,
             "certificate": self.path("crt"), "privateKey": self.path("key"),
-            "httpPort": self.http.port(), "certificateValidityPeriod": validity_s,
+            "httpPort": self.http.port(),
+            // pebble 2.6 reads only the first of these two, and pebble 2.10 only the second.
+            "certificateValidityPeriod": validity_s,
+            "profiles": { "default": { "validityPeriod": validity_s } },
         }});
         fs::write(self.path("pebble.json"), config.to_string()).expect("the folder is writable");
         let dns = spare_address();
-        let mut names = Command::new("pebble-challtestsrv");
-        names.args(["-http01=", "-https01=", "-tlsalpn01=", "-defaultIPv6="]);
-        names.arg("-management=127.0.0.1:0").arg(format!("-dns01={dns}"));
-        self.spawn(names, &[dns]);
+        let names = NameServer::find(NAME_SERVER).expect("it was found before");
+        self.programs.push(names.start(dns).expect("it starts"));
         let mut pebble = Command::new("pebble");
         pebble.arg("-config").arg(self.path("pebble.json")).arg(format!("-dnsserver={dns}"));
         // By default it pauses and refuses requests at random.
         pebble.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
-        self.spawn(pebble, &[self.directory, self.management]);
+        let pebble = Process::start(&mut pebble).expect("it was found before");
+        for address in [self.directory, self.management] {
+            pebble.wait_for_port(address.port()).expect("it starts");
+        }
+        self.programs.push(pebble);
         let own = CertificateDer::from_pem_file(self.path("crt")).expect("it is PEM");
         let (_, root) = get(self.management, "127.0.0.1", &own, "/roots/0").await;
         CertificateDer::from_pem_slice(&root.body).expect("the response has the root")
@@ -118,14 +129,6 @@ impl World {
                 tokio::spawn(http.serve_connection(TokioIo::new(stream), respond.clone()));
             }
         });
-    }
-
-    fn spawn(&mut self, mut command: Command, listens_at: &[SocketAddr]) {
-        let process = Process::start(&mut command).expect("it comes with pebble");
-        for address in listens_at {
-            process.wait_for_port(address.port()).expect("it starts");
-        }
-        self.programs.push(process);
     }
 
     fn stop_authority(&mut self) {
