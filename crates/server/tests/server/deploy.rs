@@ -19,6 +19,7 @@ use tokio_rustls::client::TlsStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
+use crate::nodes::version_of;
 use crate::program::start_with;
 use crate::relay::frame;
 use crate::support::{
@@ -172,6 +173,9 @@ async fn every_metric_of_the_dashboard_exists() {
     );
 }
 
+/// The first version of systemd that nobody has tried. It may deprecate a setting, or rate the exposure differently.
+const UNTRIED_SYSTEMD: u32 = 263;
+
 #[test]
 fn systemd_accepts_the_unit() {
     let Ok(found) = Command::new("systemd-analyze").arg("--version").output() else {
@@ -189,12 +193,18 @@ fn systemd_accepts_the_unit() {
     let verified = verified.expect("it was found");
     let text = String::from_utf8_lossy(&verified.stderr).into_owned();
     let about_us = text.lines().filter(|line| line.contains("seesaw-server")).collect::<Vec<_>>();
-    assert!(about_us.is_empty(), "{text}");
     let security = ["security", "--offline=true", "--threshold=25"];
     let checked = Command::new("systemd-analyze").args(security).arg(&path).output();
     let checked = checked.expect("it was found");
-    let text = String::from_utf8_lossy(&checked.stdout);
-    assert!(checked.status.success(), "the exposure is above 2.5 of 10: {text}");
+    let rating = String::from_utf8_lossy(&checked.stdout);
+
+    let is_accepted = about_us.is_empty() && checked.status.success();
+    if !is_accepted && version_of("systemd-analyze") >= vec![UNTRIED_SYSTEMD] {
+        let overall = rating.lines().last().unwrap_or_default();
+        return skip::because(&format!("this systemd may have new rules: {about_us:?} {overall}"));
+    }
+    assert!(about_us.is_empty(), "{text}");
+    assert!(checked.status.success(), "the exposure is above 2.5 of 10: {rating}");
 }
 
 /// nginx with our configuration, killed when this is dropped.

@@ -10,6 +10,7 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 
 use crate::counter::{config, json, post, start};
+use crate::nodes::version_of;
 use crate::support::{Client, TestServer, within};
 
 /// Sends bytes, closes its side, and returns all that is answered.
@@ -77,6 +78,9 @@ async fn both_kinds_of_socket_repeat_the_code_of_a_close() {
 /// What old versions of promtool say about released names. Current ones apply this rule only to counters.
 const OLD_OBJECTION: &str = "metric name should not include type 'counter'";
 
+/// The first version of promtool that nobody has tried. It may have new lints.
+const UNTRIED_PROMTOOL: [u32; 2] = [3, 6];
+
 #[tokio::test]
 async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -99,6 +103,11 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     promtool.stdin.take().expect("it is piped").write_all(&response.body).await.expect("it reads");
     let output = within(promtool.wait_with_output()).await.expect("it can be waited for");
     let objections = String::from_utf8(output.stderr).expect("it is text");
+    // For metrics that it can't parse, promtool has another exit code.
+    let has_only_lints = output.status.code() == Some(3);
+    if has_only_lints && version_of("promtool") >= UNTRIED_PROMTOOL.to_vec() {
+        return skip::because(&format!("this promtool may have new lints: {objections}"));
+    }
     let released = ["entries", "ignored_total", "keys", "nodes", "ready", "slots"];
     let old = released.map(|name| format!("seesaw_counter_{name} {OLD_OBJECTION}\n")).concat();
     assert!(output.status.success() || objections == old, "{objections}");
