@@ -227,6 +227,8 @@ impl Inner {
             inner.ice_log.record_error(event);
         }));
 
+        // Firefox has this event only from version 113 on. The session does not depend on it, because an attempt has a
+        // timeout, and an open path must answer pings.
         let inner = Rc::clone(self);
         listeners.push(EventListener::new(&self.connection, "connectionstatechange", move |_| {
             // `Disconnected` is not final: the connection may recover.
