@@ -141,7 +141,10 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 
 fn check_text(suite: &mut Suite<'_>, workspace: &Workspace) {
     let rustfmt = suite.quiet("rustfmt is installed", rust::ensure_lint_tools);
-    suite.cargo("format", &[&rustfmt], "fmt --all --check");
+    suite.quiet("format", |step| {
+        rustfmt.get()?;
+        lints::format(step, workspace)
+    });
     suite.quiet("invariants", |_| invariants::check(workspace));
 }
 

@@ -1,7 +1,8 @@
-//! Checks of Rust that run nothing: clippy, rustdoc, and a compilation for Windows.
+//! Checks of Rust that run nothing: rustfmt, clippy, rustdoc, and a compilation for Windows.
 //!
-//! Each release of Rust brings new lints, which must not fail the run of somebody who has changed nothing. So lints
-//! are errors only with the `rust-version` of `Cargo.toml`, which CI uses.
+//! Each release of Rust brings new lints, and may format code that rustfmt has left alone before. Neither must fail the
+//! run of somebody who has changed nothing. So lints and formatting are errors only with the `rust-version` of
+//! `Cargo.toml`, which CI uses.
 
 use std::process::Command;
 
@@ -18,6 +19,11 @@ const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
 /// The C compiler for that target, which the libraries for cryptography need, and Debian's package of it.
 const MINGW_GCC: &str = "x86_64-w64-mingw32-gcc";
 const MINGW_PACKAGE: &str = "gcc-mingw-w64-x86-64-win32";
+
+/// Checks the formatting of all packages.
+pub(super) fn format(step: &Step, workspace: &Workspace) -> Result<()> {
+    check_format(step, workspace.cargo("fmt --all --check"), &rust::version()?)
+}
 
 /// Runs clippy on all packages for this machine, and on the app for the browser.
 pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
@@ -66,6 +72,17 @@ pub(super) fn check_for_windows(step: &Step, workspace: &Workspace) -> Result<()
     run_quietly(step, workspace.cargo(&line)).map(drop)
 }
 
+fn check_format(step: &Step, rustfmt: Command, version: &str) -> Result<()> {
+    let Err(error) = run_quietly(step, rustfmt) else { return Ok(()) };
+    if is_own(version) {
+        return Err(error);
+    }
+    step.warn(format!(
+        "{error:#}\nFormatting is an error only with Rust {OWN_VERSION}; this is {version}."
+    ));
+    Ok(())
+}
+
 /// Runs the command that `with_level` makes from the compiler's flags for the level of lints.
 fn lint(step: &Step, with_level: impl FnOnce(&str) -> Command) -> Result<()> {
     let version = rust::version()?;
@@ -81,13 +98,30 @@ fn lint(step: &Step, with_level: impl FnOnce(&str) -> Command) -> Result<()> {
 
 /// The cap also holds for new lints that are errors by default.
 fn level(version: &str) -> &'static str {
-    let is_own = version.split('.').take(2).eq(OWN_VERSION.split('.').take(2));
-    if is_own { "-D warnings" } else { "--cap-lints warn" }
+    if is_own(version) { "-D warnings" } else { "--cap-lints warn" }
+}
+
+fn is_own(version: &str) -> bool {
+    version.split('.').take(2).eq(OWN_VERSION.split('.').take(2))
 }
 
 #[cfg(test)]
 mod tests {
+    use xtask_play::progress;
+
     use super::*;
+
+    #[test]
+    fn a_newer_rustfmt_that_objects_does_not_fail_the_run() {
+        let workspace = Workspace::load().unwrap();
+        let check_with = |version| {
+            let failing = workspace.cargo("no-such-command");
+            progress::step("format", |step| check_format(step, failing, version))
+        };
+
+        assert!(check_with(OWN_VERSION).is_err());
+        assert!(check_with("1.999.0").is_ok());
+    }
 
     #[test]
     fn lints_are_errors_with_the_version_that_ci_installs_and_with_no_newer_one() {
