@@ -155,6 +155,11 @@ const ON_CONDA_FORGE: [&Tool; 3] = [&TRUNK, &GECKODRIVER, &CARGO_DENY];
 const COMPILE_PROFILE: [(&str, &str); 2] =
     [("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"), ("CARGO_PROFILE_RELEASE_LTO", "off")];
 
+/// The C compiler's flags for a tool. Trunk's lock file names a libdeflate whose code for AVX-512 does not compile with
+/// GCC 16, and these flags leave that code out.
+const C_FLAGS: &str = "-DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_AVX512VNNI \
+                       -DLIBDEFLATE_ASSEMBLER_DOES_NOT_SUPPORT_VPCLMULQDQ";
+
 /// Options of curl that give up early: after 5 s without a connection, or 20 s below 10 kB/s.
 const CURL_OPTIONS: &str = "--fail --silent --show-error --location --connect-timeout 5 --speed-time 20 \
                     --speed-limit 10000 --output";
@@ -340,6 +345,9 @@ impl Tool {
         let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
         cargo.arg("--root").arg(install_folder).envs(COMPILE_PROFILE);
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.opt_level());
+        let mut c_flags = env::var_os("CFLAGS").unwrap_or_default();
+        c_flags.push(format!(" {C_FLAGS}"));
+        cargo.env("CFLAGS", c_flags);
         run_quietly(step, cargo).map(drop)
     }
 
