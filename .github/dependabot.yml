@@ -1,5 +1,5 @@
 # One pull request a month for each ecosystem. Rust itself, including the Dockerfile's image, and the tools in
-# `[workspace.metadata.tools]` are updated by hand.
+# `[workspace.metadata.tools]` are updated by hand. So are the crates of wasm-bindgen, as CONTRIBUTING.md describes.
 version: 2
 
 updates:
