@@ -4,8 +4,12 @@ use std::cell::RefCell;
 use std::mem::replace;
 use std::rc::Rc;
 
-use game::{Action, Connection, Control, Ending, Phase, Session, Snapshot, StartGate, Writer};
+use game::{
+    Action, Connection, Control, Ending, LeadershipRole, Phase, Session, Snapshot, StartGate,
+    Writer,
+};
 use seesaw_protocol::delta::{COLOURS, Colour, Profile};
+use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Engine, Queued, Task};
@@ -67,8 +71,12 @@ impl Player {
         loop {
             self.carry_out();
             let now = self.clock.now();
-            let snapshot = self.session().snapshot(now);
             self.meter.follow_host(self.engine.session(), now);
+            if !self.needs_snapshot(now) {
+                self.wait().await;
+                continue;
+            }
+            let snapshot = self.session().snapshot(now);
             self.look(now, &snapshot);
             if let Connection::Ended(ending) = snapshot.connection {
                 // The tasks of the network must not wait for room in the queue.
@@ -84,6 +92,13 @@ impl Player {
             }
             self.wait().await;
         }
+    }
+
+    /// Whether a snapshot could tell the bot anything of use. Snapshots would be most of a large crowd's work, and in the
+    /// middle of a round they only serve to measure delays.
+    fn needs_snapshot(&self, now: Instant) -> bool {
+        let Some(round) = running_round(self.session(), now) else { return true };
+        self.recorder.borrow().wants_snapshot(self.number, round)
     }
 
     /// Waits for something to happen, and handles it with everything else that has happened.
@@ -121,12 +136,14 @@ impl Player {
         while let Some((round, direction, at)) =
             self.hands.press(self.engine.session(), self.clock.now())
         {
+            // A busy process handles a press after it was due. That wait is no part of the game's delay.
+            let made_at = self.clock.now();
             let before = self.session().writer(round).map(Writer::presses);
             self.handle(Queued::Action(Action::Press { direction, at }));
             // The report is about presses that get lost, not about those that the Party rules exclude.
             let is_party = self.session().state().stage().is_some_and(|it| it.settings.party());
             if !is_party || self.session().writer(round).map(Writer::presses) != before {
-                self.recorder.borrow_mut().record_press(self.number, round, at);
+                self.recorder.borrow_mut().record_press(self.number, round, made_at);
             }
         }
     }
@@ -210,6 +227,15 @@ impl Player {
     }
 }
 
+/// The round that the session plays at `now`; `None` outside of a round, and once the session has ended.
+fn running_round(session: &Session, now: Instant) -> Option<RoundId> {
+    let has_ended = session.leadership().role == LeadershipRole::Ended;
+    if has_ended || !session.playing_time()?.contains(&session.game_time(now)) {
+        return None;
+    }
+    Some(session.state().stage()?.round)
+}
+
 /// The bot's profile with another character, if a player who came earlier has the same one and another is free. The
 /// lobby and the countdown list the players in order of arrival.
 fn with_free_character(snapshot: &Snapshot) -> Option<Profile> {
@@ -233,6 +259,25 @@ mod tests {
     use seesaw_protocol::name::Name;
 
     use super::*;
+
+    #[test]
+    fn a_round_runs_from_the_countdown_until_its_end_or_until_the_bot_leaves() {
+        let mut clients = Clients::connected(3);
+        let running =
+            |clients: &Clients, bot| running_round(clients.session(bot), clients.local(bot));
+        clients.control(0, Control::Start);
+        clients.pass(Duration::from_secs(1));
+        assert_eq!(running(&clients, 1), None, "in the countdown");
+
+        clients.pass(Duration::from_secs(5));
+        assert_eq!(running(&clients, 1), Some(clients.snapshot(1).round_id()));
+
+        clients.control(2, Control::Leave);
+        assert_eq!(running(&clients, 2), None, "after leaving");
+
+        clients.pass(Duration::from_secs(13));
+        assert_eq!(running(&clients, 1), None, "after the round");
+    }
 
     #[test]
     fn bots_with_the_same_character_all_get_their_own() {

@@ -14,6 +14,10 @@ use seesaw_protocol::time::Instant;
 use crate::report::{Delays, PlayerReport, Rate, RoundReport};
 use crate::traffic::{HostTraffic, Traffic};
 
+/// How many bots, from the first, record when they learn of the others' presses. That takes a snapshot after each
+/// message, so a hundred of them would mostly measure how long they wait for each other.
+const OBSERVERS: usize = 8;
+
 /// The records of the rounds.
 pub(crate) struct Recorder {
     names: Vec<String>,
@@ -33,7 +37,7 @@ struct Round {
     hidden_from: Option<Instant>,
     /// When each player has pressed.
     made: Vec<Vec<Instant>>,
-    /// `seen[a][b]` is the number of presses by player `b` that player `a` has seen.
+    /// `seen[a][b]` is the number of presses by player `b` that observer `a` has seen.
     seen: Vec<Vec<usize>>,
     delays: Delays,
     /// The final counts, as each player knows them.
@@ -78,6 +82,13 @@ impl Recorder {
         round.made[player].push(at);
     }
 
+    /// Whether [`Self::look`] needs a player's snapshot while that player plays `round`. A player who measures no delays
+    /// must only report the start of the round.
+    pub(crate) fn wants_snapshot(&self, player: usize, round: RoundId) -> bool {
+        let has_begun = self.rounds.get(&round).is_some_and(|round| round.began[player].is_some());
+        player < OBSERVERS || !has_begun
+    }
+
     /// Compares a player's snapshot with the recorded presses. `traffic` is the player's traffic with the host so far.
     pub(crate) fn look(
         &mut self,
@@ -97,10 +108,12 @@ impl Recorder {
             _ => return,
         };
         round.length = snapshot.round_length();
-        let counts = snapshot.players.iter();
-        let counts = counts.filter_map(|of| Some((*self.numbers.get(&of.id)?, presses(of))));
-        for (pressing, count) in counts {
-            round.see(player, pressing, count, now);
+        if player < OBSERVERS {
+            let counts = snapshot.players.iter();
+            let counts = counts.filter_map(|of| Some((*self.numbers.get(&of.id)?, presses(of))));
+            for (pressing, count) in counts {
+                round.see(player, pressing, count, now);
+            }
         }
         if let Phase::Playing { left } = snapshot.phase {
             round.hidden_from = Some(now + left - HIDDEN_FINISH);
@@ -180,7 +193,7 @@ impl Round {
             length: Duration::ZERO,
             hidden_from: None,
             made: vec![Vec::new(); players],
-            seen: vec![vec![0; players]; players],
+            seen: vec![vec![0; players]; OBSERVERS],
             delays: Delays::default(),
             counted: vec![None; players],
             winners: Vec::new(),
@@ -316,6 +329,32 @@ mod tests {
         clients.pass(Duration::from_millis(millis));
         recorder.look(0, clients.now(), &clients.snapshot(0), None);
         recorder.look_at_results(0, clients.session(0), &clients.snapshot(0));
+    }
+
+    #[test]
+    fn a_bot_that_skips_snapshots_adds_no_delays() {
+        let mut clients = Clients::connected(OBSERVERS + 1);
+        let bots = (0..=OBSERVERS).map(|bot| (player(bot), format!("P{bot}")));
+        let mut recorder = Recorder::new(bots);
+        let traffic = Some(HostTraffic::default());
+        clients.control(0, Control::Start);
+        watch(&mut recorder, &mut clients, 5_000);
+        let round = clients.snapshot(0).round_id();
+
+        assert!(recorder.wants_snapshot(OBSERVERS, round));
+        for bot in [1, OBSERVERS] {
+            recorder.look(bot, clients.now(), &clients.snapshot(bot), traffic);
+        }
+        assert!(recorder.wants_snapshot(1, round));
+        assert!(!recorder.wants_snapshot(OBSERVERS, round));
+
+        clients.press(1, Direction::Left, 1);
+        recorder.record_press(1, round, clients.now());
+        watch(&mut recorder, &mut clients, 500);
+        watch(&mut recorder, &mut clients, 15_000);
+        recorder.look(OBSERVERS, clients.now(), &clients.snapshot(OBSERVERS), traffic);
+        let delay = recorder.take_report(|_| true).unwrap().delay_ms.unwrap();
+        assert!((delay.p99 - 500.0).abs() < 1.0, "{delay:?}");
     }
 
     #[test]

@@ -23,8 +23,8 @@ pub struct RoundReport {
     /// How many of them are in the final state of every bot. Nothing is ever lost, so the two are
     /// equal.
     pub counted: u64,
-    /// The time from a press of a bot until another bot knows of it, for every press and every other
-    /// bot. `None` if no bot has pressed, or there is no other one.
+    /// The time from a press of a bot until another bot knows of it, for every press and each of the first
+    /// eight bots. `None` if no bot has pressed, or there is no other one.
     pub delay_ms: Option<Percentiles>,
     /// The messages that the host has sent to the bots, as they have received them.
     pub host: Rate,
@@ -73,7 +73,7 @@ pub struct Percentiles {
     pub p99: f64,
 }
 
-/// Times, in microseconds: a hundred bots measure more than a million in a round.
+/// Times, in microseconds: a hundred bots measure more than 100,000 in a round.
 #[derive(Default)]
 pub(crate) struct Delays(Vec<u32>);
 
