@@ -1,6 +1,8 @@
 //! User input: how a player operates the elements of a page with the input devices that it has
 //! ([`Device`]): a mouse and a keyboard, a keyboard only, or fingers on a touch screen.
 
+mod devtools;
+mod fingers;
 mod keyboard;
 mod thumbs;
 mod touch;

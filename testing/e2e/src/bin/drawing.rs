@@ -5,12 +5,11 @@ use std::time::Duration;
 
 use anyhow::Result;
 use e2e::{
-    Arrow::{Left, Right},
     Build, Comparison, Work, connect_bare_pages, for_each_player, gather_in_lobby, percentile,
     print_table, round_length, run_scenario, start_match,
 };
 use serde_json::{Value, json};
-use tokio::time::{interval, sleep};
+use tokio::time::{Instant, sleep};
 
 /// How often each subject is measured.
 const RUNS: usize = 3;
@@ -76,20 +75,23 @@ fn measure(build: Option<&Build>) -> Result<[f64; ROWS.len()]> {
 
         for_each_player(players, async |player| player.record_presses("Ben").await).await?;
         let before = [ana.work().await?, ben.work().await?];
-        let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
-        for pair in 0..SECONDS * PRESSES_A_SECOND {
-            pace.tick().await;
-            ben.press_all([[Left, Right][pair as usize % 2]]).await?;
-        }
+        let began = Instant::now();
+        ben.browser().press_unevenly(SECONDS * PRESSES_A_SECOND, PRESSES_A_SECOND).await?;
+        let pressing_time = began.elapsed();
         let pressing = [ana.work().await?.since(before[0]), ben.work().await?.since(before[1])];
         let keys = ben.keys_pressed().await?;
         let delays = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
-        Ok(summary(idle, pressing, delays.map(|delays| percentile(&delays, 50))))
+        Ok(summary(idle, pressing, pressing_time, delays.map(|delays| percentile(&delays, 50))))
     })
 }
 
 #[expect(clippy::cast_precision_loss, reason = "there are a few thousand layouts")]
-fn summary(idle: Work, pressing: [Work; 2], [own, hosts]: [f64; 2]) -> [f64; ROWS.len()] {
+fn summary(
+    idle: Work,
+    pressing: [Work; 2],
+    pressing_time: Duration,
+    [own, hosts]: [f64; 2],
+) -> [f64; ROWS.len()] {
     let share = |time: Duration| time.as_secs_f64() / f64::from(SECONDS) * 100.0;
     let a_press = |count: u64| count as f64 / f64::from(SECONDS * PRESSES_A_SECOND);
     let [host, presser] = pressing;
@@ -97,7 +99,7 @@ fn summary(idle: Work, pressing: [Work; 2], [own, hosts]: [f64; 2]) -> [f64; ROW
         share(idle.processor),
         share(idle.page),
         idle.layouts as f64 / f64::from(SECONDS),
-        share(host.processor + presser.processor),
+        (host.processor + presser.processor).div_duration_f64(pressing_time) * 100.0,
         a_press(presser.layouts),
         a_press(presser.styles),
         own,

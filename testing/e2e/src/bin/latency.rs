@@ -2,12 +2,12 @@
 //! latency`: with two and four pages, and beside them with as many pages that have no game. It also
 //! measures how long two players need to prove to each other who they are, and a player for its hash chains.
 
-use std::{iter::repeat_n, rc::Rc, time::Duration};
+use std::{rc::Rc, time::Duration};
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Arrow, Device, Player, connect_bare_pages, for_each_player, gather_in_lobby, percentile,
-    print_table, round_length, run_scenario, start_match,
+    Device, Player, connect_bare_pages, for_each_player, gather_in_lobby, percentile, print_table,
+    round_length, run_scenario, start_match,
 };
 use futures_util::future::try_join_all;
 use serde_json::{Value, json};
@@ -15,8 +15,11 @@ use serde_json::{Value, json};
 /// The numbers of players. More browsers on one machine would measure its processors, and not the game.
 const PLAYERS: [usize; 2] = [2, 4];
 
-/// How often each player presses each of the two keys.
-const PAIRS: usize = 60;
+/// How often each player presses.
+const PRESSES: u32 = 120;
+
+/// This is about as fast as a person can press.
+const PRESSES_A_SECOND: u32 = 16;
 
 /// The names of the players. The first hosts.
 const NAMES: [&str; 4] = ["Ana", "Ben", "Cat", "Dan"];
@@ -151,12 +154,12 @@ async fn press_and_watch(players: &[Rc<Player>], pages: &str) -> Result<Vec<Valu
     let before = cpu_time(players).await?;
     let begun = tokio::time::Instant::now();
     for_each_player(players, async |player| {
-        player.press_all(repeat_n([Arrow::Left, Arrow::Right], PAIRS).flatten()).await
+        player.browser().press_unevenly(PRESSES, PRESSES_A_SECOND).await
     })
     .await?;
     let cores = (cpu_time(players).await? - before).as_secs_f64() / begun.elapsed().as_secs_f64();
     let keys = players[1].keys_pressed().await?;
-    ensure!(keys.len() == 2 * PAIRS, "{} keys were pressed", keys.len());
+    ensure!(keys.len() == PRESSES as usize, "{} keys were pressed", keys.len());
     let mut rows = Vec::new();
     let screens = [("the host's", 0), ("another guest's", players.len() - 1)];
     for (screen, watcher) in screens.into_iter().filter(|&(_, watcher)| watcher != 1) {

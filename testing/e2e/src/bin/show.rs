@@ -1,65 +1,75 @@
 //! Measures the game as a player meets it, for `cargo xtask bench show`: two real pages, and native bots for all other
 //! players, beside two pages without a game.
 
-use std::{rc::Rc, time::Duration};
+use std::rc::Rc;
 
 use anyhow::Result;
 use e2e::{
-    Arrow::{Left, Right},
     Build, Comparison, Crowd, Player, connect_bare_pages, for_each_player, gather_in_lobby,
     percentile, print_table, round_length, run_scenario, start_match,
 };
 use serde_json::{Value, json};
-use tokio::time::{Instant, interval};
+use tokio::time::Instant;
 
 /// The number of players, and how many times slower than this one the guest's processor is. Beyond 16 players, the
 /// guest may have no lane to show its count.
 const ROUNDS: [(usize, u8); 4] = [(2, 1), (8, 1), (8, 3), (16, 1)];
 
-/// For how many seconds the players press.
+/// For about how many seconds the players press.
 const SECONDS: u32 = 10;
 
-/// How often each player presses.
+/// How often each player presses, on average.
 const PRESSES_A_SECOND: u32 = 7;
 
-const COLUMNS: [&str; 7] = [
+const COLUMNS: [&str; 8] = [
     "pages",
     "players",
     "guest's processor",
+    "keys of",
     "key to own screen, median in ms",
     "key to the other screen, median in ms",
     "the same, 95 %",
     "processor of both browsers, in cores",
 ];
 
+/// The page whose keys are timed. Both pages press in either case.
+#[derive(Clone, Copy)]
+enum Timed {
+    Guest,
+    Host,
+}
+
 fn main() -> Result<()> {
     let comparison = Comparison::from_arguments();
+    // The two bare pages are alike, so one direction is enough.
     let mut rows = vec![run_scenario("show", async |testbed| {
         let players = &testbed.players(["Ana", "Ben"]).await?;
         connect_bare_pages(players).await?;
-        Ok(row("bare pages", 2, 1, press(players).await?))
+        Ok(row("bare pages", 2, 1, Timed::Guest, press(players, Timed::Guest).await?))
     })?];
     for &(count, slowdown) in comparison.choose(&ROUNDS[..], &ROUNDS[..2]) {
-        for build in &comparison.builds {
-            rows.push(row(
-                &build.label("Seesaw"),
-                count,
-                slowdown,
-                measure(build, count, slowdown)?,
-            ));
+        for timed in [Timed::Guest, Timed::Host] {
+            for build in &comparison.builds {
+                let numbers = measure(build, count, slowdown, timed)?;
+                rows.push(row(&build.label("Seesaw"), count, slowdown, timed, numbers));
+            }
         }
     }
     print_table(&COLUMNS, &rows);
     Ok(())
 }
 
-fn row(pages: &str, players: usize, slowdown: u8, numbers: [f64; 4]) -> Value {
+fn row(pages: &str, players: usize, slowdown: u8, timed: Timed, numbers: [f64; 4]) -> Value {
     let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
-    let round = [json!(pages), json!(players), json!(processor)];
+    let keys_of = match timed {
+        Timed::Guest => "the guest",
+        Timed::Host => "the host",
+    };
+    let round = [json!(pages), json!(players), json!(processor), json!(keys_of)];
     round.into_iter().chain(numbers.map(Value::from)).collect()
 }
 
-fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 4]> {
+fn measure(build: &Build, count: usize, slowdown: u8, timed: Timed) -> Result<[f64; 4]> {
     run_scenario("show", async |testbed| {
         build.serve(testbed, &[]).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
@@ -71,27 +81,26 @@ fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 4]> {
         ana.lobby().await?.wait_for_number(count).await?;
         ben.browser().slow_processor_down(slowdown).await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        press(players).await
+        press(players, timed).await
     })
 }
 
-/// Both pages press for a while. Returns the numbers of a row; the delays are those of the guest's keys.
-async fn press(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<[f64; 4]> {
-    for_each_player(players, async |player| player.record_presses("Ben").await).await?;
-    let began = Instant::now();
-    let costs = for_each_player(players, async |player| {
+/// Both pages press for a while. Returns the numbers of a row.
+async fn press(players @ [host, guest]: &[Rc<Player>; 2], timed: Timed) -> Result<[f64; 4]> {
+    let (presser, watcher) = match timed {
+        Timed::Guest => (guest, host),
+        Timed::Host => (host, guest),
+    };
+    for_each_player(players, async |player| player.record_presses(presser.name()).await).await?;
+    let cores = for_each_player(players, async |player| {
         let before = player.work().await?;
-        let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
-        for arrow in [Left, Right].into_iter().cycle().take((SECONDS * PRESSES_A_SECOND) as usize) {
-            pace.tick().await;
-            player.press_all([arrow]).await?;
-        }
-        Ok(player.work().await?.since(before).processor)
+        let began = Instant::now();
+        player.browser().press_unevenly(SECONDS * PRESSES_A_SECOND, PRESSES_A_SECOND).await?;
+        Ok(player.work().await?.since(before).processor.div_duration_f64(began.elapsed()))
     })
     .await?;
-    let cores = (costs[0] + costs[1]).div_duration_f64(began.elapsed());
-    let keys = ben.keys_pressed().await?;
-    let own = ben.delays_after(&keys).await?;
-    let other = ana.delays_after(&keys).await?;
-    Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores])
+    let keys = presser.keys_pressed().await?;
+    let own = presser.delays_after(&keys).await?;
+    let other = watcher.delays_after(&keys).await?;
+    Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores.iter().sum()])
 }
