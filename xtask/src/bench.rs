@@ -66,7 +66,7 @@ enum Measurement {
     Example,
     /// A kept list of 10,000 rows beside Yjs: a tick, the opening, and the size after removals (4 minutes)
     Library,
-    /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
+    /// The time from a key to the other screen, with two pages and up to 14 bots (4 minutes)
     Show,
     /// Whether a slow phone keeps up, as host and as guest, direct and relayed (4 minutes)
     Phone,
@@ -199,7 +199,7 @@ impl Measurement {
     /// The command for a measurement that runs in browsers.
     fn in_browsers(self, workspace: &Workspace, name: &str) -> Result<Command> {
         let server = match self {
-            Self::Relay => dist::build_server(workspace)?,
+            Self::Relay | Self::Players => dist::build_server(workspace)?,
             // These give the server so little work that it need not be optimised.
             _ => program::build(workspace, SERVER, Build::Tested)?,
         };

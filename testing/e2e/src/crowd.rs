@@ -76,6 +76,12 @@ impl Crowd {
         Ok(Self { process: Process::start_group(program, arguments, &folder)?, report })
     }
 
+    /// Waits until the program has printed a line that contains `text`.
+    pub async fn wait_for_line(&self, text: &str) -> Result<()> {
+        until_line(&self.process, text).await?;
+        Ok(())
+    }
+
     /// Waits for the link of the game that the bots host.
     pub async fn link(&self) -> Result<String> {
         Ok(format!("http{}", until_line(&self.process, "http").await?))
