@@ -249,9 +249,9 @@ mod tests {
         assert_eq!(lossy, star);
     }
 
-    /// On an idle machine the median is about 60 ms with a page as the host.
+    /// The host of a hundred sends every 100 ms. A real game is slower when its pages share cores, and the model's don't.
     #[test]
-    fn the_star_is_about_as_fast_as_the_real_one() {
+    fn a_press_in_the_star_waits_about_half_of_the_send_interval() {
         let median = median_ms(0, ONE_ROOM);
         assert!((48..70).contains(&median), "{median} ms");
     }
