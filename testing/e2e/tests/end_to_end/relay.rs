@@ -71,7 +71,7 @@ fn relayed_guests_play_on_together_when_their_host_leaves() -> Result<()> {
         ben.wait_for_announcement("You are the host now").await?;
 
         // She may open the link again, so the lobby still expects her.
-        ben.wait_for_text("Waiting for Ana").await?;
+        ben.wait_for_text("Ana is away").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cat"]).await?;
         ben.lobby().await?.choose(1, round_length::FEW_PRESSES).await?;
         ben.browser().click(Role::Button, "Start without Ana").await?;
