@@ -75,11 +75,14 @@ impl RoundResult<'_> {
         read.collect()
     }
 
-    /// The pot.
+    /// Waits for a pot, and returns it. A page shows none until it hears that its result is final.
     pub async fn pot(self) -> Result<u64> {
         let script = "return document.querySelector('[data-pot]')?.dataset.pot ?? null";
-        let pot: Option<String> = self.0.script(script, Vec::new()).await?;
-        let pot = pot.context("no pot is shown")?;
+        let pot = until("a pot", async || {
+            let pot: Option<String> = self.0.script(script, Vec::new()).await?;
+            Ok(pot.map_or_else(|| Poll::Pending("no pot".to_owned()), Poll::Ready))
+        })
+        .await?;
         pot.parse().with_context(|| format!("the pot “{pot}” is not a number"))
     }
 

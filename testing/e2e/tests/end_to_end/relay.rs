@@ -165,6 +165,8 @@ fn a_page_that_is_cut_off_says_so_and_names_no_winner_until_it_is_back() -> Resu
         ben.inspect("5-undecided").await?;
         proxy.set_blocked(false)?;
         let rows = [ResultRow::of("Ana", 6, 6, 11), ResultRow::of("Ben", 5, 5, 0)];
+        // This wait begins while Ben's page is still undecided.
+        ben.result().await?.wait_for_rows(11, &rows).await?;
         wait_for_result(players, "Ana wins round 1", 11, &rows).await
     })
 }
