@@ -25,6 +25,10 @@ use url::Url;
 ///
 /// They are connected as browsers are, and play until the match is over or Ctrl-C is pressed. In a pause
 /// they are ready as soon as a person is.
+///
+/// The figures of a round cover only the bots of this process. A delay is the time from a press until
+/// another bot knows of it, and is measured at the first eight bots. If this process is too busy to press
+/// on time, the wait before the press is not included.
 #[derive(Parser)]
 #[command(name = "seesaw-bot", version)]
 struct Cli {
