@@ -184,7 +184,9 @@ async function respondWithFile(event) {
     if (belongsInCopy && (await fromCopy(HOME))) {
       inBackground(event, keep(url, wholeFile(url, response.clone())));
     }
-    return response;
+    // Marking a response drops its status, and the URL to which it was redirected.
+    const isPlainFile = response.status === 200 && !response.redirected;
+    return isPlainFile ? withoutMemoryCache(response) : response;
   }
 
   const isCurrent = (await isOfRelease(url)) && !(await isBrokenWasm(url, copy));

@@ -421,6 +421,46 @@ mod copy_of_shopping_list {
         })
     }
 
+    /// No tag links this style sheet, so the copy lacks it when the page first requests it.
+    #[test]
+    fn an_imported_style_sheet_is_not_stale_at_the_next_visit() -> Result<()> {
+        run_test(async |testbed| {
+            let ana = Visitor::start(testbed, Engine::Chromium, list()?, Limits::Long).await?;
+            let import = "<style>@import 'own.css';</style></head>";
+            let site = ana.release(2)?.edited("</head>", import).site;
+            for order in ["1", "2"] {
+                let style = MockResponse::File(format!("body {{ order: {order} }}").into());
+                ana.host.serve(&site, &[("own.css", style)]);
+
+                ana.gets(2).await?;
+
+                let read = "return getComputedStyle(document.body).order";
+                let applied: String = ana.player.browser().script(read, Vec::new()).await?;
+                ensure!(applied == order, "the page has style sheet {applied}, and not {order}");
+            }
+            Ok(())
+        })
+    }
+
+    #[test]
+    fn an_uncached_style_sheet_resolves_its_imports_after_a_redirect() -> Result<()> {
+        run_test(async |testbed| {
+            let ana = Visitor::start(testbed, Engine::Chromium, list()?, Limits::Long).await?;
+            let import = "<style>@import 'own.css';</style></head>";
+            let site = ana.release(2)?.edited("</head>", import).site;
+            let styles = [
+                ("own.css", MockResponse::Redirect("/theme/main.css")),
+                ("theme/main.css", MockResponse::File("@import 'body.css';".into())),
+                ("theme/body.css", MockResponse::File("body { order: 1 }".into())),
+            ];
+            ana.host.serve(&site, &styles);
+
+            ana.gets(2).await?;
+
+            ana.until("getComputedStyle(document.body).order === '1'").await
+        })
+    }
+
     #[test]
     fn a_route_opens_offline_whatever_the_name_of_the_worker() -> Result<()> {
         for name in ["sw.js", "service-worker.js"] {
