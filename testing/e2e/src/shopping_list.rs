@@ -24,6 +24,8 @@ pub const ON_SERVER: &str = "saved on the server";
 const ITEMS: &str = "return [...document.querySelectorAll('li label')]
     .map(label => (label.control.checked ? '✓ ' : '') + label.textContent)";
 
+const NEXT_FRAME: &str = "return new Promise(resolve => requestAnimationFrame(() => resolve()))";
+
 /// The example's `dist` folder.
 pub fn dist() -> Result<PathBuf> {
     let folder = env::var_os("SEESAW_SHOPPING_LIST");
@@ -94,6 +96,8 @@ impl ShoppingList {
     }
 
     async fn wait_for_words(&self, role: &str, words: &str) -> Result<()> {
+        // The page updates its texts just before it paints. Until then, they describe the list before the last click.
+        self.browser().script::<()>(NEXT_FRAME, Vec::new()).await?;
         let shown = format!("document.querySelector('[role={role}]')?.textContent");
         until_page(self, &format!("{shown}?.includes({words:?})")).await
     }

@@ -16,6 +16,11 @@ const FORBID_STORAGE: &str =
     for (const name of ['localStorage', 'sessionStorage'])
         Object.defineProperty(window, name, { get: refuse });";
 
+/// Makes each animation frame late, as on a busy device.
+const DELAY_FRAMES: &str =
+    "window.requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 40);
+    window.cancelAnimationFrame = id => clearTimeout(id);";
+
 const STORAGE_FAILS: &str = "storage is full or forbidden, or was cleared";
 
 /// Ana's page, whose storage has failed, still shares its list with the server and with a friend.
@@ -77,6 +82,29 @@ fn storage_that_is_cleared_under_an_open_page_is_filled_again() -> Result<()> {
         let ana = start(testbed, "Ana").await?;
         ana.open(&link).await?;
         ana.wait_for_items(&["tea", "jam"]).await
+    })
+}
+
+/// The second tick is written 100 ms after the first, so even a late frame has to show that it is not saved yet.
+#[test]
+fn ticks_that_are_shown_as_saved_survive_a_crash() -> Result<()> {
+    run_test(async |testbed| {
+        let server = shopping_list::serve(testbed, &[]).await?;
+        let ana = start(testbed, "Ana").await?;
+        ana.browser().add_preload_script(DELAY_FRAMES).await?;
+        let link = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        ana.add("jam").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+
+        let tick_all = "for (const box of document.querySelectorAll('li input')) box.click()";
+        ana.browser().script::<()>(tick_all, Vec::new()).await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        ana.browser().kill()?;
+
+        let ana = start(testbed, "Ana").await?;
+        ana.open(&link).await?;
+        ana.wait_for_items(&["✓ tea", "✓ jam"]).await
     })
 }
 
