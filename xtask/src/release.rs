@@ -39,8 +39,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.11. Each release keeps the API of the releases before it.
-const COMMIT: &str = "846d20faa7a4517fb06a15b75b379bdf11fe9213";
+/// The commit of version 0.1.12. Each release keeps the API of the releases before it.
+const COMMIT: &str = "11fae8b84d043422a05a3381b51e077afb154f08";
 
 /// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
 pub(crate) const AS_JSON: &str = "--output-format=json";
