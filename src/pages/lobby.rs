@@ -48,7 +48,8 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let button_class = is_inviting.then_some("replaced");
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
-    let start = text::start_without(words, snapshot, &room.away).unwrap_or(words.start().into());
+    let start = text::without_host(words, words.start_without(), snapshot, &room.away)
+        .unwrap_or(words.start().into());
     let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
     html! {
         <Frame page={Page::Lobby}>

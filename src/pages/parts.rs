@@ -51,6 +51,8 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     let keys = use_keys();
     let has_vote = match snapshot.phase {
         Phase::Result { last: false, .. } => !view_model::lacks_opponent(snapshot),
+        // Ready only tells the host who waits for the next match.
+        Phase::Podium { .. } if snapshot.is_host() => false,
         _ => view_model::waited_for(snapshot).count() > 1,
     };
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);

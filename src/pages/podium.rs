@@ -38,8 +38,8 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let is_online = reaction_switch.is_some();
     let (place, distance) = text::own_place(words, snapshot).unzip();
     let note = text::came_close(words, snapshot, card).or(distance.flatten());
-    let label =
-        text::start_without(words, snapshot, &room.away).unwrap_or(words.play_again().into());
+    let label = text::without_host(words, words.start_without(), snapshot, &room.away)
+        .unwrap_or(words.play_again().into());
     let again = (label.into(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>

@@ -1,6 +1,6 @@
 //! Strings about a group that waits for a match: who has joined, who is away, and who waits for the host.
 
-use game::{Phase, PlayerSnapshot, Snapshot};
+use game::{PlayerSnapshot, Snapshot};
 
 use super::pause::{FEW, ready_guests, waiting_in_pause};
 use super::{Words, fill, fill_in, joined, listing, name};
@@ -18,26 +18,32 @@ pub(crate) fn status(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<
         return Some(who_is_away);
     }
 
-    let has_stand_in = away.host.is_some() && snapshot.next_in.is_none();
-    let needs_start = has_stand_in || snapshot.phase == Phase::Lobby && snapshot.next_in.is_none();
     let next = match snapshot.players.iter().find(|player| player.host) {
+        _ if snapshot.next_in.is_some() => usual,
         // "Everybody here is ready" would invite the host to start without reading on.
-        Some(host) if needs_start && host.id == snapshot.me => ready_guests(words, snapshot),
-        Some(host) if has_stand_in => fill(words.can_start(), &[&name(words, snapshot, host)]),
+        Some(host) if host.id == snapshot.me => ready_guests(words, snapshot),
+        Some(host) if away.host.is_some() => {
+            fill(words.can_start(), &[&name(words, snapshot, host)])
+        }
         _ => usual,
     };
     Some(format!("{who_is_away}. {next}."))
 }
 
-/// The label that warns a stand-in that the host would miss the first round. `None` unless the host is away, and the
-/// match could start.
+/// Fills `template` with the name of the away host, to warn a stand-in that the host would miss the first round.
+/// `None` unless the host is away, and the match could start.
 #[must_use]
-pub(crate) fn start_without(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<String> {
+pub(crate) fn without_host(
+    words: &Words,
+    template: &str,
+    snapshot: &Snapshot,
+    away: &Away,
+) -> Option<String> {
     if view_model::lacks_opponent(snapshot) {
         return None;
     }
     let host = snapshot.player(away.host?)?;
-    Some(fill(words.start_without(), &[&name(words, snapshot, host)]))
+    Some(fill(template, &[&name(words, snapshot, host)]))
 }
 
 /// The other players of a lobby and their number. The latest comes first, because a long line is cut off.
@@ -82,6 +88,7 @@ fn about(
 
 #[cfg(test)]
 mod tests {
+    use game::Phase;
     use seesaw_protocol::id::PlayerId;
 
     use super::*;
@@ -114,8 +121,9 @@ mod tests {
             (Phase::Lobby, &[0], 1, "Ana is away. 0 of 3 ready."),
             (Phase::Lobby, &[0], 2, "Ana is away. Ben can start."),
             (Phase::Lobby, &[0, 2, 3, 4], TV, "4 people are away"),
-            (PODIUM, &[2], 0, "Cy is away. 1 of 4 ready."),
-            (PODIUM, &[2], TV, "Cy is away. Play again? 1 of 4 ready."),
+            (PODIUM, &[2], 0, "Cy is away. 1 of 3 ready."),
+            (PODIUM, &[2], 1, "Cy is away. Waiting for Ana to start."),
+            (PODIUM, &[2], TV, "Cy is away. Play again? Waiting for Ana to start."),
             (PODIUM, &[0], 1, "Ana is away. 0 of 3 ready."),
             (PODIUM, &[0], TV, "Ana is away. Ben can start."),
         ] {
@@ -129,7 +137,8 @@ mod tests {
     fn only_an_away_host_changes_the_start_button() {
         let label = |absent: &[u64]| {
             let (snapshot, away) = group(PODIUM, absent);
-            start_without(&Words::english(), &snapshot, &away)
+            let words = &Words::english();
+            without_host(words, words.start_without(), &snapshot, &away)
         };
         assert_eq!(label(&[0, 2]).unwrap(), "Start without Ana");
         assert_eq!(label(&[2]), None);

@@ -18,23 +18,23 @@ pub(super) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
     if view_model::is_reconnecting_on_podium(snapshot) {
         return None;
     }
-    // A lobby has a countdown only if a bot or an older page hosts it.
-    if snapshot.phase == Phase::Lobby && snapshot.next_in.is_none() {
-        return Some(status_of_lobby(words, snapshot));
+    // A lobby or a podium has a countdown only if a bot or an older page hosts it.
+    if !view_model::is_between_matches(snapshot) || snapshot.next_in.is_some() {
+        return status_of_pause(words, snapshot);
     }
 
-    let status = status_of_pause(words, snapshot)?;
+    let status = status_before_match(words, snapshot);
     let is_podium = matches!(snapshot.phase, Phase::Podium { .. });
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
-    // A countdown names the next match itself, and so does a player's button.
-    if is_podium && snapshot.next_in.is_none() && !is_player {
+    // A player's button names the next match.
+    if is_podium && !is_player {
         return Some(fill(words.about_playing_again(), &[&status]));
     }
     Some(status)
 }
 
 /// Tells the guests who starts the match, and the host who is ready.
-fn status_of_lobby(words: &Words, snapshot: &Snapshot) -> String {
+fn status_before_match(words: &Words, snapshot: &Snapshot) -> String {
     let other_host = snapshot.players.iter().find(|player| player.host && player.id != snapshot.me);
     if view_model::lacks_opponent(snapshot) {
         words.waiting_for_player().into()
@@ -174,17 +174,20 @@ mod tests {
     }
 
     #[test]
-    fn a_lobby_tells_the_guests_who_starts_and_the_host_who_is_ready() {
-        let status = |lobby: &Snapshot, me| {
-            let lobby = Snapshot { me: PlayerId::from_random(me), ..lobby.clone() };
-            waiting_in_pause(&Words::english(), &lobby).unwrap()
+    fn a_lobby_and_a_podium_tell_the_guests_who_starts_and_the_host_who_is_ready() {
+        let status = |game: &Snapshot, me| {
+            let game = Snapshot { me: PlayerId::from_random(me), ..game.clone() };
+            waiting_in_pause(&Words::english(), &game).unwrap()
         };
-        let mut lobby = snapshot(&[("Ana", 0), ("Ben", 0), ("Cy", 0)]);
-        lobby.players[1].ready = true;
-        assert_eq!(status(&lobby, 0), "1 of 2 ready");
-        assert_eq!(status(&lobby, 2), "Waiting for Ana to start");
-        lobby.players[2].ready = true;
-        assert_eq!(status(&lobby, 0), "Everybody here is ready");
+        for phase in [Phase::Lobby, Phase::Podium { winners: Vec::new() }] {
+            let mut game = Snapshot { phase, ..snapshot(&[("Ana", 0), ("Ben", 0), ("Cy", 0)]) };
+            game.players[1].ready = true;
+            assert_eq!(status(&game, 0), "1 of 2 ready");
+            assert_eq!(status(&game, 1), "Waiting for Ana to start");
+            assert_eq!(status(&game, 2), "Waiting for Ana to start");
+            game.players[2].ready = true;
+            assert_eq!(status(&game, 0), "Everybody here is ready");
+        }
     }
 
     #[test]
@@ -206,11 +209,10 @@ mod tests {
         let status = |snapshot: &Snapshot| waiting_in_pause(&Words::english(), snapshot).unwrap();
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
-        assert_eq!(status(&snapshot), "0 of 2 ready", "a player's button says it");
+        assert_eq!(status(&snapshot), "0 of 1 ready", "a player's button says it");
         snapshot.me = PlayerId::from_random(99);
-        assert_eq!(status(&snapshot), "Play again? 0 of 2 ready");
-        snapshot.players[0].ready = true;
-        assert_eq!(status(&snapshot), "Play again? Waiting for Ben");
+        assert_eq!(status(&snapshot), "Play again? Waiting for Ana to start");
+        snapshot.players[1].ready = true;
         snapshot.next_in = Some(Duration::from_secs(8));
         assert_eq!(status(&snapshot), "Next match in 8 s (1 of 2 ready)");
     }

@@ -253,6 +253,8 @@ catalogue_with_groups! {
         start: "Start now",
         /// The same for the stand-in of a host who is away; 0 is that host.
         start_without: "Start without {0}",
+        /// Above that stand-in's choice of other rules.
+        starts_without: "The match would start without {0}.",
         play_with_friends: "Play with friends",
         /// Offered to a host who waits alone.
         bots_meanwhile: "Play against bots meanwhile",
@@ -656,11 +658,11 @@ catalogue_with_groups! {
         waiting_for: "Waiting for {0}",
         /// The same if this player alone is missing.
         waiting_for_you: "Only you are missing",
-        /// Tells the guests of a lobby who starts the match.
+        /// Tells the guests who starts the match.
         waiting_for_start: "Waiting for {0} to start",
-        /// The same while the host, 0, has a stand-in, 1.
+        /// The same if 0 is a stand-in.
         can_start: "{0} can start",
-        /// For the host of a lobby, whose other friends may still be on their way.
+        /// For the host, whose other friends may still be on their way.
         all_are_ready: "Everybody here is ready",
         one_is_away: "{0} is away",
         several_are_away: "{0} are away",
@@ -669,7 +671,7 @@ catalogue_with_groups! {
         many_people: "{0} people",
         who_has_joined: "Joined ({1}): {0}",
         nobody_has_joined: "Nobody has joined yet",
-        /// On the podium of a TV or a spectator; 0 says who is ready, or who is missing.
+        /// On the podium of a TV or a spectator; 0 says what the podium waits for.
         about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.
         match_starts_in: "The match starts in {0} s",

@@ -64,9 +64,9 @@ impl Session {
         self.room.act(&mut self.game, now, |game, room| game.act(room, action));
     }
 
-    /// From now on, a lobby that this player hosts ends only with [`Control::Start`](crate::Control::Start), and no
-    /// vote ends a podium on which this player stands in for the host. Otherwise the players' votes end both, which
-    /// suits a host without a person, such as a bot.
+    /// From now on, a match that this player hosts begins only with [`Control::Start`](crate::Control::Start) or
+    /// [`Control::Rematch`](crate::Control::Rematch). Otherwise the players' votes begin it too, which suits a host
+    /// without a person, such as a bot.
     #[doc(hidden)]
     pub const fn require_start(&mut self) {
         self.game.rounds.require_start();

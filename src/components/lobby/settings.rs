@@ -27,6 +27,8 @@ const TEAMS: usize = 4;
 #[component]
 pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     let words = use_words();
+    let room = use_room();
+    let warning = text::without_host(words, words.starts_without(), snapshot, &room.away);
     let now = snapshot.settings;
     let try_out = |name| text::fill(words.try_twist(), &[name]);
     let mut offers = vec![(now.with_party(true), try_out(words.party()), Some(words.party_rule()))];
@@ -43,6 +45,7 @@ pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -
     html! {
         <Sheet name={words.other_rules()} button_class="quiet">
             <div class="entries">
+                <p class="trouble">{ warning }</p>
                 for (settings, label, rule) in offers {
                     <button onclick={on_control.reform(move |_| Control::Rematch(settings))}>{ label }</button>
                     <p class="hint">{ rule }</p>

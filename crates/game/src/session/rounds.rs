@@ -23,7 +23,7 @@ use core::time::Duration;
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::stage::{RoundId, StageRecord};
 use seesaw_protocol::time::{GameTime, Instant};
 
 use super::replication::Replication;
@@ -57,8 +57,6 @@ pub(super) struct Context<'a> {
     pub(super) is_waking: bool,
     /// Whether the signalling server is reached.
     pub(super) has_server: bool,
-    /// On the podium: the host who was lost there, and may still get the place back.
-    pub(super) awaited_host: Option<PlayerId>,
     pub(super) clock: &'a Clock,
     pub(super) peers: &'a Peers,
     pub(super) membership: &'a Membership,
@@ -70,12 +68,6 @@ impl<'a> Context<'a> {
     pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
         let is_waking = room.is_waking();
         let has_server = room.has_server();
-        let state = replication.state();
-        // Each press builds a context, and must not pay for this lookup.
-        let awaited_host = match state.stage().map(|record| &record.stage) {
-            Some(Stage::Podium { .. }) => room.awaited_host(state.room()),
-            _ => None,
-        };
         let (View { now, identity, role, clock, peers, membership }, out) = room.split();
         let context = Self {
             now,
@@ -83,7 +75,6 @@ impl<'a> Context<'a> {
             role,
             is_waking,
             has_server,
-            awaited_host,
             clock,
             peers,
             membership,

@@ -58,7 +58,7 @@ fn a_reload_of_the_podium_keeps_the_challenge_until_the_next_match() -> Result<(
         ensure!(challenge(ben).await? == link, "the challenge has changed");
 
         ben.browser().close_sheets().await?;
-        ana.wait_for_text("0 of 2 ready").await?;
+        ana.wait_for_text("0 of 1 ready").await?;
         ana.podium().await?.play_again().await?;
         ana.result().await?.to_the_podium().await?;
         ben.podium().await?;

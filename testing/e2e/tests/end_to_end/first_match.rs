@@ -148,9 +148,12 @@ fn a_host_who_goes_to_a_chat_on_the_podium_hosts_again() -> Result<()> {
         ben.wait_for_text("Ana is away. 1 of 1 ready.").await?;
         outlast_short_absence(ben).await?;
         ben.browser().find(Role::Button, "Start without Ana").await?;
+        ben.browser().click(Role::Button, "Other rules").await?;
+        ben.wait_for_text("The match would start without Ana.").await?;
+        ben.inspect("7-stand-in-other-rules").await?;
         ana.browser().resume()?;
 
-        cy.wait_for_announcement("Ana is the host now").await?;
+        cy.wait_for_text("Waiting for Ana to start").await?;
         ensure_only_offered(ana, "Play again").await?;
         ana.podium().await?.play_again().await?;
         wait_for_round(players).await

@@ -1,6 +1,6 @@
 //! The pauses of a match: the lobby, the results and the podium. A pause ends when all players are
 //! ready, at its deadline, or when the host goes on by hand. Anybody can hold it. A host can
-//! [require](Rounds::require_start) that its lobby ends only by hand, and so does a podium whose own host is away.
+//! [require](Rounds::require_start) that every match begins by hand.
 //!
 //! The players' votes are not replicated. The host counts them, and reports with the presence who is
 //! ready. The deadline is an instant of the game's clock in the stage's record, so that the next host
@@ -34,7 +34,7 @@ pub(super) struct Votes {
     pause_on_hold: Option<RoundId>,
     /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
     is_busy: bool,
-    /// Whether a lobby that this player hosts, or a podium on which it stands in, ends only by hand.
+    /// Whether a lobby or a podium that this player hosts ends only by hand.
     requires_start: bool,
     /// How many votes this player may still send.
     rate_limit: TokenBucket,
@@ -214,9 +214,8 @@ impl Rounds {
     /// As the host: decides from the votes and the deadline what must happen to the pause now. `None` if nothing is
     /// due.
     fn next_step(&self, record: &StageRecord, context: &Context) -> Option<Step> {
-        let is_host_away =
-            context.awaited_host.is_some_and(|host| !context.presence().contains(host));
-        if self.votes.requires_start && (record.stage == Stage::Lobby || is_host_away) {
+        let is_before_match = matches!(record.stage, Stage::Lobby | Stage::Podium { .. });
+        if self.votes.requires_start && is_before_match {
             // An earlier host may have set a deadline.
             return record.next_at.is_some().then_some(Step::ClearDeadline);
         }

@@ -43,7 +43,6 @@ impl Owners {
             role,
             is_waking: false,
             has_server: true,
-            awaited_host: None,
             clock,
             peers,
             membership,

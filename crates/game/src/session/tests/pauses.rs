@@ -3,6 +3,7 @@
 use seesaw_protocol::delta::{Participation, Profile};
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{Message, Vote};
+use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Stage, StageRecord};
 use seesaw_protocol::time::GameTime;
 use seesaw_room::count;
@@ -10,6 +11,8 @@ use seesaw_room::count;
 use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, record, term};
 use crate::session::rounds::Event;
 use crate::{Action, Control, Phase, Session, limits};
+
+const PODIUM: Stage = Stage::Podium { last: 1 };
 
 fn ready(script: &mut Script, guest: u64) {
     let pause = script.session.state().stage().and_then(StageRecord::pause_id).unwrap();
@@ -90,21 +93,28 @@ fn an_idle_crowd_hears_of_a_vote_within_a_second() {
 }
 
 #[test]
-fn no_vote_ends_a_lobby_whose_host_requires_a_start() {
+fn no_vote_begins_a_match_whose_host_requires_a_start() {
     let spectator =
         Profile { participation: Participation::Spectator, ..hello(0, None).profile.profile };
     for control in [Control::Ready(false), Control::Ready(true), Control::Profile(spectator)] {
-        let mut script = Script::host(3);
-        script.session.require_start();
+        for (stage, start) in
+            [(Stage::Lobby, Control::Start), (PODIUM, Control::Rematch(Settings::default()))]
+        {
+            let mut script = Script::host(3);
+            script.session.require_start();
+            if stage == PODIUM {
+                script.skip_to(ROUND, PODIUM);
+            }
 
-        script.control(control.clone());
-        ready(&mut script, 1);
-        ready(&mut script, 2);
-        script.pass(2 * limits::HOST_PATIENCE);
-        assert_eq!(script.snapshot().phase, Phase::Lobby, "{control:?}");
+            script.control(control.clone());
+            ready(&mut script, 1);
+            ready(&mut script, 2);
+            script.pass(2 * limits::HOST_PATIENCE);
+            assert_eq!(script.session.state().stage().unwrap().stage, stage, "{control:?}");
 
-        script.control(Control::Start);
-        assert_eq!(script.snapshot().round, 1, "{control:?}");
+            script.control(start);
+            assert!(matches!(script.snapshot().phase, Phase::Countdown { .. }), "{control:?}");
+        }
     }
 }
 
@@ -122,48 +132,53 @@ fn a_host_that_requires_a_start_cancels_the_countdown_of_an_earlier_host() {
 }
 
 #[test]
-fn an_idle_host_that_requires_a_start_does_not_stall_the_podium() {
+fn a_guest_who_is_lost_on_the_podium_starts_no_countdown() {
+    let mut script = Script::host(3);
+    script.session.require_start();
+    script.skip_to(ROUND, PODIUM);
+    ready(&mut script, 1);
+
+    script.lose(2);
+
+    assert_eq!(deadline(&script), None);
+}
+
+#[test]
+fn an_idle_host_that_requires_a_start_does_not_stall_a_result() {
     let mut script = Script::host(2);
     script.session.require_start();
-    script.skip_to(ROUND, Stage::Podium { last: 1 });
+    script.skip_to(ROUND, Stage::Result);
 
     ready(&mut script, 1);
     script.pass(limits::HOST_PATIENCE + SECOND);
 
-    assert_eq!(script.snapshot().match_no, 2);
+    assert_eq!(script.snapshot().round, 2);
 }
 
-/// The scripted session, player 1, on a podium whose host it has just lost. Player 2 is ready.
-fn stand_in_on_podium() -> Script {
+#[test]
+fn the_votes_end_the_podium_of_a_host_that_requires_no_start() {
+    let mut script = Script::host(2);
+    script.skip_to(ROUND, PODIUM);
+
+    ready(&mut script, 1);
+    script.pass(limits::HOST_PATIENCE + SECOND);
+
+    assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
+}
+
+#[test]
+fn only_its_own_tap_starts_the_match_of_a_stand_in_however_long_the_host_is_away() {
     let mut script = Script::guest(1, 3);
     script.session.require_start();
-    script.skip_to(ROUND, Stage::Podium { last: 1 });
+    script.skip_to(ROUND, PODIUM);
     script.lose(0);
     script.connect(Side::Answerer, &hello(2, Some(term(2, 1))));
+
     ready(&mut script, 2);
-    script
-}
+    script.control(Control::Ready(true));
+    script.pass(limits::AWAY + 2 * limits::HOST_PATIENCE);
+    assert_eq!(script.snapshot().match_no, 1);
 
-#[test]
-fn no_vote_starts_a_match_without_the_host_who_is_away_from_the_podium() {
-    for is_ready in [false, true] {
-        let mut script = stand_in_on_podium();
-
-        script.control(Control::Ready(is_ready));
-        script.pass(2 * limits::HOST_PATIENCE);
-        assert_eq!(script.snapshot().match_no, 1, "the stand-in is ready: {is_ready}");
-        assert_eq!(deadline(&script), None);
-
-        script.control(Control::Rematch(script.snapshot().settings));
-        assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
-    }
-}
-
-#[test]
-fn the_votes_of_a_podium_count_again_when_its_host_is_no_longer_awaited() {
-    let mut script = stand_in_on_podium();
-
-    script.pass(301 * SECOND + limits::HOST_PATIENCE);
-
+    script.control(Control::Rematch(script.snapshot().settings));
     assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
 }
