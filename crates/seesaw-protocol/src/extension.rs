@@ -4,7 +4,7 @@
 // To add a message between players:
 //
 // 1. Add the message as a variant of `Notice`. Add a `Feature` too. Return the feature from `Notice::needs`, and list
-//    the feature in `Feature::ANNOUNCED`.
+//    the feature in `Feature::ANNOUNCED` and `Feature::READ`.
 // 2. In `wire.rs`, give the notice the next free kind number, and decode it. Add the notice's expected bytes to the
 //    test `crates/seesaw-protocol/tests/wire/extensions.rs`.
 // 3. Send the notice with `Peers::notify` (`crates/room/src/peers.rs`), and handle it in `Game::route_notice`
@@ -34,14 +34,17 @@ pub enum Feature {
     Readings = 4,
     /// In a room with a shared state: the frame that says which members are tabs of one person.
     People = 5,
+    /// [`Notice::GoingAway`] and [`Notice::Away`].
+    Away = 6,
 }
 
 impl Feature {
     /// The features that this version announces after the handshake. Its hello implies the others.
-    pub const ANNOUNCED: &[Self] = &[Self::CompleteCounts];
+    pub const ANNOUNCED: &[Self] = &[Self::CompleteCounts, Self::Away];
 
     /// The features whose announcements this version can read. An application announces its own by itself.
-    pub(crate) const READ: &[Self] = &[Self::CompleteCounts, Self::Readings, Self::People];
+    pub(crate) const READ: &[Self] =
+        &[Self::CompleteCounts, Self::Readings, Self::People, Self::Away];
 }
 
 /// The features that a peer understands, as far as this version knows them.
@@ -92,6 +95,16 @@ pub enum Notice {
     /// From the host, with its final scores: these counts have no seal, and lack no presses all the same. Their players
     /// have left with a goodbye, or have since told the host all that they know.
     CompleteCounts(Vec<(RoundId, PlayerId)>),
+    /// From any player, just before its goodbye: the page is only closed or reloaded, so the player may come back.
+    GoingAway,
+    /// From the host, just before a presence report: these players are away. Nobody is away if no such notice precedes
+    /// a report.
+    Away {
+        /// The lobby of the match for which the group waits.
+        lobby: RoundId,
+        /// The players who have lost their connection without choosing to leave.
+        players: Vec<PlayerId>,
+    },
 }
 
 impl Notice {
@@ -104,6 +117,7 @@ impl Notice {
             | Self::Reveal { .. }
             | Self::FinalScores { .. } => None,
             Self::CompleteCounts(_) => Some(Feature::CompleteCounts),
+            Self::GoingAway | Self::Away { .. } => Some(Feature::Away),
         }
     }
 }

@@ -15,6 +15,8 @@ pub const EXTENSION: u8 = 0x40;
 
 /// The kinds of extension frames. A number is never used again.
 const COMPLETE_COUNTS: u16 = 0;
+const GOING_AWAY: u16 = 1;
+const AWAY: u16 = 2;
 
 /// What a peer has sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,6 +61,10 @@ pub fn encode(notice: &Notice) -> Vec<u8> {
         Notice::CompleteCounts(ref counts) => {
             peer::plain_bytes(&(EXTENSION, COMPLETE_COUNTS, counts))
         }
+        Notice::GoingAway => peer::plain_bytes(&(EXTENSION, GOING_AWAY)),
+        Notice::Away { lobby, ref players } => {
+            peer::plain_bytes(&(EXTENSION, AWAY, lobby, players))
+        }
     }
 }
 
@@ -66,6 +72,11 @@ fn decode_extension(frame: &[u8]) -> postcard::Result<Option<Notice>> {
     let (kind, fields) = postcard::take_from_bytes(frame)?;
     Ok(match kind {
         COMPLETE_COUNTS => Some(Notice::CompleteCounts(postcard::from_bytes(fields)?)),
+        GOING_AWAY => Some(Notice::GoingAway),
+        AWAY => {
+            let (lobby, players) = postcard::from_bytes(fields)?;
+            Some(Notice::Away { lobby, players })
+        }
         _ => None,
     })
 }

@@ -121,7 +121,7 @@ impl Application for Game {
             Change::Stopping => self.reveal_hidden_presses(room, None),
             Change::Leaving(link) => {
                 replication.flush_reliably(link, view.role, out);
-                self.announce_absence(room, link);
+                self.send_going_away(room, link);
             }
         }
     }

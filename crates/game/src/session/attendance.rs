@@ -21,7 +21,7 @@ pub(super) struct Attendance {
     /// At most [`PLAYERS`], oldest first, and each player once.
     marks: Vec<Mark>,
     /// As a guest: the host's list, until the presence report that follows it.
-    announced: Vec<(RoundId, PlayerId)>,
+    announced: Vec<Mark>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -64,20 +64,18 @@ impl Attendance {
     }
 
     /// As a guest: stores the host's list until [`adopt_announced`](Self::adopt_announced).
-    pub(super) fn receive_list(&mut self, mut list: Vec<(RoundId, PlayerId)>) {
-        list.truncate(PLAYERS);
-        self.announced = list;
+    pub(super) fn receive_list(&mut self, lobby: RoundId, players: &[PlayerId], now: Instant) {
+        let mark = |&player: &PlayerId| {
+            let known = self.marks.iter().find(|mark| mark.player == player && mark.lobby == lobby);
+            known.copied().unwrap_or(Mark { player, lobby, expires_at: now + limits::AWAY })
+        };
+        self.announced = players.iter().take(PLAYERS).map(mark).collect();
     }
 
     /// As a guest, at each presence report: replaces the marks with the list that preceded the report. Without such a
     /// list, nobody is away. Both change at once, so that a player does not vanish between being there and being away.
-    pub(super) fn adopt_announced(&mut self, now: Instant) {
-        let former = core::mem::take(&mut self.marks);
-        for (lobby, player) in self.announced.drain(..) {
-            let known = former.iter().find(|mark| mark.player == player && mark.lobby == lobby);
-            let expires_at = known.map_or(now + limits::AWAY, |mark| mark.expires_at);
-            self.marks.push(Mark { player, lobby, expires_at });
-        }
+    pub(super) fn adopt_announced(&mut self) {
+        self.marks = core::mem::take(&mut self.announced);
     }
 
     /// Whether a player has a mark in this lobby that has not expired.

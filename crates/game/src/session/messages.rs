@@ -3,7 +3,7 @@
 
 use seesaw_proof::chain::Element;
 use seesaw_protocol::delta::{Delta, LiveCount, Section};
-use seesaw_protocol::extension::Notice;
+use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::StageTag;
 use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
@@ -54,7 +54,7 @@ impl Game {
             }
             Message::Presence { pause, players } => {
                 self.rounds.receive_votes(*pause, players);
-                self.attendance.adopt_announced(view.now);
+                self.attendance.adopt_announced();
             }
             Message::Vote { pause, vote } => {
                 self.run_rounds(room, |rounds, context, _| {
@@ -84,17 +84,12 @@ impl Game {
             (Notice::Understands(feature), relation) => {
                 self.replication.record_feature(link, feature);
                 if relation == Relation::Guest {
-                    // Notices are sent only to peers that are known to understand them. So this guest has not been
-                    // told yet who is away, or that the scores are final. A presence report says both.
-                    if self.away_players(room).is_empty() {
-                        self.send_final_scores(room, link);
-                    } else {
-                        room.send_presence(self, link);
-                    }
+                    self.send_withheld_notices(room, link, feature);
                 }
             }
-            (Notice::CountClosed { round, .. }, _) if Some(round) == self.lobby() => {
-                self.receive_absence(room, link);
+            (Notice::GoingAway, _) => self.receive_going_away(room, link),
+            (Notice::Away { lobby, players }, Relation::Host) => {
+                self.attendance.receive_list(lobby, &players, room.view().now);
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
@@ -106,8 +101,18 @@ impl Game {
                 self.rounds.finality_mut().record_declaration(hash);
             }
             (Notice::CompleteCounts(counts), Relation::Host) => {
-                self.receive_complete_counts(counts);
+                self.rounds.finality_mut().record_complete(counts);
             }
+            _ => {}
+        }
+    }
+
+    /// As the host: sends the notices that a guest could not be sent before it had announced their feature.
+    fn send_withheld_notices(&self, room: &mut Room, link: LinkId, feature: Feature) {
+        match feature {
+            Feature::CompleteCounts => self.send_final_scores(room, link),
+            // The list of away players takes effect with the presence report that follows it.
+            Feature::Away if !self.away_players(room).is_empty() => room.send_presence(self, link),
             _ => {}
         }
     }

@@ -2,6 +2,7 @@
 //! with peers that the test plays, so each rule is seen by itself. Among real sessions, as in `session-tests` and the
 //! simulation, another rule often makes up for a broken one.
 
+mod away;
 mod features;
 mod hosts;
 mod lobby;

@@ -12,6 +12,7 @@ use crate::peer_wire::{hex, seal_hash};
 /// One notice of each kind, whether a host sends it, and its bytes.
 fn golden() -> Vec<(Notice, bool, &'static str)> {
     let round = RoundId { match_no: 1, round_no: 2 };
+    let lobby = RoundId { match_no: 3, round_no: 0 };
     let hash = seal_hash();
     let hashed = "14 0102 01 10ca04314bc1bee49087677a9a5e961269";
     vec![
@@ -24,6 +25,14 @@ fn golden() -> Vec<(Notice, bool, &'static str)> {
             Notice::CompleteCounts(vec![(round, PlayerId::from_random(7))]),
             true,
             "40 00 01 0102 0000000000000007",
+        ),
+        (Notice::Understands(Feature::Away), false, "14 06ff 00"),
+        (Notice::GoingAway, false, "40 01"),
+        (Notice::GoingAway, true, "40 01"),
+        (
+            Notice::Away { lobby, players: vec![PlayerId::from_random(7)] },
+            true,
+            "40 02 0300 01 0000000000000007",
         ),
     ]
 }

@@ -121,6 +121,19 @@ fn a_reloaded_or_closed_tab_is_away_until_it_is_back() {
 }
 
 #[test]
+fn a_stand_in_who_closes_the_tab_is_away() {
+    for place in [Place::Lobby, Place::Podium] {
+        let mut clients = group(place);
+        lock_phone(&mut clients, HOST);
+
+        clients.input(SUCCESSOR, Input::Unloading);
+        clients.pass(15 * SECOND);
+
+        assert_away(&clients, &[HOST, SUCCESSOR], &[HOST, SUCCESSOR]);
+    }
+}
+
+#[test]
 fn whoever_chooses_leave_is_gone() {
     for_each_person(|clients, person| {
         clients.control(person, Control::Leave);

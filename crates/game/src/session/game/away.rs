@@ -1,13 +1,9 @@
 //! Says who is away from the lobby or the podium, and tells the other pages.
-//!
-//! Two notices about a round's counts serve for this. They name the lobby as their round, which has no counts, so a page
-//! of an earlier release accepts them and shows nothing.
 
 use alloc::vec::Vec;
 
 use seesaw_protocol::extension::Notice;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_room::{Application, LinkId, Room};
 
 use super::Game;
@@ -46,36 +42,23 @@ impl Game {
     /// As the host, just before a presence report: tells a guest who is away, if anybody is.
     pub(crate) fn send_away_players(&self, room: &mut Room, link: LinkId) {
         let Some(lobby) = self.lobby() else { return };
-        let away = self.away_players(room);
-        if away.is_empty() {
-            return;
+        let players = self.away_players(room);
+        if !players.is_empty() {
+            let (view, out) = room.split();
+            view.peers.notify(link, &Notice::Away { lobby, players }, out);
         }
-        // The notice replaces the guest's list of complete counts, so it must repeat them.
-        let mut counts = self.rounds.finality().complete_counts().to_vec();
-        counts.extend(away.into_iter().map(|player| (lobby, player)));
-        let (view, out) = room.split();
-        view.peers.notify(link, &Notice::CompleteCounts(counts), out);
-    }
-
-    /// As a guest: divides the host's notice into the players who are away and the complete counts.
-    pub(crate) fn receive_complete_counts(&mut self, counts: Vec<(RoundId, PlayerId)>) {
-        let (away, complete) = counts.into_iter().partition(|(round, _)| round.round_no == 0);
-        self.attendance.receive_list(away);
-        self.rounds.finality_mut().record_complete(complete);
     }
 
     /// Just before a goodbye: tells a peer that this player may come back, because the page is only closed or reloaded.
-    pub(crate) fn announce_absence(&self, room: &mut Room, link: LinkId) {
-        if let Some(lobby) = self.lobby()
-            && !self.has_chosen_to_leave
-        {
+    pub(crate) fn send_going_away(&self, room: &mut Room, link: LinkId) {
+        if self.lobby().is_some() && !self.has_chosen_to_leave {
             let (view, out) = room.split();
-            view.peers.notify(link, &Notice::CountClosed { round: lobby, hash: None }, out);
+            view.peers.notify(link, &Notice::GoingAway, out);
         }
     }
 
     /// Marks a peer as away, although its goodbye follows.
-    pub(crate) fn receive_absence(&mut self, room: &Room, link: LinkId) {
+    pub(crate) fn receive_going_away(&mut self, room: &Room, link: LinkId) {
         let view = room.view();
         if let Some(peer) = view.peers.get(link) {
             self.attendance.mark(peer.player(), self.replication.state(), view.now);

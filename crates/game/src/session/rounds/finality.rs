@@ -88,11 +88,6 @@ impl Finality {
         self.gaps.record_complete(counts);
     }
 
-    /// The counts that are known to be complete without a seal.
-    pub(crate) fn complete_counts(&self) -> &[(RoundId, PlayerId)] {
-        self.gaps.complete_counts()
-    }
-
     /// The notices that declare the shown scores final to a guest. Empty unless the scores are final.
     pub(crate) fn declaration(&self) -> impl Iterator<Item = Notice> {
         self.final_scores().into_iter().flat_map(|shown| {

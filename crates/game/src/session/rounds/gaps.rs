@@ -118,10 +118,6 @@ impl Gaps {
         self.has_guessed = false;
     }
 
-    pub(super) fn complete_counts(&self) -> &[(RoundId, PlayerId)] {
-        &self.complete
-    }
-
     /// As the host: the notice that lists the complete counts. `None` if no unsealed count is among them.
     pub(super) fn complete_counts_notice(&self) -> Option<Notice> {
         let is_needed = self.unsealed.iter().any(|count| self.complete.contains(count));
