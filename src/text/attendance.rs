@@ -96,11 +96,11 @@ mod tests {
 
     const PODIUM: Phase = Phase::Podium { winners: Vec::new() };
 
-    /// Ana's game of five, in which Ben is ready and the `absent` players are away. Ben stands in for Ana.
-    fn group(phase: Phase, absent: &[u64]) -> (Snapshot, Away) {
+    /// Ana's game of five, in which Ben is ready and the `away_ids` players are away. Ben stands in for Ana.
+    fn group(phase: Phase, away_ids: &[u64]) -> (Snapshot, Away) {
         let mut snapshot = snapshot(&["Ana", "Ben", "Cy", "Dan", "Eva"].map(|name| (name, 0)));
-        let players: Vec<_> = absent.iter().copied().map(PlayerId::from_random).collect();
-        let host = absent.contains(&0).then_some(snapshot.me);
+        let players: Vec<_> = away_ids.iter().copied().map(PlayerId::from_random).collect();
+        let host = away_ids.contains(&0).then_some(snapshot.me);
         for player in &mut snapshot.players {
             player.connected = !players.contains(&player.id);
         }
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn every_reader_is_told_who_is_away() {
         const TV: u64 = 99;
-        for (phase, absent, reader, expected) in [
+        for (phase, away_ids, reader, expected) in [
             (Phase::Lobby, &[][..], 0, "1 of 4 ready"),
             (Phase::Lobby, &[2], 0, "Cy is away. 1 of 3 ready."),
             (Phase::Lobby, &[2, 3], 1, "Cy and Dan are away. Waiting for Ana to start."),
@@ -127,7 +127,7 @@ mod tests {
             (PODIUM, &[0], 1, "Ana is away. 0 of 3 ready."),
             (PODIUM, &[0], TV, "Ana is away. Ben can start."),
         ] {
-            let (mut snapshot, away) = group(phase, absent);
+            let (mut snapshot, away) = group(phase, away_ids);
             snapshot.me = PlayerId::from_random(reader);
             assert_eq!(status(&Words::english(), &snapshot, &away).unwrap(), expected);
         }
@@ -135,8 +135,8 @@ mod tests {
 
     #[test]
     fn only_an_away_host_changes_the_start_button() {
-        let label = |absent: &[u64]| {
-            let (snapshot, away) = group(PODIUM, absent);
+        let label = |away_ids: &[u64]| {
+            let (snapshot, away) = group(PODIUM, away_ids);
             let words = &Words::english();
             without_host(words, words.start_without(), &snapshot, &away)
         };

@@ -5,6 +5,7 @@
 use core::time::Duration;
 
 use seesaw_protocol::limits::{PLAYERS, ROUNDS};
+pub(crate) use seesaw_room::limits::AWAY_TIME;
 pub use seesaw_room::limits::{
     ABSENT_RETRY, ANSWER_BYTES, BACKLOG, BACKOFF, BEACON_INTERVAL, BEACON_SOCKETS, BEACON_TIMEOUT,
     BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_PATIENCE, CLAIMS, CLOCK_BURST,
@@ -78,9 +79,6 @@ pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 /// How long the game waits for the host when all other players are ready to go on.
 #[doc(alias = "HOST_TIMEOUT")]
 pub const HOST_PATIENCE: Duration = Duration::from_secs(10);
-
-/// How long a lost player is shown as away: as long as a lobby waits for a lost host.
-pub(crate) const AWAY: Duration = Duration::from_mins(5);
 
 /// How far ahead the deadline of a pause can be at most: the longest pause, and the margin of
 /// [`START_AHEAD`].

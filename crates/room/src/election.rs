@@ -749,9 +749,9 @@ impl Election {
         matches!(self.state, State::Unloaded | State::Ended(_))
     }
 
-    /// Rule 6: the first host that was lost in the lobby, and may still get its place back.
-    pub(crate) fn awaited_host(&self, now: Instant, state: &RoomState) -> Option<PlayerId> {
-        self.lobby.awaited_hosts(now, state).next()
+    /// Rule 6: the first away host that may still get its place back.
+    pub(crate) fn away_host(&self, now: Instant, state: &RoomState) -> Option<PlayerId> {
+        self.lobby.away_hosts(now, state).next()
     }
 
     /// Whether this player has come back to the lobby that it hosted, and expects to host its guests again shortly.

@@ -236,9 +236,11 @@ pub const HAND_BACK_TIME: Duration = Duration::from_secs(30);
 /// moment. After more time it may have come back through another network, in which not everybody can reach it.
 pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 
-/// A host that was lost in a lobby gets its place back if it returns to that lobby within this time, and everybody can
-/// use the relay. That is long enough to send the invitation from a phone, and to read the first replies.
-pub(crate) const LOBBY_ABSENCE: Duration = Duration::from_mins(5);
+/// How long a member that was lost counts as away from a lobby. A host gets its place back if it returns to that lobby
+/// within this time, and everybody can use the relay. That is long enough to send the invitation from a phone, and to
+/// read the first replies.
+#[doc(hidden)]
+pub const AWAY_TIME: Duration = Duration::from_mins(5);
 
 /// After a shorter sleep or stall, a host's guests have often not given up yet.
 pub(crate) const BRIEF_SLEEP: Duration = Duration::from_secs(5);

@@ -212,7 +212,7 @@ impl Game {
     fn begin_hosting(&mut self, room: &mut Room, term: Term) {
         self.replication.begin_hosting();
         self.rounds.begin_hosting();
-        self.stand_in_for_caller(room);
+        self.stand_in_for_away_host(room);
         if self.replication.state().stage().is_none() {
             let round = RoundId { match_no: 1, round_no: 0 };
             let lobby = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);

@@ -40,7 +40,7 @@ impl Attendance {
         if self.marks.len() == PLAYERS {
             self.marks.remove(0);
         }
-        self.marks.push(Mark { player, lobby, expires_at: now + limits::AWAY });
+        self.marks.push(Mark { player, lobby, expires_at: now + limits::AWAY_TIME });
     }
 
     /// As the host: marks those who have left without a goodbye, and unmarks those who have come.
@@ -67,7 +67,7 @@ impl Attendance {
     pub(super) fn receive_list(&mut self, lobby: RoundId, players: &[PlayerId], now: Instant) {
         let mark = |&player: &PlayerId| {
             let known = self.marks.iter().find(|mark| mark.player == player && mark.lobby == lobby);
-            known.copied().unwrap_or(Mark { player, lobby, expires_at: now + limits::AWAY })
+            known.copied().unwrap_or(Mark { player, lobby, expires_at: now + limits::AWAY_TIME })
         };
         self.announced = players.iter().take(PLAYERS).map(mark).collect();
     }

@@ -1,4 +1,4 @@
-//! Rule 6 in a lobby: which lost hosts may still get their place back, and whether this player is about to.
+//! Rule 6 in a lobby: which away hosts may still get their place back, and whether this player is about to.
 //!
 //! Sharing the invitation from a phone suspends the host's page. Every guest remembers the loss, because the player who
 //! takes over may go to share the invitation too.
@@ -15,20 +15,20 @@ use crate::outbox::Outbox;
 use crate::role::Role;
 use crate::state::RoomState;
 
-/// The hosts that were lost in the application's present lobby.
+/// The hosts that are *away*: lost in the application's present lobby, and not hosting again yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lobby {
     /// `None` while the application is not in a lobby.
     id: Option<RoundId>,
     /// Each member at most once, with the deadline for its return. A later one was standing in for the earlier ones.
-    lost_hosts: Vec<(PlayerId, Instant)>,
+    away_hosts: Vec<(PlayerId, Instant)>,
     /// Set while this player is a host that has come back, and is not yet reunited with its guests.
     returning_until: Option<Instant>,
 }
 
 impl Lobby {
     pub(super) const fn new(id: Option<RoundId>) -> Self {
-        Self { id, lost_hosts: Vec::new(), returning_until: None }
+        Self { id, away_hosts: Vec::new(), returning_until: None }
     }
 
     pub(super) const fn id(&self) -> Option<RoundId> {
@@ -40,43 +40,43 @@ impl Lobby {
         if self.id.is_none() {
             return;
         }
-        self.lost_hosts.retain(|&(player, _)| player != host && context.state.is_member(player));
-        self.lost_hosts.push((host, context.now + limits::LOBBY_ABSENCE));
+        self.away_hosts.retain(|&(player, _)| player != host && context.state.is_member(player));
+        self.away_hosts.push((host, context.now + limits::AWAY_TIME));
     }
 
     /// Records a host that was lost before this page arrived, and so before any loss that the page has seen.
     pub(super) fn record_earlier_loss(&mut self, host: PlayerId, now: Instant) {
-        if !self.was_lost(host) {
-            self.lost_hosts.insert(0, (host, now + limits::LOBBY_ABSENCE));
+        if !self.is_away_host(host) {
+            self.away_hosts.insert(0, (host, now + limits::AWAY_TIME));
         }
     }
 
-    /// Records that this player follows `host`. If that is a lost host, those who stood in for it are forgotten too.
+    /// Records that this player follows `host`. If that is an away host, those who stood in for it are forgotten too.
     pub(super) fn record_host(&mut self, host: PlayerId) {
-        if let Some(position) = self.lost_hosts.iter().position(|&(player, _)| player == host) {
-            self.lost_hosts.truncate(position);
+        if let Some(position) = self.away_hosts.iter().position(|&(player, _)| player == host) {
+            self.away_hosts.truncate(position);
         }
     }
 
     /// Records that this player was asked to host. It was preferred to everybody who is connected.
     pub(super) fn record_hand_over(&mut self, context: &Context) {
-        self.lost_hosts.retain(|&(player, _)| !context.presence().contains(player));
+        self.away_hosts.retain(|&(player, _)| !context.presence().contains(player));
     }
 
-    /// The lost hosts who may still get their place back, in order of priority.
-    pub(super) fn awaited_hosts(
+    /// The away hosts who may still get their place back, in order of priority.
+    pub(super) fn away_hosts(
         &self,
         now: Instant,
         state: &RoomState,
     ) -> impl Iterator<Item = PlayerId> {
-        self.lost_hosts
+        self.away_hosts
             .iter()
             .filter(move |&&(_, deadline)| now < deadline)
             .map(|&(player, _)| player)
             .filter(|&player| state.is_member(player) && !state.is_display(player))
     }
 
-    /// As the host: the first lost host who is back in time, if all guests are able to follow that player.
+    /// As the host: the first away host who is back in time, if all guests are able to follow that player.
     pub(super) fn returned_host(&self, context: &Context) -> Option<PlayerId> {
         let is_guest = |player| {
             context
@@ -84,7 +84,7 @@ impl Lobby {
                 .iter()
                 .any(|(_, peer)| peer.player() == player && peer.follows(context.me))
         };
-        let host = self.awaited_hosts(context.now, context.state).find(|&host| is_guest(host))?;
+        let host = self.away_hosts(context.now, context.state).find(|&host| is_guest(host))?;
 
         // The player may be back through another network, to which only the relay is certain to lead.
         let can_all_follow =
@@ -92,8 +92,8 @@ impl Lobby {
         can_all_follow.then_some(host)
     }
 
-    fn was_lost(&self, host: PlayerId) -> bool {
-        self.lost_hosts.iter().any(|&(player, _)| player == host)
+    fn is_away_host(&self, host: PlayerId) -> bool {
+        self.away_hosts.iter().any(|&(player, _)| player == host)
     }
 }
 
@@ -109,7 +109,7 @@ impl Lobby {
 
     /// Records that `host` has taken this player's place without being asked to.
     pub(super) fn record_replacement(&mut self, host: PlayerId, context: &Context) {
-        if self.was_lost(host) {
+        if self.is_away_host(host) {
             // This player was the stand-in, and has nothing to get back.
             self.returning_until = None;
         } else {

@@ -136,11 +136,11 @@ impl Room {
         }
     }
 
-    /// The first host that was lost in the application's lobby, and may still get its place back.
+    /// The away host: the first host that was lost in the application's lobby, and may still get its place back.
     #[doc(hidden)]
     #[must_use]
     pub fn awaited_host(&self, state: &RoomState) -> Option<PlayerId> {
-        self.election.awaited_host(self.now, state)
+        self.election.away_host(self.now, state)
     }
 
     /// Whether this player has come back to the lobby that it hosted, and expects to host its guests again shortly.

@@ -2,9 +2,9 @@
 //! network of `practice`, which depends on `game`, so they have a package of their own.
 
 mod absences;
-mod absent_host;
 mod attacks;
 mod away;
+mod away_host;
 mod connections;
 mod drifted_groups;
 mod extensions;

@@ -14,14 +14,14 @@ impl Game {
         let Some(lobby) = self.lobby() else { return Vec::new() };
         let view = room.view();
         // The lobby's host has no mark if this page, or a stand-in of an earlier release, has not recorded the loss.
-        let lost_host = if view.role.is_host() {
+        let away_host = if view.role.is_host() {
             room.awaited_host(self.state())
         } else {
-            self.absent_caller(room)
+            self.away_host_in_stage(room)
         };
         let is_away = |&player: &PlayerId| {
             let is_expected =
-                Some(player) == lost_host || self.attendance.is_marked(player, lobby, view.now);
+                Some(player) == away_host || self.attendance.is_marked(player, lobby, view.now);
             is_expected && !view.presence().contains(player) && !self.state().is_display(player)
         };
         self.state().members().into_iter().filter(is_away).collect()
@@ -29,14 +29,14 @@ impl Game {
 
     /// The one among the `away` players who hosts again on returning.
     pub(crate) fn away_host(&self, room: &Room, away: &[PlayerId]) -> Option<PlayerId> {
-        let awaited = room.awaited_host(self.state()).filter(|host| away.contains(host));
+        let in_election = room.awaited_host(self.state()).filter(|host| away.contains(host));
         if room.role().is_host() {
             // The host's room decides who gets the place back.
-            return awaited;
+            return in_election;
         }
         // A guest may not have seen the loss, but the stage names the host who has called it.
-        let caller = self.replication.state().stage().map(|record| record.term.host.player);
-        awaited.or(caller.filter(|host| away.contains(host)))
+        let in_stage = self.replication.state().stage().map(|record| record.term.host.player);
+        in_election.or(in_stage.filter(|host| away.contains(host)))
     }
 
     /// As the host, just before a presence report: tells a guest who is away, if anybody is.

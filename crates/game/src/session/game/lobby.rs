@@ -11,10 +11,10 @@ use super::Game;
 use crate::session::rounds::Rounds;
 
 impl Game {
-    /// As a new host: becomes the stand-in of the lobby's caller, if that player is away.
-    pub(crate) fn stand_in_for_caller(&self, room: &mut Room) {
-        if let Some(caller) = self.absent_caller(room) {
-            room.await_host(caller);
+    /// As a new host: becomes a stand-in, if the stage names an away host.
+    pub(crate) fn stand_in_for_away_host(&self, room: &mut Room) {
+        if let Some(away_host) = self.away_host_in_stage(room) {
+            room.await_host(away_host);
         }
     }
 
@@ -29,7 +29,7 @@ impl Game {
 
     /// The lobby's caller, if it is away and has joined the game before this player. A caller who joined later may be
     /// this player's own stand-in, who has changed the settings.
-    pub(super) fn absent_caller(&self, room: &Room) -> Option<PlayerId> {
+    pub(super) fn away_host_in_stage(&self, room: &Room) -> Option<PlayerId> {
         let caller = self.lobby_caller()?;
         let view = room.view();
         if view.presence().contains(caller) {

@@ -176,7 +176,7 @@ fn only_its_own_tap_starts_the_match_of_a_stand_in_however_long_the_host_is_away
 
     ready(&mut script, 2);
     script.control(Control::Ready(true));
-    script.pass(limits::AWAY + 2 * limits::HOST_PATIENCE);
+    script.pass(limits::AWAY_TIME + 2 * limits::HOST_PATIENCE);
     assert_eq!(script.snapshot().match_no, 1);
 
     script.control(Control::Rematch(script.snapshot().settings));

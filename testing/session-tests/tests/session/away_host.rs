@@ -59,14 +59,14 @@ fn nobody_waits_for_a_host_who_has_left_or_handed_over() {
 
         assert_away(&mut clients, away.as_slice());
         for client in 1..clients.count() {
-            let (_, awaited_host) = clients.session(client).away();
-            assert_eq!(awaited_host, None, "client {client}");
+            let (_, away_host) = clients.session(client).away();
+            assert_eq!(away_host, None, "client {client}");
         }
     }
 }
 
 #[test]
-fn nobody_waits_for_a_lost_host_who_was_removed() {
+fn nobody_waits_for_an_away_host_who_was_removed() {
     let mut clients = lobby(3);
     clients.vanish(0);
     clients.pass(5 * SECOND);
