@@ -265,7 +265,7 @@ impl Election {
         self.lobby = Lobby::new(id);
     }
 
-    /// Records a host that was lost in the lobby before this page arrived.
+    /// Records an away host whose loss this page has not seen.
     pub(crate) fn record_earlier_loss(&mut self, host: PlayerId, now: Instant) {
         self.lobby.record_earlier_loss(host, now);
     }

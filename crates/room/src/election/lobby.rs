@@ -44,7 +44,7 @@ impl Lobby {
         self.away_hosts.push((host, context.now + limits::AWAY_TIME));
     }
 
-    /// Records a host that was lost before this page arrived, and so before any loss that the page has seen.
+    /// Records an away host whose loss this page has not seen. It has priority over those that are known already.
     pub(super) fn record_earlier_loss(&mut self, host: PlayerId, now: Instant) {
         if !self.is_away_host(host) {
             self.away_hosts.insert(0, (host, now + limits::AWAY_TIME));

@@ -31,7 +31,7 @@ impl Room {
         self.elect(app, election::Input::HandOver(player));
     }
 
-    /// Lets a host that was lost before this page arrived get its place in the application's lobby back.
+    /// Lets an away host get its place in the application's lobby back, although this page has not seen it lost.
     #[doc(hidden)]
     pub fn await_host(&mut self, host: PlayerId) {
         self.election.record_earlier_loss(host, self.now);

@@ -134,6 +134,20 @@ fn a_stand_in_who_closes_the_tab_is_away() {
 }
 
 #[test]
+fn the_second_stand_in_knows_of_a_host_who_closed_the_tab() {
+    for place in [Place::Lobby, Place::Podium] {
+        let mut clients = group(place);
+        clients.input(HOST, Input::Unloading);
+        clients.pass(15 * SECOND);
+
+        clients.control(SUCCESSOR, Control::Leave);
+        clients.pass(15 * SECOND);
+
+        assert_away(&clients, &[HOST, SUCCESSOR], &[HOST]);
+    }
+}
+
+#[test]
 fn whoever_chooses_leave_is_gone() {
     for_each_person(|clients, person| {
         clients.control(person, Control::Leave);

@@ -58,10 +58,17 @@ impl Game {
     }
 
     /// Marks a peer as away, although its goodbye follows.
-    pub(crate) fn receive_going_away(&mut self, room: &Room, link: LinkId) {
+    pub(crate) fn receive_going_away(&mut self, room: &mut Room, link: LinkId) {
         let view = room.view();
-        if let Some(peer) = view.peers.get(link) {
-            self.attendance.mark(peer.player(), self.replication.state(), view.now);
+        let Some(peer) = view.peers.get(link) else { return };
+        let player = peer.player();
+        self.attendance.mark(player, self.replication.state(), view.now);
+
+        // From a goodbye alone, only the successor can tell that the host has not left for good. Any guest may have to
+        // stand in later.
+        let is_from_host = view.role.host_link() == Some(link);
+        if is_from_host && room.awaited_host(self.state()).is_none() {
+            room.await_host(player);
         }
     }
 }
