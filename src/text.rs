@@ -55,7 +55,7 @@ pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, set_language,
 };
 pub(crate) use name::{isolated, name};
-pub(crate) use number::{counts, decimal, team_numbers};
+pub(crate) use number::{counts, decimal, more_players, team_numbers};
 pub(crate) use pause::{lack, settings, twist_rule};
 pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,

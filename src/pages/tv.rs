@@ -174,7 +174,7 @@ fn omitted(words: &Words, snapshot: &Snapshot) -> Html {
     let count = view_model::omitted_on_display(snapshot) as u64;
     html! {
         if count > 0 {
-            <p class="omitted">{ text::fill_in(words.more_players(), &[], &[count]) }</p>
+            <p class="omitted">{ text::more_players(words, count) }</p>
         }
     }
 }

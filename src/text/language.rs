@@ -202,7 +202,7 @@ pub(crate) mod tests {
             puntos pulsaciones rondas segundos muestras veces listos personas";
         // Each of these has a singular beside it, or takes a number that is at least 2 or has a decimal.
         let never_one = "world number_of_points one_round several_rounds single_round rounds_to_go you_need feats \
-            and_others many_people";
+            and_others many_people more_players";
         let translations = translations().into_iter().map(|language| language.catalogue);
 
         for line in translations.chain([Words::CATALOGUE]).flat_map(str::lines) {

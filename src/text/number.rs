@@ -35,6 +35,13 @@ pub(super) fn points(words: &Words, number: u64) -> String {
     fill_in(template, &[], &[number])
 }
 
+/// The number of players that a list leaves out.
+#[must_use]
+pub(crate) fn more_players(words: &Words, number: u64) -> String {
+    let template = if number == 1 { words.one_more_player() } else { words.more_players() };
+    fill_in(template, &[], &[number])
+}
+
 /// The scores per head of two teams, and their difference. They are rounded to hundredths, so that halves, quarters and
 /// fifths add up from round to round. They have more decimals only if that would hide who is ahead.
 #[must_use]
@@ -61,6 +68,13 @@ pub(super) const fn is_rounded(per_head: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::text::language::tests::words_of;
+
+    #[test]
+    fn german_has_a_form_for_one_more_player() {
+        assert_eq!(more_players(words_of("de"), 8), "8 weitere");
+        assert_eq!(more_players(words_of("de"), 1), "1 weitere Person");
+    }
 
     #[test]
     fn the_numbers_of_teams_add_up_and_show_who_is_ahead() {

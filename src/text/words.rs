@@ -731,6 +731,7 @@ catalogue_with_groups! {
         wait_for_go: ["Wait for the start. Then ← and →", "Wait for the start. Then Space"],
         /// The name of the lane of all who have none; 0 is their number.
         more_players: "{0} more",
+        one_more_player: "1 more",
         /// The name of the other rules.
         party: "Party",
         party_in_short: "Every place scores",

@@ -74,7 +74,7 @@ fn lanes(words: &Words, snapshot: &Snapshot, race: Race, team: Option<Team>) -> 
     let field = (others > 0).then(|| {
         html! {
             <li key="field" class="lane field">
-                <span class="name">{ text::fill_in(words.more_players(), &[], &[others]) }</span>
+                { fitted_name(text::more_players(words, others)) }
                 <div class="track"><div class="course" data-draws={Drawable::Field(team).to_string()} /></div>
             </li>
         }
