@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::controls::{friends_label, reactions};
+use super::controls::{friends_label, reactions, sound_offer};
 use super::playing::Playing;
 use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
@@ -73,7 +73,7 @@ pub(super) fn solo_result(
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}
-            challenge={challenge_sheet(game_page, round.challenge.as_deref())}
+            challenge={challenge_sheet(game_page, round.challenge.as_deref())} sound_offer={sound_offer(ctx)}
             on_again={ctx.link().callback(|_| Msg::JoinFlow(entry::Msg::PractiseAgain))}
             friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
     }

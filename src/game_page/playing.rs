@@ -115,7 +115,8 @@ impl Playing {
         self.records.observe(new);
 
         let match_starts = self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown;
-        if match_starts {
+        // Only an online game's lobby has shown the offer.
+        if match_starts && self.shown.mode() == GameMode::Online {
             preferences::close_sound_offer();
         }
         if new.connection == Connection::Ended(Ending::Removed) {

@@ -22,6 +22,8 @@ pub(crate) struct SoloResultProps {
     pub(crate) is_challenge: bool,
     /// The way to challenge a friend with this round.
     pub(crate) challenge: Html,
+    /// The offer to turn the sounds on.
+    pub(crate) sound_offer: Option<Html>,
     pub(crate) on_again: Callback<MouseEvent>,
     /// The label of the button that leads to a game with people.
     pub(crate) friends_label: &'static str,
@@ -76,6 +78,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                     <div class="links">
                         { all_scores(words, snapshot, recording) }
                         { props.challenge.clone() }
+                        { props.sound_offer.clone().unwrap_or_default() }
                     </div>
                 </div>
                 { pace_beside_best(words, progress) }

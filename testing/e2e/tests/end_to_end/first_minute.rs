@@ -24,6 +24,9 @@ fn a_lone_visitor_plays(device: Device) -> Result<()> {
         ensure!(rows.len() == 4, "{rows:?}");
         ensure!(bots == 3, "{rows:?}");
         ana.wait_for_text("Your first score").await?;
+        ana.browser().click(Role::Button, "Turn sound on").await?;
+        until_page(&ana, "'seesaw.sounds' in localStorage && !document.querySelector('.offer')")
+            .await?;
 
         ana.browser().click(Role::Button, "Play again").await?;
         ana.countdown().await?;
