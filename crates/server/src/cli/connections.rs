@@ -5,9 +5,10 @@ use std::path::PathBuf;
 
 use axum::http::HeaderName;
 use clap::Args;
-use clap::builder::BoolishValueParser;
+use clap::builder::{BoolishValueParser, PathBufValueParser, TypedValueParser};
 use ipnet::IpNet;
 
+use super::words::has_private_key;
 use crate::net::proxies::{FORWARDED_FOR, TrustedProxies};
 use crate::tls::{CertificateFiles, CertificateSource};
 
@@ -27,7 +28,8 @@ pub(super) struct TlsOptions {
         alias = "sslcert",
         value_name = "FILE",
         requires = "tls_key",
-        env = "SEESAW_TLS_CERT"
+        env = "SEESAW_TLS_CERT",
+        value_parser = PathBufValueParser::new().try_map(pem_path)
     )]
     tls_cert: Option<PathBuf>,
 
@@ -37,7 +39,8 @@ pub(super) struct TlsOptions {
         alias = "sslkey",
         value_name = "FILE",
         requires = "tls_cert",
-        env = "SEESAW_TLS_KEY"
+        env = "SEESAW_TLS_KEY",
+        value_parser = PathBufValueParser::new().try_map(pem_path)
     )]
     tls_key: Option<PathBuf>,
 
@@ -103,4 +106,12 @@ fn network(text: &str) -> Result<IpNet, String> {
         Some(bits) if address.is_ipv4() => Ok(IpNet::new_assert(address, bits)),
         _ => Ok(network),
     }
+}
+
+/// Refuses a key that was given in place of its file, because a later error would quote it as a path.
+fn pem_path(path: PathBuf) -> Result<PathBuf, &'static str> {
+    if has_private_key(&path.to_string_lossy()) {
+        return Err("this is a private key, and not the name of a file");
+    }
+    Ok(path)
 }

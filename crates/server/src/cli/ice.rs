@@ -56,6 +56,7 @@ pub(super) struct IceOptions {
         long,
         value_name = "FILE",
         env = "SEESAW_TURN_SECRET_FILE",
+        hide_env_values = true,
         value_parser = |file: &str| TurnSecret::read(file)
     )]
     turn_secret_file: Option<TurnSecret>,

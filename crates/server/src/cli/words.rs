@@ -169,7 +169,9 @@ impl Words {
             let Some(ContextValue::String(text)) = error.get(kind) else { continue };
             let is_value = kind == ContextKind::InvalidValue && is_secret && !text.is_empty();
             let shown = match text.rsplit_once('@') {
-                _ if is_value || self.strays.contains(text) => HIDDEN.to_owned(),
+                _ if is_value || self.strays.contains(text) || has_private_key(text) => {
+                    HIDDEN.to_owned()
+                }
                 Some((_, host)) => format!("{HIDDEN}@{host}"),
                 None => continue,
             };
@@ -189,6 +191,11 @@ impl Words {
         }
         error
     }
+}
+
+/// Whether a text contains a private key in PEM.
+pub(super) fn has_private_key(text: &str) -> bool {
+    text.contains("PRIVATE KEY-----")
 }
 
 /// Stops `command` and its subcommands from reading environment variables.

@@ -84,3 +84,56 @@ async fn the_hub_does_not_start_with_the_password_of_the_example() {
     assert!(!output.status.success());
     assert!(String::from_utf8_lossy(&output.stderr).contains("CHANGE-ME"), "{output:?}");
 }
+
+/// The message with which a server refuses to start with these variables.
+async fn refusal_with(variables: &[(&str, &str)]) -> String {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let certificate = include_str!("../released/authority.crt");
+    fs::write(folder.path().join("certificate"), certificate).expect("the folder is writable");
+    let mut command = program(&["--port=0", "--listen=127.0.0.1"]);
+    command.envs(variables.iter().copied()).current_dir(&folder);
+
+    let output = within(command.output()).await.expect("the program starts");
+
+    assert!(!output.status.success(), "{variables:?}");
+    String::from_utf8(output.stderr).expect("the message is text")
+}
+
+#[tokio::test]
+async fn a_secret_in_place_of_its_file_is_not_quoted() {
+    const SECRET: &str = "8e03978e40d543e8";
+    for variable in [
+        "SEESAW_COUNTER_SECRET_FILE",
+        "SEESAW_NATS_CREDS",
+        "SEESAW_NATS_NKEY",
+        "SEESAW_TURN_SECRET_FILE",
+    ] {
+        let message = refusal_with(&[(variable, SECRET)]).await;
+
+        assert!(message.contains(variable), "{message}");
+        assert!(!message.contains(SECRET), "{message}");
+    }
+}
+
+#[tokio::test]
+async fn a_private_key_in_place_of_its_file_is_not_quoted() {
+    let key = rcgen::KeyPair::generate().expect("a key").serialize_pem();
+    let secret_line = key.lines().nth(1).expect("the key has a body");
+    for [variable, other] in
+        [["SEESAW_TLS_KEY", "SEESAW_TLS_CERT"], ["SEESAW_TLS_CERT", "SEESAW_TLS_KEY"]]
+    {
+        let message = refusal_with(&[(variable, &key), (other, "certificate")]).await;
+
+        assert!(message.contains(variable), "{message}");
+        assert!(!message.contains(secret_line), "{message}");
+    }
+}
+
+#[tokio::test]
+async fn a_missing_file_of_a_private_key_is_named() {
+    let variables = [("SEESAW_TLS_CERT", "certificate"), ("SEESAW_TLS_KEY", "private key.pem")];
+
+    let message = refusal_with(&variables).await;
+
+    assert!(message.contains("can't read private key.pem"), "{message}");
+}
