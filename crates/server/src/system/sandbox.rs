@@ -1,5 +1,5 @@
-//! Explains the file errors that the systemd unit's sandbox causes. The operator's shell is outside the sandbox, so the
-//! same path looks fine there.
+//! Explains the file errors that a container or the systemd unit's sandbox causes. The operator's shell is outside of
+//! both, so the same path looks fine there.
 
 use std::io::{self, ErrorKind};
 use std::iter::successors;
@@ -26,8 +26,10 @@ pub(crate) enum Access {
     Write,
 }
 
-/// In a systemd service, adds the cause and the remedy to an error at `path`. The error keeps its kind.
+/// Adds the missing target of a link to an error at `path`, and in a systemd service the cause and the remedy. The error
+/// keeps its kind.
 pub(crate) fn explain(error: io::Error, path: &Path, access: Access) -> io::Error {
+    let error = with_missing_target(error, path);
     let Some(state) = state_directory() else { return error };
     let is_hidden = |home: &str| Path::new(home).read_dir().is_err();
     match advice(error.kind(), path, access, &state, is_hidden) {
@@ -47,6 +49,16 @@ pub(crate) fn warning_if_temporary(path: &Path) -> Option<String> {
         path.display(),
         state.display()
     ))
+}
+
+/// A link whose target is missing, as when a container mounts only the link's folder, is still listed by `ls`.
+fn with_missing_target(error: io::Error, path: &Path) -> io::Error {
+    let has_broken_link = path.ancestors().any(|it| it.is_symlink() && !it.exists());
+    if error.kind() != ErrorKind::NotFound || !has_broken_link {
+        return error;
+    }
+    let target = describe_target(path, &resolve(path));
+    io::Error::new(error.kind(), format!("{error}; the path has a link, and {target} is missing"))
 }
 
 fn advice(
@@ -178,6 +190,32 @@ mod tests {
 
         let target = format!("its target {}/archive/games/privkey1.pem,", root.display());
         assert!(advice.contains(&target), "{advice}");
+    }
+
+    #[test]
+    fn the_missing_target_of_a_link_is_named_outside_a_service_too() {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path().canonicalize().unwrap();
+        let link = root.join("live/games/privkey.pem");
+        std::fs::create_dir_all(root.join("live/games")).unwrap();
+        std::os::unix::fs::symlink("../../archive/games/privkey1.pem", &link).unwrap();
+
+        let error = explain(NotFound.into(), &link, Access::Read);
+
+        let target = format!("{}/archive/games/privkey1.pem", root.display());
+        assert!(error.to_string().contains(&target), "{error}");
+        assert_eq!(error.kind(), NotFound);
+    }
+
+    #[test]
+    fn a_link_that_works_is_not_blamed_for_a_missing_file() {
+        let folder = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink(".", folder.path().join("link")).unwrap();
+
+        for path in ["missing", "link/missing"] {
+            let error = explain(NotFound.into(), &folder.path().join(path), Access::Read);
+            assert_eq!(error.to_string(), io::Error::from(NotFound).to_string(), "{path}");
+        }
     }
 
     #[test]
