@@ -29,13 +29,16 @@ pub(crate) struct Keeper {
     tls: Tls,
     /// When the next certificate is ordered.
     due: SystemTime,
+    /// When the certificate that is served expires, if there is one.
+    valid_until: Option<SystemTime>,
 }
 
 impl Keeper {
     /// Puts the stored certificate into `tls`, if there is one.
     pub(super) fn new(authority: Authority, store: Store, tls: Tls) -> Result<Self, AcmeError> {
         let stored = store.certificate()?;
-        let mut keeper = Self { authority, store, tls, due: SystemTime::UNIX_EPOCH };
+        let mut keeper =
+            Self { authority, store, tls, due: SystemTime::UNIX_EPOCH, valid_until: None };
         match stored.as_deref().map(Issued::from_pem) {
             Some(Ok(issued)) => keeper.serve(issued, "the stored certificate is served"),
             Some(Err(error)) => warn!(%error, "the stored certificate will be replaced"),
@@ -61,7 +64,14 @@ impl Keeper {
             let causes = std::iter::successors(error.source(), |cause| (*cause).source());
             let cause = causes.last().map(ToString::to_string);
             let status = response.map(|head| head.status.as_u16()).filter(|&status| status >= 300);
-            warn!(%error, cause, status, next_attempt_in = ?pause, "no certificate was obtained: {failure}");
+            warn!(
+                %error,
+                cause,
+                status,
+                next_attempt_in = ?pause,
+                current_valid_until = self.valid_until.map(fmt_http_date),
+                "no certificate was obtained: {failure}"
+            );
             sleep(pause).await;
         }
     }
@@ -83,6 +93,7 @@ impl Keeper {
     fn serve(&mut self, Issued { key, validity }: Issued, news: &str) {
         self.tls.set_certificate(key);
         self.due = schedule::renewal(&validity);
+        self.valid_until = Some(validity.end);
         info!(
             valid_until = fmt_http_date(validity.end),
             renewal = fmt_http_date(self.due),

@@ -255,6 +255,27 @@ async fn a_certificate_is_renewed_before_it_ends_and_the_new_one_is_kept() {
 }
 
 #[tokio::test]
+async fn a_failed_renewal_says_when_the_certificate_expires() {
+    let world = World::without_pebble();
+    let mut server = world.start_server().await;
+    let log = server.log_until("no certificate was obtained").await;
+    assert!(!log.contains("valid_until"), "{log}");
+    server.stop().await;
+    let mut params = rcgen::CertificateParams::new([DOMAIN.to_owned()]).expect("it is a name");
+    params.not_after = rcgen::date_time_ymd(2020, 4, 1);
+    let key = rcgen::KeyPair::generate().expect("a key");
+    let pem = key.serialize_pem() + &params.self_signed(&key).expect("it can sign").pem();
+    let authority = format!("127.0.0.1-{}-dir", world.directory.port());
+    let stored = world.path(&format!("state/acme/{authority}/{DOMAIN}.pem"));
+    fs::write(stored, pem).expect("the server has made the folder");
+
+    let log = world.start_server().await.log_until("no certificate was obtained").await;
+
+    let warning = log.lines().last().expect("the log has the warning");
+    assert!(warning.contains("01 Apr 2020"), "{warning}");
+}
+
+#[tokio::test]
 async fn while_the_authority_is_down_the_server_says_so_and_tries_again() {
     let Some(mut world) = World::new() else { return };
     let mut server = world.start_server().await;
