@@ -16,7 +16,7 @@ pub enum StoreError {
     Locked,
     /// The file is damaged, or is not a store.
     #[error(
-        "the store is damaged, or is no store; move it away, and import a back-up or start with a new \
+        "the store is damaged, or is no store; move it away, and import a backup or start with a new \
          one"
     )]
     Damaged(#[source] Box<redb::Error>),

@@ -57,21 +57,21 @@ pub enum BackupError {
     #[error("the counts can't be read")]
     Rows(#[from] RestoreError),
     /// The standard input is not a whole backup.
-    #[error("the input is not a back-up, or a part of it is missing or changed")]
+    #[error("the input is not a backup, or a part of it is missing or changed")]
     NoBackup,
     /// The standard input does not begin as a backup does.
-    #[error("the input is not a back-up: its first line is not `{HEADING}{VERSION}`")]
+    #[error("the input is not a backup: its first line is not `{HEADING}{VERSION}`")]
     NoHeading,
     /// A later version of the program has written the backup, in this format.
     #[error(
-        "the back-up has format {0}, which is newer than this program's format {VERSION}; use a newer version"
+        "the backup has format {0}, which is newer than this program's format {VERSION}; use a newer version"
     )]
     Newer(u32),
     /// The store already exists. An import never overwrites a file.
     #[error("{} exists already: import into a new file", .0.display())]
     NotNew(PathBuf),
     /// Standard input or output failed.
-    #[error("can't read or write the back-up")]
+    #[error("can't read or write the backup")]
     Io(#[from] io::Error),
 }
 

@@ -50,7 +50,7 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
         warn!(
             store = %path.display(),
             "the store is missing or empty beside its log, so this node counts from zero; to get its counts \
-             back, stop it and `counter import` a back-up"
+             back, stop it and `counter import` a backup"
         );
     }
     if let Some(doubt) = doubt(path) {
@@ -63,7 +63,7 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
 pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
     counter_store::may_lack_log(&StoreFiles::at(path)).then_some(
         "the store was not closed, and its log (its name with `.log`) is missing or empty, so its last \
-         counts may be missing; other nodes or a back-up may have them",
+         counts may be missing; other nodes or a backup may have them",
     )
 }
 

@@ -43,21 +43,21 @@ enum Fault {
     )]
     InUse,
     #[error(
-        "the file is damaged; put a back-up in its place, or remove it and let the pages fill a new one"
+        "the file is damaged; put a backup in its place, or remove it and let the pages fill a new one"
     )]
     Damaged(#[source] Option<Box<redb::Error>>),
-    #[error("this back-up is damaged; copy it again, or take an earlier one")]
+    #[error("this backup is damaged; copy it again, or take an earlier one")]
     DamagedBackup(#[source] Option<Box<redb::Error>>),
     #[error(
-        "this back-up is damaged, or the file is something else; unpack it first if it is compressed"
+        "this backup is damaged, or the file is something else; unpack it first if it is compressed"
     )]
     ForeignBackup,
     #[error(
-        "the file exists already; name a new file, or give `--replace` to replace an earlier back-up"
+        "the file exists already; name a new file, or give `--replace` to replace an earlier backup"
     )]
     Exists,
     #[error(
-        "`--replace` replaces only an earlier back-up, and this is a server's store, damaged, or something else"
+        "`--replace` replaces only an earlier backup, and this is a server's store, damaged, or something else"
     )]
     NoBackup,
     #[error("a server has started with the file while it was read; run the command again")]

@@ -79,5 +79,5 @@ fn is_pipe(_: &Path) -> bool {
 }
 
 fn unwritten(cause: io::Error) -> RoomsError {
-    RoomsError::new("the back-up can't be written to standard output".to_owned(), cause)
+    RoomsError::new("the backup can't be written to standard output".to_owned(), cause)
 }

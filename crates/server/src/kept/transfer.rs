@@ -46,7 +46,7 @@ pub(crate) fn back_up(
     backup.finish()?;
     let Some(spool) = spool else { return Ok(format!("rooms in {}: {rooms}", to.display())) };
     spool.send()?;
-    eprintln!("rooms in the back-up: {rooms}");
+    eprintln!("rooms in the backup: {rooms}");
     Ok(String::new())
 }
 

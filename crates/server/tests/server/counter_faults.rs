@@ -207,7 +207,7 @@ async fn a_running_server_is_backed_up_and_restored_as_another_node() {
 
     let (imported, why) = command(["counter", "import"], &new, &backup[..backup.len() / 2]).await;
     assert!(!imported, "{why}");
-    assert!(why.contains("not a back-up"), "{why}");
+    assert!(why.contains("not a backup"), "{why}");
     assert!(!new.exists(), "{why}");
     let (imported, report) = command(["counter", "import"], &new, &backup).await;
     assert!(imported, "{report}");

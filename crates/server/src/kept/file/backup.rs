@@ -80,5 +80,5 @@ fn check_is_backup(path: &Path, store: &Path) -> Result<(), Fault> {
 }
 
 fn unwritten(path: &Path, fault: Fault) -> RoomsError {
-    RoomsError::new(format!("the back-up {} can't be written", path.display()), fault)
+    RoomsError::new(format!("the backup {} can't be written", path.display()), fault)
 }

@@ -27,7 +27,7 @@ pub(super) fn remove(store: &Path) {
     if let Err(error) = fs::remove_file(path(store))
         && error.kind() != ErrorKind::NotFound
     {
-        warn!(%error, note = %path(store).display(), "back-ups fail until this note is removed");
+        warn!(%error, note = %path(store).display(), "backups fail until this note is removed");
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) enum Fault {
     #[error("the stream has reached its `max_bytes`")]
     AtLimit,
     #[error(
-        "the stream is damaged, because a part of a room is missing; restore an earlier back-up, or restart a node, \
+        "the stream is damaged, because a part of a room is missing; restore an earlier backup, or restart a node, \
          which then counts that part as gone"
     )]
     Damaged,

@@ -114,10 +114,10 @@ async fn a_damaged_file_gives_an_error_and_the_last_backup_stays() {
     folder.fails(&nightly, "damaged").await;
     assert!(folder.read("copy") == good);
     damage("copy");
-    folder.fails("restore --keep-rooms=new copy", "this back-up is damaged").await;
+    folder.fails("restore --keep-rooms=new copy", "this backup is damaged").await;
     for length in [0, 5, 100, 4_096, good.len() / 2, good.len() - 1] {
         fs::write(folder.path("copy"), &good[..length]).expect("it is writable");
-        folder.fails("restore --keep-rooms=new copy", "this back-up is damaged").await;
+        folder.fails("restore --keep-rooms=new copy", "this backup is damaged").await;
     }
     assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 2);
 }
