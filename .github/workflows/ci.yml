@@ -90,7 +90,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: [macos-15, windows-2025]
+        runner: [macos-26, windows-2025]
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
