@@ -51,6 +51,10 @@ use super::{
 /// For serde, the five types are their plain values, without ids or history. So a struct that also
 /// derives `Serialize` and `Deserialize` can be exported, and an edit can assign an import.
 ///
+/// **An export is not a replica.** An import is a new edit, so a later merge with the original's
+/// replicas doubles its counts and rows. To store a document, store its
+/// [tree](crate::document::Document::tree), and later merge that tree into an empty document.
+///
 /// Implement this trait only with the derive.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` can't be part of a shared state",
