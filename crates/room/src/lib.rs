@@ -47,8 +47,9 @@
 //! - A [`Session`] is one page's part of a room, together with the replicated state. [`shared`] replicates any CRDT.
 //! - A *shell* runs a session. It hands in each [`Input`] with the time, carries out each [`Command`], and sends an
 //!   [`Input::Tick`] at [`Session::next_wake`].
-//!
-//! The items that only the game Seesaw and the browser's shell use are hidden from this documentation.
+//! - An [`Engine`](engine::Engine) is the loop in which a shell runs a session, over a [`transport`] that chooses
+//!   between WebRTC and the server's relay.
+//! - A session consists of a [`Room`] and an [`Application`]. Implement that trait only if [`shared`] does not fit.
 //!
 //! # Logging
 //!
@@ -76,7 +77,6 @@ mod conditions;
 mod config;
 mod connections;
 mod election;
-#[doc(hidden)]
 pub mod engine;
 mod identity;
 mod input;
@@ -109,7 +109,6 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 mod token_bucket;
-#[doc(hidden)]
 pub mod transport;
 
 pub use {delta_crdt as crdt, seesaw_proof as proof, seesaw_protocol as protocol};
@@ -121,21 +120,25 @@ pub use session::Session;
 pub use status::{Connection, Ending};
 
 // These are needed only by a crate that implements `Application` itself, such as the game.
-#[doc(hidden)]
 pub use {
     clock::{Clock, ClockJump},
-    compat::Deafness,
     conditions::Conditions,
     identity::Identity,
     keys::Keys,
     membership::{Membership, Presence},
     outbox::Outbox,
     peers::{Checks, Peer, Peers},
-    persistence::Saved,
     role::{Relation, Role},
     room::{Application, Change, Received, Room, Step, View},
-    stall::StallDetector,
     state::{RoomKeys, RoomState},
+};
+
+// These serve the game's released interface and the tests.
+#[doc(hidden)]
+pub use {
+    compat::Deafness,
+    persistence::Saved,
+    stall::StallDetector,
     statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics},
     token_bucket::TokenBucket,
 };

@@ -48,7 +48,6 @@
 mod compat;
 #[cfg(feature = "hooks")]
 mod hooks;
-#[doc(hidden)]
 pub mod shell;
 
 pub use compat::PassingMessage;

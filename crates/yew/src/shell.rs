@@ -2,9 +2,9 @@
 //! [`Application`](seesaw_room::Application) of its own. A page that uses the hooks needs nothing from here.
 //!
 //! To run a session, open a [`KeyPair`](keys::KeyPair) for the tab's [`Identity`](identity::Identity). Put the
-//! session into an [`Engine`](seesaw_room::engine::Engine), and hand the engine's tasks to `platform::Platform`. Pass
-//! what that reports through an [`InputQueue`](queue::InputQueue), and set an [`Alarm`](alarm::Alarm) to the next
-//! wake-up. The source of the hooks does this in `hooks/page.rs`.
+//! session into an [`Engine`](seesaw_room::engine::Engine), and hand the engine's tasks to a
+//! [`Platform`](platform::Platform). Pass what that reports through an [`InputQueue`](queue::InputQueue), and set an
+//! [`Alarm`](alarm::Alarm) to the next wake-up. The source of the hooks does this in `hooks/page.rs`.
 //!
 //! A function that starts a listener or a timer returns a value, and dropping that value stops it.
 
@@ -16,7 +16,6 @@ pub mod net;
 pub mod online;
 pub mod other_tabs;
 pub mod page_lifecycle;
-#[doc(hidden)]
 pub mod platform;
 pub mod queue;
 pub mod random;
