@@ -30,10 +30,10 @@ use self::slow_connections::SlowConnections;
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
 use crate::browser::wake_lock::WakeLock;
-use crate::browser::{clock, page_lifecycle};
+use crate::browser::{clock, online, page_lifecycle};
 use crate::input::presses::PressListeners;
 use crate::report;
-use crate::view_model::{self, GameView, Press, Seat, Statistics, Traffic};
+use crate::view_model::{self, Contact, GameView, Press, Seat, Statistics, Traffic};
 
 pub(crate) use backend::{BackendChoice, prepare, warm_up};
 pub(crate) use reception::ReceptionDriver;
@@ -57,6 +57,7 @@ pub(crate) struct Driver {
     /// Whether [`Self::process_queue`] is running. Inputs that arrive meanwhile wait in the queue.
     is_processing: Cell<bool>,
     traffic: RefCell<Traffic>,
+    contact: Cell<Contact>,
     slow_connections: RefCell<SlowConnections>,
     is_duel: bool,
     press_listeners: PressListeners,
@@ -66,6 +67,7 @@ pub(crate) struct Driver {
     /// The last view that the page got.
     last_view: RefCell<Option<Rc<GameView>>>,
     _lifecycle: [EventListener; 4],
+    _network_loss: [EventListener; 1],
 }
 
 impl Driver {
@@ -89,6 +91,7 @@ impl Driver {
                 queue: RefCell::default(),
                 is_processing: Cell::new(false),
                 traffic: RefCell::default(),
+                contact: Cell::default(),
                 slow_connections: RefCell::default(),
                 is_duel,
                 press_listeners: PressListeners::new(
@@ -104,6 +107,7 @@ impl Driver {
                     weak_closure(this, Self::handle_page_restore),
                     weak_closure(this, Self::handle_page_wake),
                 ),
+                _network_loss: online::when_lost(weak_closure(this, Self::handle_network_loss)),
             }
         });
 
@@ -227,6 +231,7 @@ impl Driver {
                 if matches!(incoming, Incoming::Input(Input::Tick)) {
                     self.alarm.borrow_mut().rang();
                 }
+                self.contact.set(self.contact.get().after(&incoming));
                 self.backend.borrow_mut().before_input(now, &incoming);
                 engine.handle_input(now, incoming);
             }
@@ -286,6 +291,12 @@ impl Driver {
         self.wake_lock.renew();
         self.enqueue(Input::Resumed.into());
     }
+
+    /// Has the session test its connections when the browser reports that the network is gone. They may not need it.
+    fn handle_network_loss(&self) {
+        self.contact.set(Contact::InDoubt);
+        self.enqueue(Input::Resumed.into());
+    }
 }
 
 /// From the session to the page.
@@ -293,7 +304,7 @@ impl Driver {
     /// Hands a new view to the canvas and the page, unless it looks the same as the last one.
     fn publish(&self) {
         let now = clock::now();
-        let mut view = view::read(&self.engine.borrow(), now);
+        let mut view = view::read(&self.engine.borrow(), self.contact.get(), now);
         let snapshot = Rc::make_mut(&mut view.snapshot);
         if self.is_duel {
             view_model::adapt_for_shared_screen(snapshot);

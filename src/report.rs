@@ -59,7 +59,7 @@ pub(crate) fn text(present_state: &str) -> String {
     let user_agent = window.navigator().user_agent().unwrap_or_default();
     let is_https = window.location().protocol().is_ok_and(|scheme| scheme == "https:");
     let scheme = if is_https { "HTTPS" } else { "plain HTTP" };
-    let network = if online::is_online() { "online" } else { "offline" };
+    let network = if online::is_online() { "network reported" } else { "no network reported" };
     let events = EVENTS.with_borrow(Events::text);
     format!(
         "{present_state}\n\n\

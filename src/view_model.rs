@@ -58,6 +58,7 @@ pub use round::recording::Recording;
 pub(crate) use round::sounds::Note;
 pub(crate) use shared::character::{Character, Mood, Stroke};
 pub(crate) use shared::connection::ConnectionQuality;
+pub(crate) use shared::contact::Contact;
 pub(crate) use shared::page::Page;
 pub(crate) use shared::place::{Gap, Place, TieBreak, place_of};
 pub(crate) use shared::player::{

@@ -7,10 +7,10 @@ use seesaw_room::engine::Engine;
 use seesaw_room::transport::{Transport, WebRtc};
 
 use crate::browser::address;
-use crate::view_model::{Away, GameView, Obstacle, Penalty, Scorecard};
+use crate::view_model::{Away, Contact, GameView, Obstacle, Penalty, Scorecard};
 
 /// Builds the view for `now`: the session's snapshot, and the details that the pages need besides.
-pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
+pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> GameView {
     let session = engine.session();
     let state = session.state();
     let mut snapshot = session.snapshot_for_page(now);
@@ -40,6 +40,7 @@ pub(super) fn read(engine: &Engine<Session>, now: Instant) -> GameView {
     GameView {
         away: Away { players, host },
         obstacle: obstacle(session, transport),
+        is_out_of_touch: contact.is_lost(&local_view.snapshot),
         is_undecided: session.is_result_provisional(),
         missing: missing.into_iter().filter_map(with_name).collect(),
         corrected,

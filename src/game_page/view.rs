@@ -34,7 +34,8 @@ impl GamePage {
         }
         let props = ctx.props();
         let snapshot = self.join_flow.snapshot();
-        let is_offline = !self.window_state.is_online && props.game.is_some();
+        let view = self.join_flow.playing().and_then(|playing| playing.shown().view());
+        let is_offline = view.is_some_and(|view| view.is_offline(self.window_state.is_online));
         let room = Rc::new(self.room_context(words));
         html! {
             <>
@@ -260,6 +261,7 @@ impl GamePage {
         let words = ctx.props().language.words();
         let snapshot = &view.snapshot;
         let is_shared_screen = ctx.props().is_display || playing.shown().mode() == GameMode::Duel;
+        let is_offline = view.is_offline(self.window_state.is_online);
         match playing.shown().page() {
             Page::Lobby if !is_shared_screen => html! {
                 <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
@@ -267,7 +269,7 @@ impl GamePage {
                     on_press={playing.driver().on_press()}
                     on_bots={ctx.link().callback(|_| Msg::LobbyPractice(true))} />
             },
-            Page::Connecting if !self.window_state.is_online => connecting(words.no_network()),
+            Page::Connecting if is_offline => connecting(words.no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
                 let on_cancel = ctx.props().on_leave.reform(|_| ());
                 let status = words.awaiting_host();
@@ -280,9 +282,8 @@ impl GamePage {
             }
             Page::Failure if view.lacks_web_rtc() => failure_page(ctx, text::no_web_rtc(words)),
             Page::Failure => {
-                let is_online = self.window_state.is_online;
                 let failure =
-                    text::failure_of(words, snapshot.connection, is_online, view.obstacle);
+                    text::failure_of(words, snapshot.connection, !is_offline, view.obstacle);
                 failure_page(ctx, failure)
             }
             // The player has left, and the landing page follows.

@@ -15,6 +15,7 @@ pub(crate) enum Msg {
 pub(super) struct WindowState {
     /// Whether the page is visible while key presses go to another window.
     pub(super) lacks_focus: bool,
+    /// The browser's hint. It chooses the words for a failure, and is no failure by itself.
     pub(super) is_online: bool,
     /// The URL origin for invitations and challenges, if the page's own origin is a local one such as `localhost`. It
     /// is the server's public address, or its address in the local network.

@@ -10,6 +10,7 @@ use seesaw_protocol::stage::RoundId;
 
 use super::results::scorecard::Scorecard;
 use super::shared::page::Page;
+use super::shared::player::is_alone;
 use super::shared::waiting::Away;
 
 /// The session's snapshot, and the details that only this app shows.
@@ -17,6 +18,8 @@ use super::shared::waiting::Away;
 pub(crate) struct GameView {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) obstacle: Option<Obstacle>,
+    /// Whether this page hears neither its server nor another player.
+    pub(crate) is_out_of_touch: bool,
     /// Whether the result that is shown is not final, because some presses may still be on their way.
     pub(crate) is_undecided: bool,
     /// The players whose last presses a final result lacks. One of whom no press has arrived is not in the snapshot.
@@ -57,6 +60,7 @@ impl From<Snapshot> for GameView {
         Self {
             snapshot: Rc::new(snapshot),
             obstacle: None,
+            is_out_of_touch: false,
             is_undecided: false,
             missing: Vec::new(),
             corrected: Vec::new(),
@@ -74,6 +78,7 @@ impl GameView {
         let Self {
             snapshot: _,
             obstacle,
+            is_out_of_touch,
             is_undecided,
             missing,
             corrected,
@@ -86,6 +91,13 @@ impl GameView {
             && (self.has_display, self.penalty) == (*has_display, *penalty)
             && (&self.missing, &self.corrected, &self.scorecard) == (missing, corrected, scorecard)
             && self.away == *away
+            && self.is_out_of_touch == *is_out_of_touch
+    }
+
+    /// Whether to tell the player that the device is offline. `has_network` is the browser's hint, which only explains
+    /// why the page hears nobody.
+    pub(crate) const fn is_offline(&self, has_network: bool) -> bool {
+        self.is_out_of_touch && !has_network
     }
 
     /// Whether the player waits in vain, because its browser can reach nobody.
@@ -94,11 +106,6 @@ impl GameView {
             && matches!(Page::of(&self.snapshot), Page::Connecting | Page::Lobby | Page::Failure)
             && is_alone(&self.snapshot)
     }
-}
-
-/// Whether this player is the only one who is connected.
-fn is_alone(snapshot: &Snapshot) -> bool {
-    snapshot.players.iter().all(|player| player.id == snapshot.me || !player.connected)
 }
 
 /// Whether this page has reached neither the server nor any player since its match began.

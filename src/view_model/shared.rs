@@ -2,6 +2,7 @@
 
 pub(super) mod character;
 pub(super) mod connection;
+pub(super) mod contact;
 pub(super) mod page;
 pub(super) mod place;
 pub(super) mod player;

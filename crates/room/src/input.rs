@@ -105,7 +105,7 @@ pub enum Input {
     /// The page is closed, reloaded, or hidden and perhaps shown again later. The session says
     /// goodbye to its peers, so that they need not wait for a timeout.
     Unloading,
-    /// The page is shown again, the machine woke up, or the network came back. The session checks
+    /// The page is shown again, the machine woke up, or the network has changed. The session checks
     /// its sockets and links.
     Resumed,
 }

@@ -141,6 +141,11 @@ pub(crate) fn colour_to_take(snapshot: &Snapshot) -> Option<Colour> {
     (1..COLOURS).map(|step| Colour::from(u8::from(mine) + step)).find(|&colour| !taken(colour))
 }
 
+/// Whether this player is the only one who is connected.
+pub(crate) fn is_alone(snapshot: &Snapshot) -> bool {
+    snapshot.players.iter().all(|player| player.id == snapshot.me || !player.connected)
+}
+
 #[cfg(test)]
 pub(crate) mod tests {
     use core::cmp::Reverse;

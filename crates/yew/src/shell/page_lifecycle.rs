@@ -56,8 +56,8 @@ pub fn when_seen_or_hidden(act: impl Fn(bool) + 'static) -> EventListener {
 
 /// Logs when the tab is hidden or shown, and when the network goes or comes, until the listeners are dropped.
 pub(super) fn log_changes() -> [EventListener; 3] {
-    let [offline] = web::listen(["offline"], || log::warn!("this device has lost its network"));
-    let [online] = web::listen(["online"], || log::info!("this device has a network again"));
+    let [offline] = web::listen(["offline"], || log::warn!("the browser reports no network"));
+    let [online] = web::listen(["online"], || log::info!("the browser reports a network again"));
     let visibility = when_seen_or_hidden(|is_visible| {
         log::info!("this tab is {}", if is_visible { "visible again" } else { "hidden" });
     });

@@ -2,11 +2,11 @@
 
 use std::{rc::Rc, time::Instant};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use e2e::{
     Player, Site, gather_in_lobby,
     pages::{ResultRow, Score},
-    print_measurement, round_length, run_test_on_internet, start_match, wait_for_result,
+    print_measurement, round_length, run_test, run_test_on_internet, start_match, wait_for_result,
 };
 use tokio::try_join;
 
@@ -78,5 +78,55 @@ fn a_guest_changes_its_network_in_a_round() -> Result<()> {
         wait_for_direct_paths(ben, 2).await?;
         let rows = [ResultRow::of("Ben", 5, 5, 8), ResultRow::of("Ana", 3, 3, 0)];
         wait_for_result(players, "Ben wins round 1", 8, &rows).await
+    })
+}
+
+/// Lets the page's browser claim that it has no network, as on a laptop without Wi-Fi or behind some VPNs.
+pub(crate) const DENY_NETWORK: &str =
+    "Object.defineProperty(Navigator.prototype, 'onLine', { get: () => false });";
+
+/// Records whether a page has ever shown the player that it is offline.
+const RECORD_WARNING: &str = "window.hasWarned = false;
+    new MutationObserver(() => { hasWarned ||= document.body?.textContent.includes('You are offline') ?? false })
+        .observe(document, { subtree: true, childList: true, characterData: true });";
+
+async fn ensure_no_warning(players: &[Rc<Player>]) -> Result<()> {
+    for player in players {
+        let has_warned: bool = player.browser().script("return hasWarned", Vec::new()).await?;
+        ensure!(!has_warned, "{} has read that the page is offline", player.name());
+    }
+    Ok(())
+}
+
+#[test]
+fn two_windows_on_a_laptop_without_a_network_are_not_offline() -> Result<()> {
+    run_test(async |testbed| {
+        let players = &testbed.players(["Ana", "Ben"]).await?;
+        for player in players {
+            player.browser().add_preload_script(DENY_NETWORK).await?;
+            player.browser().add_preload_script(RECORD_WARNING).await?;
+        }
+
+        gather_in_lobby(players).await?;
+        players[0].inspect("lobby-without-a-network").await?;
+        play_round(players).await?;
+
+        ensure_no_warning(players).await
+    })
+}
+
+#[test]
+fn switching_the_wi_fi_off_does_not_make_a_local_game_offline() -> Result<()> {
+    run_test(async |testbed| {
+        let players = &testbed.game(["Ana", "Ben"]).await?;
+
+        let switch_off =
+            format!("{DENY_NETWORK} {RECORD_WARNING} dispatchEvent(new Event('offline'))");
+        for player in players {
+            player.browser().script::<()>(&switch_off, Vec::new()).await?;
+        }
+        play_round(players).await?;
+
+        ensure_no_warning(players).await
     })
 }
