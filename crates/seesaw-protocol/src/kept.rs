@@ -77,8 +77,11 @@ pub struct Response {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[non_exhaustive]
 pub enum Refusal {
-    /// The server has no store for rooms.
-    #[error("this server does not keep rooms, because it was started without --keep-rooms")]
+    /// The server has no store for rooms. A page also reports this for a plain file server, which lacks the route.
+    #[error(
+        "the server offers no store for rooms; start seesaw-server with --keep-rooms, or name such a server in the \
+         page's seesaw-signalling meta tag"
+    )]
     Off,
     /// The room would pass its limit of pieces or of bytes.
     #[error("this room has reached the size that the server keeps for one room")]

@@ -2,6 +2,7 @@
 //! is still there tomorrow.
 
 use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
 use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, kept_rooms};
 use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
@@ -206,9 +207,10 @@ fn Lists() -> Html {
     }
 }
 
-/// Whether the browser knows that it has no network.
+/// Whether the browser claims to have a network. That is only a hint: a server on the same computer
+/// answers without a network, and a network may lead nowhere.
 #[hook]
-fn use_offline() -> bool {
+fn use_network_hint() -> bool {
     let component = use_force_update();
     use_effect_with((), move |()| {
         let listeners = ["online", "offline"].map(|event| {
@@ -217,21 +219,44 @@ fn use_offline() -> bool {
         });
         || drop(listeners)
     });
-    !gloo::utils::window().navigator().on_line()
+    gloo::utils::window().navigator().on_line()
+}
+
+/// Whether the server has been missing for longer than a page needs to reach it on a slow network.
+#[hook]
+fn use_server_overdue(lacks_server: bool) -> bool {
+    let is_overdue = use_state_eq(|| false);
+    let setter = is_overdue.setter();
+    use_effect_with(lacks_server, move |&lacks_server| {
+        setter.set(false);
+        let timer = lacks_server.then(|| Timeout::new(5_000, move || setter.set(true)));
+        || drop(timer)
+    });
+    lacks_server && *is_overdue
 }
 
 #[component]
 fn Status() -> Html {
-    let is_offline = use_offline();
     let connection = use_connection();
     let kept = use_kept();
     let here = use_people().len();
+    let has_network = use_network_hint();
+    let lacks_server =
+        matches!(connection, Connection::ReachingServer | Connection::Connected { server: false });
+    let is_overdue = use_server_overdue(lacks_server);
+    let had_server = use_mut_ref(|| false);
+    if !lacks_server {
+        had_server.replace(true);
+    }
+
+    // Every page lacks the server as it opens, so that alone is no failure.
+    let has_failed = is_overdue || (lacks_server && *had_server.borrow());
     let status = match connection {
         Connection::Ended(reason) => return html! { <p role="alert">{ reason.to_string() }</p> },
         Connection::Connected { server: true } if here > 1 => format!("{kept} · {here} here"),
         Connection::Connected { server: true } => kept.to_string(),
-        _ if is_offline => format!("offline · {kept}"),
-        // The other states prove no failure, because a page also passes through them as it opens.
+        _ if has_failed && here <= 1 && !has_network => format!("offline · {kept}"),
+        _ if is_overdue => format!("the server can't be reached · {kept}"),
         _ => format!("connecting · {kept}"),
     };
     html! { <p role="status">{ status }</p> }

@@ -228,6 +228,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         {
             *server = false;
         }
+        // The search for a host needs the server, so the page can tell its user which of the two is missing.
+        if connection == Connection::Reconnecting && !Self::is_server_reachable(&engine) {
+            connection = Connection::ReachingServer;
+        }
         let origin = match (session.origin(), connection) {
             // A page with a wrong or damaged key will never find the room.
             (Origin::Searching, Connection::Ended(Ending::Uninvited)) => Origin::Missing,
@@ -363,13 +367,16 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         engine.handle_input(now, incoming);
 
         // The browser fires no `online` event after a gap in mobile reception, so watch the signalling socket instead.
-        let is_server_reachable =
-            engine.session().room().has_server() && !engine.is_server_silent();
+        let is_server_reachable = Self::is_server_reachable(engine);
         let was_server_reachable = self.is_server_reachable.replace(is_server_reachable);
         if is_server_reachable && !was_server_reachable {
             self.with_adapter(|adapter| adapter.shorten_request_timeout());
             engine.act(now, |session| session.look_at(now, Store::Server));
         }
+    }
+
+    fn is_server_reachable(engine: &Engine<Session<V, M>>) -> bool {
+        engine.session().room().has_server() && !engine.is_server_silent()
     }
 
     /// Whether the next frame has anything to tell the components.

@@ -87,7 +87,7 @@ impl Exchange {
                 Ok(response) => return Some(response),
                 Err(_) => Refusal::Off,
             },
-            // The server does not keep rooms: it is an older version, or a PeerServer.
+            // The server does not keep rooms: it is an older version, a PeerServer or a plain file server.
             404 | 405 | 501 => Refusal::Off,
             // The request is too large, possibly for a proxy in front of the server.
             413 => Refusal::RoomFull,

@@ -14,6 +14,9 @@ use super::{
     offline::{host_files, visit},
     serve, start,
 };
+use crate::networks::DENY_NETWORK;
+
+const UNREACHABLE: &str = "the server can't be reached";
 
 const IS_CONNECTED: &str =
     "document.querySelector('[role=status]')?.textContent.startsWith('saved')";
@@ -26,21 +29,29 @@ const RECORD_STATUSES: &str = "window.statuses = new Set();
 async fn prepare(list: &ShoppingList) -> Result<String> {
     list.add("tea").await?;
     list.wait_for_status(ON_SERVER).await?;
-    let watch = "navigator.serviceWorker.ready.then(it => { window.worker = it.active })";
-    list.browser().script::<()>(watch, Vec::new()).await?;
-    until_page(list, "window.worker?.state === 'activated'").await?;
+    wait_for_worker(list).await?;
     list.browser().address().await
 }
 
+async fn wait_for_worker(list: &ShoppingList) -> Result<()> {
+    let watch = "navigator.serviceWorker.ready.then(it => { window.worker = it.active })";
+    list.browser().script::<()>(watch, Vec::new()).await?;
+    until_page(list, "window.worker?.state === 'activated'").await
+}
+
 #[test]
-fn a_list_that_opens_on_a_working_network_never_says_offline() -> Result<()> {
+fn a_list_that_opens_on_a_working_network_reports_no_failure_whatever_the_browser_claims()
+-> Result<()> {
     run_test(async |testbed| {
         let server = serve(testbed).await?;
         let ana = visit(testbed, "Ana", server.address()).await?;
         prepare(&ana).await?;
         ana.browser().add_preload_script(RECORD_STATUSES).await?;
 
-        for _ in 0..4 {
+        for opening in 0..4 {
+            if opening == 2 {
+                ana.browser().add_preload_script(DENY_NETWORK).await?;
+            }
             ana.browser().reload().await?;
             until_page(&ana, IS_CONNECTED).await?;
 
@@ -48,6 +59,7 @@ fn a_list_that_opens_on_a_working_network_never_says_offline() -> Result<()> {
                 ana.browser().script("return [...statuses].join()", Vec::new()).await?;
             ensure!(shown.contains("saved"), "no status was recorded");
             ensure!(!shown.contains("offline"), "the statuses were {shown}");
+            ensure!(!shown.contains(UNREACHABLE), "the statuses were {shown}");
         }
         Ok(())
     })
@@ -66,18 +78,37 @@ fn a_tick_in_a_shop_without_signal_reaches_a_friend() -> Result<()> {
         proxy.set_blocked(true)?;
         let ana = visit(testbed, "Ana", &home).await?;
         ana.browser().click(Role::Checkbox, "tea").await?;
-        ana.wait_for_status(&format!("connecting · {ON_DEVICE}")).await?;
+        ana.wait_for_status(&format!("{UNREACHABLE} · {ON_DEVICE}")).await?;
+        ana.inspect("shopping-list-without-its-server").await?;
         ana.browser().enable_network_emulation().await?;
         ana.browser().set_offline(true).await?;
         ana.wait_for_status(&format!("offline · {ON_DEVICE}")).await?;
         ana.inspect("shopping-list-offline").await?;
         ana.browser().set_offline(false).await?;
-        ana.wait_for_status("connecting").await?;
+        ana.wait_for_status(UNREACHABLE).await?;
         proxy.set_blocked(false)?;
         ana.wait_for_status(ON_SERVER).await?;
         check_no_error(&ana).await?;
         ana.browser().kill()?;
         visit(testbed, "Ben", &link).await?.wait_for_items(&["✓ tea"]).await
+    })
+}
+
+#[test]
+fn a_guest_who_returns_to_a_dead_server_reads_that_it_cannot_be_reached() -> Result<()> {
+    run_test(async |testbed| {
+        let server = serve(testbed).await?;
+        let proxy = testbed.keep(FlakyProxy::start(server.port()?).await?);
+        let ana = visit(testbed, "Ana", &format!("http://{}/", proxy.address())).await?;
+        let link = prepare(&ana).await?;
+        let ben = visit(testbed, "Ben", &link).await?;
+        ben.wait_for_status("2 here").await?;
+        wait_for_worker(&ben).await?;
+
+        proxy.set_blocked(true)?;
+        ben.browser().reload().await?;
+
+        ben.wait_for_status(UNREACHABLE).await
     })
 }
 
@@ -89,7 +120,7 @@ fn on_a_connection_that_hangs_the_list_says_so_and_opens_at_any_route() -> Resul
         prepare(&ana).await?;
         until_page(&ana, IS_CONNECTED).await?;
         server.suspend()?;
-        ana.wait_for_status("connecting").await?;
+        ana.wait_for_status(UNREACHABLE).await?;
         for route in ["", "another/route/"] {
             ana.open(&format!("{}{route}", server.address())).await?;
             ana.wait_for_items(&["tea"]).await?;

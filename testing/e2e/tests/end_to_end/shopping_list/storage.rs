@@ -114,7 +114,9 @@ fn a_server_that_keeps_no_rooms_says_so_and_the_device_keeps_the_list() -> Resul
         let server = shopping_list::serve(testbed, &[]).await?;
         let ana = start(testbed, "Ana").await?;
         let link = ana.open(server.address()).await?;
-        ana.wait_for_error("started without --keep-rooms").await?;
+        ana.wait_for_error("start seesaw-server with --keep-rooms").await?;
+        ana.wait_for_error("seesaw-signalling meta tag").await?;
+        ana.inspect("shopping-list-not-kept").await?;
         ana.add("tea").await?;
         ana.wait_for_status(ON_DEVICE).await?;
         ana.browser().quit().await?;
