@@ -123,7 +123,7 @@ mod tests {
             (Phase::Lobby, &[0, 2, 3, 4], TV, "4 people are away"),
             (PODIUM, &[2], 0, "Cy is away. 1 of 3 ready."),
             (PODIUM, &[2], 1, "Cy is away. Waiting for Ana to start."),
-            (PODIUM, &[2], TV, "Cy is away. Play again? Waiting for Ana to start."),
+            (PODIUM, &[2], TV, "Cy is away. Waiting for Ana to start."),
             (PODIUM, &[0], 1, "Ana is away. 0 of 3 ready."),
             (PODIUM, &[0], TV, "Ana is away. Ben can start."),
         ] {

@@ -11,26 +11,17 @@ use crate::view_model::{self, Lack};
 /// The maximum number of players that a pause lists by name.
 pub(super) const FEW: usize = 2;
 
-/// Says how long a pause lasts, for which players it waits, or both. On the podium, a TV and a spectator are also
-/// told what it waits for.
+/// Says how long a pause lasts, for which players it waits, or both.
 #[must_use]
 pub(super) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if view_model::is_reconnecting_on_podium(snapshot) {
         return None;
     }
     // A lobby or a podium has a countdown only if a bot or an older page hosts it.
-    if !view_model::is_between_matches(snapshot) || snapshot.next_in.is_some() {
-        return status_of_pause(words, snapshot);
+    if view_model::is_between_matches(snapshot) && snapshot.next_in.is_none() {
+        return Some(status_before_match(words, snapshot));
     }
-
-    let status = status_before_match(words, snapshot);
-    let is_podium = matches!(snapshot.phase, Phase::Podium { .. });
-    let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
-    // A player's button names the next match.
-    if is_podium && !is_player {
-        return Some(fill(words.about_playing_again(), &[&status]));
-    }
-    Some(status)
+    status_of_pause(words, snapshot)
 }
 
 /// Tells the guests who starts the match, and the host who is ready.
@@ -94,7 +85,6 @@ fn next_in(words: &Words, left: Duration, phase: &Phase) -> String {
     let template = match phase {
         Phase::Result { last: true, .. } => words.podium_in(),
         Phase::Result { .. } => words.next_round_in(),
-        Phase::Podium { .. } => words.next_match_in(),
         _ => words.match_starts_in(),
     };
     fill_in(template, &[], &[view_model::seconds(left)])
@@ -187,6 +177,8 @@ mod tests {
             assert_eq!(status(&game, 2), "Waiting for Ana to start");
             game.players[2].ready = true;
             assert_eq!(status(&game, 0), "Everybody here is ready");
+            game.next_in = Some(Duration::from_secs(8));
+            assert_eq!(status(&game, 1), "The match starts in 8 s (2 of 3 ready)");
         }
     }
 
@@ -202,18 +194,5 @@ mod tests {
             "{}",
             settings(words, other)
         );
-    }
-
-    #[test]
-    fn the_podium_says_that_it_waits_to_play_again() {
-        let status = |snapshot: &Snapshot| waiting_in_pause(&Words::english(), snapshot).unwrap();
-        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
-        snapshot.phase = Phase::Podium { winners: Vec::new() };
-        assert_eq!(status(&snapshot), "0 of 1 ready", "a player's button says it");
-        snapshot.me = PlayerId::from_random(99);
-        assert_eq!(status(&snapshot), "Play again? Waiting for Ana to start");
-        snapshot.players[1].ready = true;
-        snapshot.next_in = Some(Duration::from_secs(8));
-        assert_eq!(status(&snapshot), "Next match in 8 s (1 of 2 ready)");
     }
 }

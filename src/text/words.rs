@@ -671,12 +671,8 @@ catalogue_with_groups! {
         many_people: "{0} people",
         who_has_joined: "Joined ({1}): {0}",
         nobody_has_joined: "Nobody has joined yet",
-        /// On the podium of a TV or a spectator; 0 says what the podium waits for.
-        about_playing_again: "Play again? {0}",
         /// 0 is a number of seconds.
         match_starts_in: "The match starts in {0} s",
-        /// The same on the podium.
-        next_match_in: "Next match in {0} s",
         /// 0 is a number of seconds.
         next_round_in: "Next round in {0} s",
         /// 0 is a number of seconds.
