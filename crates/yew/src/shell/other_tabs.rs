@@ -137,7 +137,7 @@ pub struct Takeover {
 
 impl Takeover {
     /// Asks the other tabs to hand over the player with this token. Calls `done` once this tab has stored the player.
-    /// If no tab answers within [`HANDOVER_MS`], this tab uses the player's parked copy from `localStorage`, or calls
+    /// If no tab answers in time, this tab uses the player's parked copy from `localStorage`, or calls
     /// `on_not_found` if there is no copy.
     pub fn ask(
         room: RoomId,
