@@ -40,19 +40,21 @@ impl Contact {
     /// Whether the page hears neither its server nor another player.
     #[must_use]
     pub(crate) fn is_lost(self, snapshot: &Snapshot) -> bool {
-        match (self, snapshot.connection) {
-            (Self::InDoubt, _) | (_, Connection::Ended(Ending::ServerUnreachable)) => true,
-            (Self::Unbroken, _) => false,
-            // A page has several sockets, and in these states its main socket works.
-            (
-                Self::SocketFailed,
-                Connection::Connected { server: true }
-                | Connection::FindingHost
-                | Connection::HostAbsent,
-            ) => false,
-            (Self::SocketFailed, Connection::Connected { server: false }) => is_alone(snapshot),
-            (Self::SocketFailed, _) => true,
+        match self {
+            Self::Unbroken => snapshot.connection == Connection::Ended(Ending::ServerUnreachable),
+            // A page has several sockets, and may have links that need none.
+            Self::SocketFailed => !reaches_anybody(snapshot),
+            Self::InDoubt => true,
         }
+    }
+}
+
+/// Whether the session is known to have the server or another player.
+fn reaches_anybody(snapshot: &Snapshot) -> bool {
+    match snapshot.connection {
+        Connection::Connected { server } => server || !is_alone(snapshot),
+        Connection::FindingHost | Connection::HostAbsent => true,
+        Connection::ReachingServer | Connection::Reconnecting | Connection::Ended(_) => false,
     }
 }
 
