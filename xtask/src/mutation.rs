@@ -2,6 +2,7 @@
 //! a test that fails. Its settings are in `.cargo/mutants.toml`.
 
 // Write a test that fails for each survivor, or explain in `xtask/survivors.toml` why no test can.
+// Choose a part of the project, because a run over all of it would take days:
 //
 //     cargo xtask mutate --quick --in-diff main    # the lines that differ from this commit
 //     cargo xtask mutate room/src/election         # the mutants whose file or name contains this text

@@ -126,6 +126,9 @@ impl<T> List<T> {
     }
 
     /// Removes all rows. Rows that others insert at the same time stay.
+    ///
+    /// The delta takes about two bytes for each earlier edit of the list. If the remaining state is
+    /// much smaller, that state is the delta.
     pub fn clear(&mut self) {
         self.rows = Chunks::new();
         self.order = Chunks::new();
