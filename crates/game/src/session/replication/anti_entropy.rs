@@ -32,7 +32,7 @@ pub(crate) struct AntiEntropy {
     is_pull_for_catch_up: bool,
     /// As the host: whether the peer may catch up once, as soon as nobody else is connected.
     has_deferred_catch_up: bool,
-    /// As a guest in a large game: when the counts of the running round were last pulled.
+    /// In a large game: when the counts of the running round were last pulled.
     counts_pulled_at: Option<Instant>,
     /// How many parts of the answer to the present pull have arrived.
     parts_received: u32,
@@ -49,7 +49,9 @@ impl AntiEntropy {
         let is_settled = self.has_sent_current_summary && self.peer_has_same_state;
         if self.was_settled && !is_settled {
             // The change is still on its way as a delta. Comparing now would find a difference, and pull it needlessly.
-            self.summary_sent_at = Some(now - offset);
+            // The offset must not bring two comparisons closer than one interval, or a series of changes would exceed
+            // the peer's rate limit.
+            self.summary_sent_at = self.summary_sent_at.max(Some(now - offset));
         }
         self.was_settled = is_settled;
 
@@ -117,7 +119,7 @@ impl AntiEntropy {
         has_sections_to_pull
     }
 
-    /// As a guest in a large game: whether to pull the running round's counts now. If so, restarts the interval.
+    /// In a large game: whether to pull the running round's counts now. If so, restarts the interval.
     pub(crate) fn try_pull_counts(&mut self, now: Instant) -> bool {
         let is_due = !self.is_pulling
             && self.counts_pulled_at.is_none_or(|at| at + limits::COUNTS_INTERVAL <= now);
@@ -280,7 +282,20 @@ mod tests {
         peer.next_comparison(START, offset);
         peer.record_mismatch();
         assert!(!peer.matches_except_counts());
-        assert_eq!(peer.next_comparison(START, offset), START + 3 * offset);
+        let later = START + 2 * limits::DIGEST_INTERVAL;
+        assert_eq!(peer.next_comparison(later, offset), later + 3 * offset);
+    }
+
+    /// Otherwise the last guests of a crowd would get a digest for each arrival, and close the link for flooding.
+    #[test]
+    fn an_offset_does_not_shorten_the_time_between_two_comparisons() {
+        let offset = limits::DIGEST_INTERVAL * 9 / 10;
+        let mut peer = AntiEntropy::default();
+        peer.record_summary_sent(START);
+        peer.record_summary_received(true, true);
+        peer.next_comparison(START, offset);
+        peer.record_change();
+        assert_eq!(peer.next_comparison(START, offset), START + limits::DIGEST_INTERVAL);
     }
 
     #[test]
