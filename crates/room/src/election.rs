@@ -776,7 +776,7 @@ impl Election {
     /// How often the peer of a link is pinged.
     pub(crate) fn pace(&self, link: LinkId, context: &Context) -> PingPace {
         match &self.state {
-            State::Host(_) => PingPace::WhenQuiet(limits::GUEST_QUIET),
+            State::Host(_) => suspicion::pace_of_host(link, context),
             State::Guest(host_link, suspicion, _) => suspicion.pace(link, *host_link, context),
             _ => PingPace::WhenQuiet(limits::STANDBY_QUIET),
         }

@@ -106,7 +106,10 @@ impl<S: Driven> Engine<S> {
     /// Handles an input from the shell: for example a network event, a signature or a timer tick.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
         match (&mut self.transport, incoming) {
-            (Some(transport), incoming) => transport.handle_input(now, incoming),
+            (Some(transport), incoming) => {
+                transport.set_session_wake(self.session.next_wake());
+                transport.handle_input(now, incoming);
+            }
             (None, Incoming::Input(input)) => self.session.handle_input(now, input),
             // Only a transport uses the relay's frames.
             (None, Incoming::Frame { .. }) => {}
@@ -118,6 +121,7 @@ impl<S: Driven> Engine<S> {
         if let Some(transport) = &mut self.transport {
             // An overloaded page still gets its user's actions while its timers are delayed. The transport needs the
             // time of each action to detect such a stall, although it never sees the action itself.
+            transport.set_session_wake(self.session.next_wake());
             transport.record_action(now);
         }
         act(&mut self.session)

@@ -111,6 +111,12 @@ pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 /// a "long task".
 pub const LATE_TICK: Duration = Duration::from_millis(50);
 
+/// For how long after a stall a page counts as behind. An overloaded page stalls several times in this span.
+pub(crate) const BEHIND: Duration = Duration::from_secs(2);
+
+/// How often a host that is behind pings its successor, while the application is urgent: half of [`WATCH_QUIET`].
+pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+
 /// A page that has had no input at all for longer than this was not stalled, but has slept. Its timeouts are not
 /// extended, because its peers have given it up by then.
 #[doc(alias = "MAX_STALL")]

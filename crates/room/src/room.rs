@@ -186,8 +186,8 @@ impl Room {
             return;
         }
 
-        // Like a tick, the change shows that this page is not stalled.
-        self.handle_time(app, now, Some(&Input::Tick));
+        // The message that has caused the change follows as an input of its own.
+        self.handle_time(app, now, None);
         // A peer can cause changes at will, so they count against its rate limit.
         match self.peers.charge_message(now, link, &self.connections) {
             Ok(()) => self.peers.set_relayed(link, is_relayed),
@@ -262,7 +262,7 @@ impl Room {
     }
 
     /// Advances the time to `now`, and corrects for a stall or a sleep since the last call: the silence of peers in
-    /// that time proves nothing. `input` is `None` for an action of the user.
+    /// that time proves nothing. `input` is `None` for any call but an input, such as an action of the user.
     fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
         let timing = self.page.record_call(now, self.outbox.next_wake(), input);
@@ -435,6 +435,7 @@ impl Room {
             room: self.identity.room,
             me: self.identity.me,
             is_waking: self.page.is_waking(self.now),
+            is_behind: self.page.is_behind(self.now),
             clock: &self.clock,
             state,
             conditions,

@@ -212,6 +212,7 @@ impl Owners {
             room: identity.room,
             me: identity.me,
             is_waking: false,
+            is_behind: false,
             clock,
             state,
             conditions: NO_CONDITIONS,

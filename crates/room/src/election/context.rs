@@ -28,6 +28,8 @@ pub(crate) struct Context<'a> {
     pub(crate) me: Replica,
     /// Whether the page woke up just now.
     pub(crate) is_waking: bool,
+    /// Whether the page was stalled a moment ago.
+    pub(crate) is_behind: bool,
     pub(crate) clock: &'a Clock,
     pub(crate) state: &'a RoomState,
     pub(crate) conditions: &'a Conditions,

@@ -11,6 +11,9 @@
 //! A dead path or a stalled page affects only one guest, so it does not change the host. Each guest adapts its wait to
 //! the round trip of its own path to the host.
 //!
+//! A host with a backlog answers pings late, although it is alive. So it pings its successor unasked, who then has no
+//! reason to make all witnesses add their pings to that backlog.
+//!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
 //!
@@ -243,6 +246,17 @@ impl Suspicion {
         self.probed_at = Some(context.now);
         Some(Finding::PingHost)
     }
+}
+
+/// How often a host pings the guest on `link`.
+pub(super) fn pace_of_host(link: LinkId, context: &Context) -> PingPace {
+    if context.is_behind && context.conditions.is_urgent {
+        let successor = context.presence().successor(context.me.player);
+        if context.peers.get(link).map(Peer::player) == successor {
+            return PingPace::Heartbeat;
+        }
+    }
+    PingPace::WhenQuiet(limits::GUEST_QUIET)
 }
 
 /// Rule 2: returns the deferred claims that are now due: the successor's claim as soon as a [watched](is_host_watched)

@@ -55,6 +55,8 @@ pub(crate) enum PingPace {
     Confirm,
     /// The peer is the host, and the clock has too few samples yet.
     ClockBurst,
+    /// The peer is the successor of this host, which is behind. The pings only show that the host is alive.
+    Heartbeat,
 }
 
 impl PingPace {
@@ -66,6 +68,7 @@ impl PingPace {
             Self::Watch(_) => limits::WATCH_RETRY,
             Self::Confirm => limits::CONFIRMING_INTERVAL,
             Self::ClockBurst => limits::CLOCK_BURST_INTERVAL,
+            Self::Heartbeat => limits::HEARTBEAT_INTERVAL,
         }
     }
 }
@@ -181,6 +184,8 @@ impl Liveness {
             }
             PingPace::ClockBurst => after_last_ping(limits::CLOCK_BURST_INTERVAL),
 
+            PingPace::Heartbeat => after_last_ping(limits::HEARTBEAT_INTERVAL),
+
             PingPace::Watch(_) if is_silent => after_last_ping(limits::WATCH_RETRY),
             PingPace::Watch(quiet) => {
                 after_last_ping(limits::CLOCK_INTERVAL).min(last_activity + quiet)
@@ -189,6 +194,11 @@ impl Liveness {
             // Ping quickly until enough pings are under way to confirm the silence.
             PingPace::Confirm if is_silent && self.silence_confirmed_at().is_none() => {
                 after_last_ping(limits::CONFIRMING_INTERVAL)
+            }
+            // The host is there, and may only answer late. Pings that come faster than its answers would keep it behind.
+            PingPace::Clock if self.awaits_pong() && !is_silent => {
+                let timeout = self.measured.timeout();
+                after_last_ping(timeout.clamp(limits::CLOCK_RETRY, limits::CLOCK_INTERVAL))
             }
             PingPace::Clock | PingPace::Confirm if self.awaits_pong() => {
                 after_last_ping(limits::CLOCK_RETRY)
@@ -309,6 +319,18 @@ mod tests {
             limits::CLOCK_BURST_INTERVAL,
         ];
         assert_eq!(next(&peer), intervals.map(|interval| at(1_000) + interval));
+    }
+
+    #[test]
+    fn a_host_that_answers_late_is_not_pinged_faster_than_it_answers() {
+        let mut peer = Liveness::new(at(0));
+        peer.record_ping(1, at(0));
+        peer.record_pong(1, at(600));
+
+        peer.record_ping(2, at(1_000));
+        peer.record_message(at(1_100));
+
+        assert_eq!(peer.next_ping(at(1_100), PingPace::Clock), at(1_000) + limits::CLOCK_INTERVAL);
     }
 
     #[test]

@@ -176,3 +176,23 @@ fn a_flood_of_suspicions_ends_the_link() {
     }
     assert_eq!(script.refusals(), [RefusalReason::Flood]);
 }
+
+#[test]
+fn a_host_that_is_behind_shows_only_its_successor_that_it_is_alive() {
+    let mut script = Script::host(3).urgent();
+    let pings_in_a_second = |script: &mut Script| {
+        script.clear();
+        script.pass(SECOND);
+        [1, 2].map(|guest| count!(script.sent(script.link(guest)), Message::Ping { .. }))
+    };
+
+    script.now = script.now + 2 * SECOND;
+    script.input(Input::Tick);
+    let [successor, other] = pings_in_a_second(&mut script);
+    assert_eq!(successor, 10);
+    assert!(other <= 1, "{other} pings");
+
+    script.pass(limits::BEHIND);
+    let [successor, _] = pings_in_a_second(&mut script);
+    assert!(successor <= 1, "{successor} pings after the host has caught up");
+}

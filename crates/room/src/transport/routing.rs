@@ -110,7 +110,8 @@ impl Transport {
 
     /// Handles an input from the shell. Ticks, and inputs that do not concern the network, pass through to the session.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
-        self.clock.record(now, self.next_wake(), incoming.shows_listening());
+        let is_tick = matches!(incoming, Incoming::Input(Input::Tick));
+        self.clock.record(now, self.next_wake(), is_tick);
         let now = self.clock.read(now);
         let input = match incoming {
             Incoming::Input(input) => input,
@@ -145,6 +146,12 @@ impl Transport {
     /// such calls while its timers wait, and the transport then extends its timeouts.
     pub fn record_action(&mut self, now: Instant) {
         self.clock.record(now, self.next_wake(), false);
+    }
+
+    /// Records when the session wants its next tick. The transport has few timers of its own, and would notice a stall
+    /// too late by those alone.
+    pub(crate) const fn set_session_wake(&mut self, wake: Option<Instant>) {
+        self.clock.set_session_wake(wake);
     }
 
     pub(crate) fn poll_report(&mut self) -> Option<Report> {
