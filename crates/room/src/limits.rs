@@ -264,6 +264,15 @@ pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);
 /// The interval is long enough for that player to synchronise its clock.
 pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 
+// Who is connected.
+
+/// The most players in a room whose host reports each arrival and departure at once. A report goes to every guest, so
+/// a crowd that arrives together would cost the square of its number.
+pub(crate) const PROMPT_REPORTS: usize = 16;
+
+/// The shortest time between two such reports in a larger room. A new successor is reported at once.
+pub(crate) const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+
 // The room's state.
 
 /// The maximum number of players that a room remembers, including those who left or were removed: four times as many as

@@ -332,7 +332,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         for (&id, link) in self.links.iter_mut() {
             link.stream.flush(id, &mut self.value, timestamp, &view, out);
             link.ephemeral.flush(id, &view, out);
-            if link.stream.is_subscribed_to_peer() {
+            // Each arrival can change this list, so it waits for the report of the arrivals. A first list does not.
+            let waits =
+                view.presence().is_report_postponed() && link.sent_people != People::default();
+            if link.stream.is_subscribed_to_peer() && !waits {
                 people.send_if_changed(&mut link.sent_people, id, &view, out);
             }
         }
@@ -384,7 +387,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             // Each guest sends a digest periodically. Reply with the list of connected players, because the guest has
             // ignored this host's earlier lists if it followed another host for a while.
             Received::Message(Message::Digest(_)) if room.role().is_host() => {
-                room.send_presence(self, link);
+                // A postponed report goes to all guests soon, after the entries of the players that it lists.
+                if !room.view().presence().is_report_postponed() {
+                    room.send_presence(self, link);
+                }
                 Ok(())
             }
             Received::Message(_) | Received::Notice(_) => Ok(()),

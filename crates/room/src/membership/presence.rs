@@ -27,6 +27,10 @@ pub struct Presence {
     departures: Vec<(PlayerId, Instant)>,
     /// The members who have said goodbye to this page, and have not come back.
     goodbyes: Vec<PlayerId>,
+    /// As the host: when it last reported a change to all guests.
+    reported_at: Instant,
+    /// As the host: whether a change waits for the end of [`limits::REPORT_INTERVAL`].
+    is_report_postponed: bool,
 }
 
 /// The players who came and left with one change of the presence.
@@ -37,8 +41,8 @@ pub(crate) struct Turnover {
 }
 
 impl Presence {
-    pub(crate) const fn new(players: Vec<PlayerId>) -> Self {
-        Self { players, report: Vec::new(), departures: Vec::new(), goodbyes: Vec::new() }
+    pub(crate) fn new(players: Vec<PlayerId>) -> Self {
+        Self { players, ..Self::default() }
     }
 
     /// The connected players in order of arrival, displays last. That is also the order in which they would host.
@@ -57,6 +61,14 @@ impl Presence {
     #[must_use]
     pub fn has_left(&self, player: PlayerId) -> bool {
         self.goodbyes.contains(&player)
+    }
+
+    /// As the host of a crowd: whether the guests will be told of the last change later, together with further changes.
+    /// The new players' entries can wait too, because [`Change::Presence`](crate::Change::Presence) precedes the report.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn is_report_postponed(&self) -> bool {
+        self.is_report_postponed
     }
 
     /// The number of this player's guests: zero unless its `role` is that of the host.
@@ -140,8 +152,39 @@ impl Membership {
             // without a search, even if a guest had taken over during the reload.
             out.saving.save_at_once();
         }
+        let former_successor = self.presence.successor(self.me);
         let turnover = self.set_presence(players, context, out);
+
+        let presence = &mut self.presence;
+        presence.is_report_postponed = presence.players.len() > limits::PROMPT_REPORTS
+            && presence.successor(self.me) == former_successor
+            && context.now < presence.reported_at + limits::REPORT_INTERVAL;
+        if !presence.is_report_postponed {
+            presence.reported_at = context.now;
+        }
         Some(turnover)
+    }
+
+    /// Returns whether this player hosts and must now send a report that was postponed. Schedules a wake-up for a later
+    /// one.
+    pub(crate) fn poll_postponed_report(
+        &mut self,
+        now: Instant,
+        role: Role,
+        out: &mut Outbox,
+    ) -> bool {
+        let presence = &mut self.presence;
+        if !presence.is_report_postponed {
+            return false;
+        }
+        let due = presence.reported_at + limits::REPORT_INTERVAL;
+        if role.is_host() && now < due {
+            out.wake_at(due);
+            return false;
+        }
+        presence.is_report_postponed = false;
+        presence.reported_at = now;
+        role.is_host()
     }
 
     /// As the host: the connected players with their round trips, as they are reported to the guests.

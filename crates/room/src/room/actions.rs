@@ -138,8 +138,10 @@ impl Room {
 
     /// As [`send_presence`](Self::send_presence), for all guests.
     pub fn send_presence_to_all(&mut self, app: &dyn Application) {
+        let players =
+            self.with_membership(app, |membership, context, _| membership.report(context));
         for link in self.peers.links() {
-            self.send_presence(app, link);
+            app.send_presence(self, link, players.clone());
         }
     }
 

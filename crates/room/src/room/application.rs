@@ -163,7 +163,8 @@ pub enum Change<'a> {
     },
     /// The guest of this link has hosted a group of its own, and may know what this host does not.
     GuestWasRival(LinkId),
-    /// The list of connected players was replaced. A host tells its guests next.
+    /// The list of connected players was replaced. A host tells its guests next. The host of a crowd may postpone that
+    /// for up to a second, and then gets this change once more, with empty lists.
     Presence {
         /// The players who are new on the list.
         came: &'a [PlayerId],

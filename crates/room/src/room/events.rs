@@ -273,11 +273,23 @@ impl Room {
         }
     }
 
-    /// As the host: sends the presence to all peers, if it has changed.
+    /// As the host: sends the presence to all peers if it has changed, unless the membership postpones that report.
     pub(super) fn update_presence(&mut self, app: &mut dyn Application) {
         let turnover = self.with_membership(app, Membership::refresh_presence);
-        if let Some(Turnover { came, left }) = turnover {
-            app.handle_change(self, Change::Presence { came: &came, left: &left });
+        let Some(Turnover { came, left }) = turnover else { return };
+        app.handle_change(self, Change::Presence { came: &came, left: &left });
+        if !self.membership.presence().is_report_postponed() {
+            self.send_presence_to_all(app);
+        }
+    }
+
+    /// As the host: sends a postponed report of the presence to all peers, if it is due.
+    pub(super) fn send_postponed_presence(&mut self, app: &mut dyn Application) {
+        let role = self.role();
+        let is_due = self.membership.poll_postponed_report(self.now, role, &mut self.outbox);
+        if is_due {
+            // The application already knows who came and left, but may have held their entries back.
+            app.handle_change(self, Change::Presence { came: &[], left: &[] });
             self.send_presence_to_all(app);
         }
     }

@@ -22,6 +22,8 @@ use crate::state::{RoomKeys, RoomState};
 pub(super) struct Roster {
     /// The entries that were not sent yet.
     unsent: RoomKeys,
+    /// Whether any entries were sent.
+    has_sent: bool,
     /// Whether to ask the peer for all its entries, because some that it sent earlier were ignored or forgotten.
     needs_pull: bool,
     /// Whether the peer has sent entries while this player treated it as a guest.
@@ -34,6 +36,7 @@ impl Roster {
     pub(super) fn new(state: &RoomState) -> Self {
         Self {
             unsent: state.keys(),
+            has_sent: false,
             needs_pull: false,
             was_peer_guest: false,
             send_term_at: Instant::default(),
@@ -66,7 +69,11 @@ impl Roster {
             return;
         }
 
-        if !self.unsent.is_empty() {
+        // The host of a crowd sends the entries of newcomers together with its report of them. A newcomer itself needs
+        // all entries at once.
+        let waits = self.has_sent && room.view().presence().is_report_postponed();
+        if !self.unsent.is_empty() && !waits {
+            self.has_sent = true;
             let unsent = take(&mut self.unsent);
             room.outbox().send_delta(link, state.delta(&unsent));
         }

@@ -101,3 +101,28 @@ fn a_guest_cannot_remove_anybody() {
     script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
     assert!(script.session.application().directory.is_member(player(2)));
 }
+
+/// How many messages the second guest gets while a room fills up to this many players within a second.
+fn messages_while_arriving(players: u32) -> usize {
+    let mut script = Script::room_of(3);
+    for index in 3..players {
+        script.connect(Side::Answerer, &hello(index.into(), None));
+        script.pass(SECOND / players);
+    }
+    script.pass(SECOND);
+
+    let sent = script.sent(script.link(2));
+    let last = u64::from(players - 1);
+    let name = sent.iter().position(|it| names(it, last)).expect("the last name arrives");
+    let lists_all = |it: &Message| matches!(it, Message::Presence { players: listed, .. } if listed.len() == players as usize);
+    let report = sent.iter().position(lists_all).expect("a report lists everybody");
+    assert!(name < report);
+    sent.len()
+}
+
+#[test]
+fn a_crowd_that_arrives_together_is_reported_in_batches() {
+    let few = messages_while_arriving(16);
+    let many = messages_while_arriving(100);
+    assert!(many <= 2 * few, "{many} messages with 100 players, {few} with 16");
+}
