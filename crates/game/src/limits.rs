@@ -136,6 +136,17 @@ pub const LIVE_INTERVAL: Duration = Duration::from_millis(16);
 /// as anybody can, it sends 7 Mbit/s in all.
 pub const LIVE_INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 
+/// The longest time between two live messages in a large game whose host is behind. With fewer, a player could no longer
+/// follow the race.
+pub(crate) const LONGEST_LIVE_INTERVAL: Duration = Duration::from_millis(700);
+
+/// How long after its last stall the host of a large game is back at its usual pace.
+pub(crate) const RECOVERY: Duration = Duration::from_secs(4);
+
+/// A guest takes a longer gap between its host's live messages as a sign that the host is behind. A host that keeps up
+/// leaves at most 128 ms, in a full game.
+pub(crate) const SLOW_HOST_GAP: Duration = Duration::from_millis(160);
+
 /// The most players in a game whose host proves every count at once. With more, proofs would be most of
 /// what it sends.
 pub const FEW_PLAYERS: usize = 8;

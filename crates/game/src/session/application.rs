@@ -105,12 +105,15 @@ impl Application for Game {
                 replication.record_presence(came, left, &view);
                 if view.role.is_host() {
                     self.attendance.record_presence(came, left, replication.state(), &view);
+                }
+                if view.role.is_host() && !view.presence().is_report_postponed() {
                     // The room is about to report who is connected. The guests must have the profiles of the new
                     // arrivals before that report names them.
-                    replication.flush_at_once(&view, out);
+                    replication.flush_all_control(&view, out);
                 }
             }
             Change::WasDeaf(stalled_for) => {
+                replication.record_stall(view.now, stalled_for);
                 self.with_rounds(room, |rounds, context, _| {
                     rounds.extend_deadlines(stalled_for, context);
                 });
@@ -251,8 +254,13 @@ impl Game {
         if !self.replication.poll_comparison_due(link, &view, out) {
             return;
         }
+        // Otherwise the peer would pull the changes that still wait for their turn.
+        self.replication.flush_control(link, out);
         let now = view.now;
-        if view.role.is_host() && !self.replication.state().is_in_round() {
+        let repeats_presence = view.role.is_host()
+            && !view.presence().is_report_postponed()
+            && !self.replication.state().is_in_round();
+        if repeats_presence {
             room.send_presence(self, link);
         }
         self.replication.send_summary(now, link, room.outbox());

@@ -171,6 +171,10 @@ impl Game {
     fn route_rounds(&mut self, room: &mut Room, event: rounds::Event) {
         match event {
             rounds::Event::Call(record) => {
+                // A large delta is sent in parts, and the stage is in the first. So the changes on which the stage is
+                // based go ahead of it, or guests would show a result before they have its seals.
+                let (view, out) = room.split();
+                self.replication.flush_all_control(&view, out);
                 room.merge(self, &Delta { stage: Some(*record), ..Delta::default() });
             }
             rounds::Event::Wrote(round) => self.merge_own(room, round),

@@ -13,6 +13,7 @@ mod live_counts;
 mod replicated;
 #[cfg(test)]
 mod tests;
+mod throttle;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -35,7 +36,7 @@ use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
 use buffers::Buffers;
 pub(super) use comparison::StartedOver;
-use delta_queue::DeltaQueue;
+use delta_queue::{DeltaQueue, Schedule};
 use first_call::FirstCall;
 use live_counts::UnprovedCounts;
 use replicated::Replicated;
@@ -43,6 +44,7 @@ use seesaw_room::LinkId;
 use seesaw_room::Outbox;
 use seesaw_room::{Presence, View};
 use seesaw_room::{Relation, Role};
+use throttle::Throttle;
 
 /// The replica of the game, and what each peer lacks of it.
 #[derive(Clone, Debug)]
@@ -58,6 +60,7 @@ pub(super) struct Replication {
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
     lone_terms: Vec<Term>,
     broadcast: Broadcast,
+    throttle: Throttle,
     unproved: UnprovedCounts,
     buffers: Buffers,
 }
@@ -88,6 +91,7 @@ impl Replication {
             absences: Absences::new(),
             lone_terms: Vec::new(),
             broadcast: Broadcast::default(),
+            throttle: Throttle::default(),
             unproved: UnprovedCounts::default(),
             buffers: Buffers::default(),
         }
@@ -184,15 +188,14 @@ impl Replication {
         changes
     }
 
-    /// Sends the queued changes that are due: reliable ones at once, and counts at the live interval.
+    /// Sends the queued changes that are [due](DeltaQueue::take_due).
     pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
-        // Only a host's traffic grows with the number of players, so a guest uses the shortest interval.
-        let players = if view.role.is_host() { view.presence().players().len() } else { 0 };
-        let interval = live_interval(players);
+        self.throttle.advance(view.now);
+        let schedule = self.schedule(view);
         let state = self.replicated.state();
 
         for (&link, remote) in self.remotes.iter_mut() {
-            let due = remote.deltas.take_due(view.now, interval);
+            let due = remote.deltas.take_due(view.now, schedule);
             if let Some(at) = due.next_due_at {
                 out.wake_at(at);
             }
@@ -205,16 +208,78 @@ impl Replication {
         }
 
         if view.role.is_host() {
-            self.broadcast_counts(view.now, interval, out);
+            self.broadcast_counts(view.now, schedule.live_interval, out);
         }
     }
 
-    /// As [`flush`](Self::flush), but reliable changes ignore their rate limit.
-    pub(super) fn flush_at_once(&mut self, view: &View, out: &mut Outbox) {
-        for (_, remote) in self.remotes.iter_mut() {
-            remote.deltas.make_control_due();
+    /// How often this page's queues send.
+    fn schedule(&self, view: &View) -> Schedule {
+        if view.role.is_host() {
+            let interval = self.broadcast_interval(view);
+            return Schedule {
+                live_interval: interval,
+                control_interval: interval,
+                batches: is_large_game(view.presence()),
+                holds_players: view.presence().is_report_postponed(),
+            };
         }
-        self.flush(view, out);
+
+        // Only a host's traffic grows with the number of players, so a guest usually has the shortest interval.
+        let host = view.role.host_link().and_then(|link| self.remotes.get(&link));
+        let sent_at = host.and_then(|host| host.deltas.live_sent_at());
+        let live_interval =
+            self.throttled(view.now, view.role, view.presence(), sent_at, limits::LIVE_INTERVAL);
+        Schedule { live_interval, ..Schedule::every(limits::LIVE_INTERVAL) }
+    }
+
+    /// As the host: the shortest time between two messages with counts to one guest.
+    fn broadcast_interval(&self, view: &View) -> Duration {
+        let usual = live_interval(view.presence().players().len());
+        self.throttled(view.now, view.role, view.presence(), None, usual)
+    }
+
+    /// How long to wait after a live message that was sent at `sent_at`. That is the `usual` interval, unless the host
+    /// of a large game [is behind](throttle).
+    pub(super) fn throttled(
+        &self,
+        now: Instant,
+        role: Role,
+        presence: &Presence,
+        sent_at: Option<Instant>,
+        usual: Duration,
+    ) -> Duration {
+        if !is_large_game(presence) {
+            usual
+        } else if role.is_host() {
+            self.throttle.interval_of_host(usual)
+        } else {
+            self.throttle.interval_of_guest(now, sent_at, usual)
+        }
+    }
+
+    /// Records that this page was stalled for a time.
+    pub(super) fn record_stall(&mut self, now: Instant, span: Duration) {
+        self.throttle.record_stall(now, span);
+    }
+
+    /// As a guest: records that the host has sent everybody's counts or gestures.
+    pub(super) const fn record_broadcast(&mut self, now: Instant) {
+        self.throttle.record_heard(now);
+    }
+
+    /// As [`flush_control`](Self::flush_control), for all links.
+    pub(super) fn flush_all_control(&mut self, view: &View, out: &mut Outbox) {
+        for link in view.peers.links() {
+            self.flush_control(link, out);
+        }
+    }
+
+    /// Sends the reliable changes that wait for a link, whether they are due or not.
+    pub(super) fn flush_control(&mut self, link: LinkId, out: &mut Outbox) {
+        let Some(remote) = self.remotes.get_mut(&link) else { return };
+        if let Some(keys) = remote.deltas.take_control() {
+            out.send_delta(link, remote.features.readable(self.replicated.state().delta(&keys)));
+        }
     }
 
     /// Sends all of a link's queued changes on the control channel, before the link is closed. Adds the counts of the
@@ -348,7 +413,7 @@ fn is_large_game(presence: &Presence) -> bool {
     presence.players().len() > limits::FEW_PLAYERS
 }
 
-/// The shortest time between two live messages on one link, for a host of `players` players.
+/// The shortest time between two live messages on one link, for a host of `players` players that keeps up.
 pub(super) fn live_interval(players: usize) -> Duration {
     limits::LIVE_INTERVAL_PER_PLAYER
         .saturating_mul(u32::try_from(players).unwrap_or(u32::MAX))

@@ -13,8 +13,8 @@ use core::time::Duration;
 use seesaw_protocol::peer::{Channel, Message, ProvedCounts};
 use seesaw_protocol::time::Instant;
 
+use super::Replication;
 use super::live_counts::{live_count, running_stage};
-use super::{Replication, live_interval};
 use crate::changes::{Changes, EntryKey};
 use crate::state::GameState;
 use seesaw_room::Command;
@@ -117,7 +117,7 @@ impl Replication {
         if !view.role.is_host() {
             return false;
         }
-        let interval = live_interval(view.presence().players().len());
+        let interval = self.broadcast_interval(view);
         let Some((_, due)) = self.broadcast.next_due_group(view.now, interval) else {
             return false;
         };

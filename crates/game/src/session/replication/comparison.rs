@@ -107,6 +107,12 @@ impl Replication {
         let ours = self.replicated.checksum();
         // `rest` is the hash of all sections but the running round's counts.
         if ours.rest != theirs.rest {
+            let has_unsent_changes =
+                self.remotes.get(&link).is_some_and(|remote| remote.deltas.has_control());
+            if has_unsent_changes {
+                // These changes explain the difference. They are sent before this side's next comparison.
+                return None;
+            }
             out.send(link, Message::Digest(self.replicated.digest().clone()));
             if let Some(remote) = self.remotes.get_mut(&link) {
                 remote.anti_entropy.record_mismatch();
@@ -178,10 +184,13 @@ impl Replication {
             }
         }
 
-        // In a large game the running round's counts differ all the time, so a guest pulls them less often.
+        // In a large game the running round's counts differ all the time, so a guest pulls them less often. So does a
+        // host that is behind, unless the guest may bring the counts of other players.
         let running_counts = state.round_span().map(|span| Section::Counts(span.round));
         let counts_differ = running_counts.is_some_and(|counts| sections.contains(&counts));
-        if is_peer_host && is_large_game(view.presence()) && counts_differ {
+        let is_sparing =
+            is_peer_host || (self.throttle.is_behind() && !anti_entropy.is_catching_up());
+        if is_sparing && is_large_game(view.presence()) && counts_differ {
             let are_counts_due = anti_entropy.try_pull_counts(view.now);
             if !are_counts_due {
                 sections.retain(|&section| Some(section) != running_counts);

@@ -27,6 +27,45 @@ pub(crate) struct DeltaQueue {
     live_sent_at: Option<Instant>,
 }
 
+/// How often a queue sends.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Schedule {
+    /// The shortest time between two live messages.
+    pub(crate) live_interval: Duration,
+    /// The shortest time between two control messages, unless their changes are urgent.
+    pub(crate) control_interval: Duration,
+    /// Whether only a new stage is urgent. The host of a large game forwards all other changes in batches, because each
+    /// player makes them, and each guest gets them.
+    pub(crate) batches: bool,
+    /// Whether members and profiles wait for the room's report of who is connected.
+    pub(crate) holds_players: bool,
+}
+
+impl Schedule {
+    /// The schedule of a page with few peers.
+    pub(crate) const fn every(interval: Duration) -> Self {
+        Self {
+            live_interval: interval,
+            control_interval: interval,
+            batches: false,
+            holds_players: false,
+        }
+    }
+
+    fn is_urgent(self, changes: &Changes) -> bool {
+        if self.batches { changes.stage } else { changes.is_urgent() }
+    }
+
+    /// Whether the changes are a reason for a control message.
+    fn needs_control(self, changes: &Changes) -> bool {
+        if self.holds_players {
+            changes.stage || !changes.commitments.is_empty() || !changes.sealed.is_empty()
+        } else {
+            changes.needs_control()
+        }
+    }
+}
+
 /// The changes that are due, and when more will be.
 #[derive(Debug, Default)]
 pub(crate) struct Due<'a> {
@@ -67,24 +106,35 @@ impl DeltaQueue {
         self.is_congested
     }
 
-    /// Makes the changes for the control channel due now, even if [`limits::URGENT`] is used up.
-    pub(crate) fn make_control_due(&mut self) {
-        self.control_sent_at = None;
+    pub(crate) fn live_sent_at(&self) -> Option<Instant> {
+        self.live_sent_at
+    }
+
+    /// Whether any change waits for the control channel.
+    pub(crate) fn has_control(&self) -> bool {
+        self.keys.needs_control()
+    }
+
+    /// Removes and returns the changes for the control channel, whether they are due or not.
+    pub(crate) fn take_control(&mut self) -> Option<Changes> {
+        if !self.has_control() {
+            return None;
+        }
+        Some(self.keys.take_control())
     }
 
     /// Removes and returns the changes that are due.
     ///
-    /// Each channel sends at most once per `interval`. Changes of the stage, members, profiles and seals skip that
-    /// wait, within the rate limit [`limits::URGENT`]. Commitments do not, so that the many which arrive before a round
-    /// are batched. Counts also wait while the live channel is congested.
-    pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due<'_> {
+    /// Each channel sends at most once per interval. Urgent changes skip that wait, within the rate limit
+    /// [`limits::URGENT`]. Counts also wait while the live channel is congested.
+    pub(crate) fn take_due(&mut self, now: Instant, schedule: Schedule) -> Due<'_> {
         let mut due = Due::default();
-        let next_after = |last: Option<Instant>| last.map_or(now, |at| at + interval);
+        let next_after = |last: Option<Instant>, interval| last.map_or(now, |at| at + interval);
 
-        if self.keys.needs_control() {
-            let control_due_at = next_after(self.control_sent_at);
+        if schedule.needs_control(&self.keys) {
+            let control_due_at = next_after(self.control_sent_at, schedule.control_interval);
             let mut may_send = control_due_at <= now;
-            if !may_send && self.keys.is_urgent() {
+            if !may_send && schedule.is_urgent(&self.keys) {
                 may_send = self.urgent_rate_limit.take(now, 1);
             }
             if may_send {
@@ -98,7 +148,7 @@ impl DeltaQueue {
         if self.is_congested || self.keys.counts.is_empty() {
             return due;
         }
-        let live_due_at = next_after(self.live_sent_at);
+        let live_due_at = next_after(self.live_sent_at, schedule.live_interval);
         if live_due_at > now {
             due.next_due_at = Some(due.next_due_at.map_or(live_due_at, |at| at.min(live_due_at)));
             return due;
@@ -121,7 +171,7 @@ mod tests {
 
     use super::*;
 
-    const INTERVAL: Duration = Duration::from_millis(20);
+    const SCHEDULE: Schedule = Schedule::every(Duration::from_millis(20));
 
     fn at(ms: u64) -> Instant {
         Instant::from_micros(ms * 1_000)
@@ -140,7 +190,7 @@ mod tests {
 
     /// The number of counts in each kind of message that is due, and when more are.
     fn due(queue: &mut DeltaQueue, ms: u64) -> ([usize; 2], Option<Instant>) {
-        let due = queue.take_due(at(ms), INTERVAL);
+        let due = queue.take_due(at(ms), SCHEDULE);
         let control = due.control.map_or(0, |changes| changes.counts.len());
         ([control, due.live.map_or(0, Iterator::count)], due.next_due_at)
     }
@@ -180,7 +230,7 @@ mod tests {
         let mut queue = DeltaQueue::new(at(0));
         let mut is_sent = |ms| {
             queue.extend(&Changes { stage: true, ..Changes::default() });
-            queue.take_due(at(ms), INTERVAL).control.is_some()
+            queue.take_due(at(ms), SCHEDULE).control.is_some()
         };
 
         assert!((0..=limits::URGENT.burst).all(|_| is_sent(0)));
@@ -189,8 +239,7 @@ mod tests {
         assert!(is_sent(20));
         assert!(!is_sent(21));
 
-        queue.make_control_due();
-        assert!(queue.take_due(at(21), INTERVAL).control.is_some());
+        assert!(queue.take_control().is_some());
     }
 
     #[test]
@@ -200,15 +249,15 @@ mod tests {
         let mut queue = DeltaQueue::new(at(0));
 
         queue.extend(&commitment);
-        assert!(queue.take_due(at(0), INTERVAL).control.is_some());
+        assert!(queue.take_due(at(0), SCHEDULE).control.is_some());
 
         queue.extend(&commitment);
-        let due = queue.take_due(at(19), INTERVAL);
+        let due = queue.take_due(at(19), SCHEDULE);
         assert!(due.control.is_none());
         assert_eq!(due.next_due_at, Some(at(20)));
         drop(due);
 
-        assert!(queue.take_due(at(20), INTERVAL).control.is_some());
+        assert!(queue.take_due(at(20), SCHEDULE).control.is_some());
     }
 
     #[test]

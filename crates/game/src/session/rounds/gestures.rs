@@ -158,7 +158,15 @@ impl Rounds {
         if self.gestures.send_queue.is_empty() {
             return;
         }
-        let due = self.gestures.sent_at.map_or(now, |at| at + limits::GESTURE_INTERVAL);
+        let sent_at = self.gestures.sent_at;
+        let interval = context.replication.throttled(
+            now,
+            context.role,
+            context.presence(),
+            sent_at,
+            limits::GESTURE_INTERVAL,
+        );
+        let due = sent_at.map_or(now, |at| at + interval);
         if due > now {
             out.wake_at(due);
             return;
@@ -168,7 +176,7 @@ impl Rounds {
         let batch_size = self.gestures.send_queue.len().min(limits::GESTURES_PER_MESSAGE);
         let gestures: Vec<_> = self.gestures.send_queue.drain(..batch_size).collect();
         if !self.gestures.send_queue.is_empty() {
-            out.wake_at(now + limits::GESTURE_INTERVAL);
+            out.wake_at(now + interval);
         }
 
         if let Some(host_link) = context.role.host_link() {
