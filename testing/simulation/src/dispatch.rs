@@ -6,13 +6,15 @@ use crate::ids::EndId;
 use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::strike;
+use crate::workload::Callback;
 
 /// Handles any event but those of users and checkers.
 pub(crate) fn dispatch(world: &mut impl Shell, faults: &mut Faults, event: Event) {
     let Scene { env, connections, signalling, .. } = world.scene_mut();
     let delivery = match event {
         Event::OpenPage { tab } => return world.open_page(tab),
-        Event::Wake { tab, ticket } => return world.wake(tab, ticket),
+        Event::Wake { tab, ticket } => return world.call_back(tab, Callback::Alarm { ticket }),
+        Event::Turn { tab } => return world.take_turn(tab),
         Event::Strike { fault } => return strike::strike(world, faults, fault),
         Event::Repair { repair } => return strike::repair(world, faults, &repair),
         Event::Press { .. }

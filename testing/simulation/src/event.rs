@@ -15,6 +15,8 @@ pub(crate) enum Event {
     OpenPage { tab: TabId },
     /// The alarm of a tab's session goes off, unless a newer alarm has replaced it.
     Wake { tab: TabId, ticket: u64 },
+    /// A slow page may be free for its next callback.
+    Turn { tab: TabId },
     /// A user presses a key, unless the user has begun another round.
     Press { tab: TabId, run: u32 },
     /// A user looks at the screen and decides what to do.

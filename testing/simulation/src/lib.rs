@@ -22,7 +22,8 @@
 //! - The parts of the world, each with its own state: [`tabs`], [`connections`], [`signalling`],
 //!   [`ledger`]. Together they are the [`scene`].
 //! - [`users`], [`byzantine`] and [`checkers`] look at the scene and return what they do or find.
-//! - [`shell`] is the browser around any [`program`], [`strike`] applies the [`faults`], and [`dispatch`] routes events.
+//! - [`shell`] is the browser around any [`program`], and a slow page has a [`workload`].
+//! - [`strike`] applies the [`faults`], and [`dispatch`] routes events.
 //! - [`world`] drives the game's sessions, and [`simulation`] is the loop.
 //! - [`shared`] runs rooms with a shared state in place of games, under the same faults.
 //! - [`observation`] lets code outside of this crate look at every step.
@@ -59,6 +60,8 @@ pub mod shared;
 mod shell;
 mod signalling;
 mod simulation;
+#[cfg(test)]
+mod slow_page_tests;
 mod strike;
 mod tab;
 mod tabs;
@@ -71,6 +74,7 @@ pub mod topology;
 mod trace;
 mod users;
 mod violation;
+mod workload;
 mod world;
 
 pub use compat::run_with_deaf_page;

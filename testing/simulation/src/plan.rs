@@ -25,6 +25,8 @@ pub(crate) struct Plan {
     pub(crate) has_relay: bool,
     /// Whether no host ends the match early.
     pub(crate) is_played_out: bool,
+    /// Whether the host never hands over, closes the door or replaces the invitation.
+    pub(crate) keeps_host: bool,
     /// Until then, the users wait in the lobby for a friend, and use no control.
     pub(crate) waits_until: Moment,
     pub(crate) faults: Vec<Fault>,
@@ -41,6 +43,8 @@ pub(crate) struct Player {
     pub(crate) pace: Duration,
     pub(crate) spectates: bool,
     pub(crate) is_byzantine: bool,
+    /// By how much its page is [slowed down](crate::workload). `None` if the page takes no time.
+    pub(crate) slowdown: Option<u32>,
 }
 
 impl Plan {
@@ -64,6 +68,7 @@ impl Plan {
             broker,
             has_relay: false,
             is_played_out: false,
+            keeps_host: false,
             waits_until: Moment::default(),
             faults,
         }
@@ -151,6 +156,7 @@ impl Plan {
             broker: broker(rng),
             has_relay: true,
             is_played_out: true,
+            keeps_host: false,
             waits_until: Moment::default(),
             faults: vec![Fault { when, victim: Victim::Host, kind }],
         }
@@ -315,6 +321,7 @@ fn player(rng: &mut Rng, index: usize, reach_us: u64, with_byzantine: bool) -> P
         pace: if rng.percent(10) { rng.millis(40, 80) } else { rng.millis(120, 500) },
         spectates: index > 1 && rng.percent(5),
         is_byzantine: with_byzantine && index > 0 && rng.percent(40),
+        slowdown: None,
     }
 }
 

@@ -20,6 +20,7 @@ use crate::scene::Scene;
 use crate::session_log;
 use crate::tab::Kept;
 use crate::violation::Violation;
+use crate::workload::{Callback, Work, Workload};
 
 /// The longest time that a browser takes to sign or to verify, in microseconds.
 const SIGNATURE_US: u64 = 3_000;
@@ -67,6 +68,52 @@ pub(crate) trait Shell {
         let now = self.scene().env.now();
         self.scene_mut().tabs[tab].handle_incoming(now, incoming.into());
         self.run_engine(tab, None);
+    }
+
+    /// Runs a callback of the page in a tab: at once, or on a slow page after those that already wait.
+    #[inline]
+    fn call_back(&mut self, tab: TabId, callback: Callback) {
+        let Scene { env, tabs, .. } = self.scene_mut();
+        let Some(workload) = tabs[tab].workload_mut() else {
+            self.run_callback(tab, callback);
+            return;
+        };
+        let is_first = workload.push(env.now(), callback);
+        if is_first {
+            env.queue.after(Duration::ZERO, Event::Turn { tab });
+        }
+    }
+
+    /// A slow page runs its oldest callback if it is free, and plans its next turn.
+    fn take_turn(&mut self, tab: TabId) {
+        let Scene { env, tabs, .. } = self.scene_mut();
+        if let Some(callback) =
+            tabs[tab].workload_mut().and_then(|workload| workload.pop(env.now()))
+        {
+            self.charge(tab, Work::Input);
+            self.run_callback(tab, callback);
+        }
+
+        let Scene { env, tabs, .. } = self.scene_mut();
+        if let Some(at) = tabs[tab].workload().and_then(Workload::next_turn) {
+            env.queue.at(at, Event::Turn { tab });
+        }
+    }
+
+    #[inline]
+    fn run_callback(&mut self, tab: TabId, callback: Callback) {
+        match callback {
+            Callback::Incoming(incoming) => self.step(tab, incoming),
+            Callback::Alarm { ticket } => self.wake(tab, ticket),
+        }
+    }
+
+    /// Keeps the page in a tab busy, if it is a slow one.
+    fn charge(&mut self, tab: TabId, work: Work) {
+        let Scene { env, tabs, .. } = self.scene_mut();
+        if let Some(workload) = tabs[tab].workload_mut() {
+            workload.charge(env.now(), work);
+        }
     }
 
     /// The page in a tab handles an action of its user, even if it does not run.
@@ -145,6 +192,7 @@ pub(crate) trait Shell {
             tabs[tab].note_relayed(env.now());
         }
         signalling.send_frame(env, tab, socket, bytes);
+        self.charge(tab, Work::Relay);
     }
 
     fn carry_out_in_browser(&mut self, tab: TabId, command: Command) {
@@ -164,6 +212,7 @@ pub(crate) trait Shell {
             Command::TakeCandidate { link, .. } => connections.take_candidate(env, tab, link),
             Command::Send { link, channel, bytes } => {
                 connections.send(env, tab, link, channel, bytes.into_vec());
+                self.charge(tab, Work::Send);
             }
             Command::Close { link } => connections.close(env, tab, link),
             Command::Save(bytes) => tabs[tab].save(bytes),
@@ -191,7 +240,7 @@ pub(crate) trait Shell {
     fn deliver(&mut self, delivery: impl Into<Option<Delivery>>) {
         let Some(Delivery { tab, incoming }) = delivery.into() else { return };
         if self.scene().tabs[tab].running().is_some() {
-            self.step(tab, incoming);
+            self.call_back(tab, Callback::Incoming(incoming));
         } else {
             self.keep(tab, Queued::Incoming(incoming));
         }
@@ -233,14 +282,15 @@ pub(crate) trait Shell {
         }
     }
 
-    /// The alarm of a tab goes off. If its session now wants to be woken later, it is set again.
+    /// The alarm of a tab goes off. If its session now wants to be woken later, it is set again. A slow page gets the tick
+    /// in any case, as in a browser, because the time at which it arrives shows the page its backlog.
     fn wake(&mut self, tab: TabId, ticket: u64) {
         let Scene { env, tabs, .. } = self.scene_mut();
         let page = &mut tabs[tab];
         if !page.take_alarm(ticket) {
             return;
         }
-        if page.wakes_later(env.now()) {
+        if page.wakes_later(env.now()) && page.workload().is_none() {
             self.set_alarm(tab);
         } else {
             self.step(tab, Input::Tick);

@@ -19,6 +19,7 @@ use crate::paths::Reach;
 use crate::plan::Player;
 use crate::program::Program;
 use crate::time::{Clock, Moment};
+use crate::workload::Workload;
 
 /// How many inputs may wait for a page that does not run. A browser keeps any number, so this bound only exposes peers
 /// that send far more than they need to.
@@ -49,6 +50,8 @@ pub(crate) struct Tab<P = Session> {
     removal: Removal,
     /// When it last sent a live message through the relay.
     relayed_at: Option<Moment>,
+    /// `None` if its pages take no time.
+    workload: Option<Workload>,
 }
 
 /// A page that is loaded.
@@ -131,6 +134,7 @@ impl<P: Program> Tab<P> {
             has_left: false,
             removal: Removal::None,
             relayed_at: None,
+            workload: plan.slowdown.map(Workload::new),
         }
     }
 
@@ -173,6 +177,14 @@ impl<P: Program> Tab<P> {
     /// The reading of its machine's clock.
     pub(crate) fn local(&self, now: Moment) -> Instant {
         self.clock.local(now)
+    }
+
+    pub(crate) const fn workload(&self) -> Option<&Workload> {
+        self.workload.as_ref()
+    }
+
+    pub(crate) const fn workload_mut(&mut self) -> Option<&mut Workload> {
+        self.workload.as_mut()
     }
 
     /// The clock of its machine stood still for this long.

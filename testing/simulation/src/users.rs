@@ -266,6 +266,9 @@ impl Users {
             user.waits_since = None;
             return Some(next);
         }
+        if scene.plan.keeps_host {
+            return self.take_part(tab, snapshot);
+        }
         // Players who never met and have different invitations are in different games. So a host replaces
         // the invitation only when all have heard of each other.
         let knows_all = |tab: &Tab| {

@@ -148,7 +148,14 @@ impl ClockChecker {
     /// it is a tab that is not the host's guest, or for which the page or the connection fails at either end.
     fn note_steady(&mut self, scene: &Scene, host: TabId) {
         let network = &scene.env.network;
-        let runs = |tab| scene.tabs[tab].running().is_some() && !network.is_congested(tab);
+        // The backlog of a slow page delays a ping or a pong in one direction only, as congestion does.
+        let has_backlog = |tab: TabId| {
+            let workload = scene.tabs[tab].workload();
+            workload.is_some_and(|workload| workload.delay(scene.env.now()) > CLOCK_ERROR)
+        };
+        let runs = |tab| {
+            scene.tabs[tab].running().is_some() && !network.is_congested(tab) && !has_backlog(tab)
+        };
         let term = |tab| scene.tabs[tab].session().map(|session| session.state().host_term());
         for tab in scene.tabs.ids() {
             let steady = !network.is_lossy()
