@@ -70,7 +70,7 @@ enum Measurement {
     Show,
     /// Whether a slow phone keeps up, as host and as guest, direct and relayed (4 minutes)
     Phone,
-    /// Games of up to a hundred players, with real connections (6 minutes)
+    /// Games of up to a hundred players, with real connections, also on a slow host (9 minutes)
     Players,
     /// The server's work for games of bots that are all relayed (2 minutes)
     Relay,

@@ -59,8 +59,8 @@ pub struct Rate {
 }
 
 impl Crowd {
-    /// Starts the program for one round. `link` is that of a game, or with `--host` among the `options` the
-    /// address of a server.
+    /// Starts the program for one round, unless `--rounds` is among the `options`. `link` is that of a game, or with
+    /// `--host` the address of a server.
     ///
     /// # Errors
     /// If `SEESAW_BOT` does not name the program.
@@ -71,8 +71,11 @@ impl Crowd {
         let report = folder.join("report");
         let bots = bots.to_string();
         let path = report.display().to_string();
-        let more = ["--rounds", "1", "--players", &bots, "--report", &path, link];
-        let arguments = options.iter().chain(&more);
+        let mut arguments = options.to_vec();
+        if !options.contains(&"--rounds") {
+            arguments.extend(["--rounds", "1"]);
+        }
+        arguments.extend(["--players", &bots, "--report", &path, link]);
         Ok(Self { process: Process::start_group(program, arguments, &folder)?, report })
     }
 
@@ -82,12 +85,18 @@ impl Crowd {
         Ok(())
     }
 
+    /// Waits until the bots know of round 2, and returns the number of its players. They must run with `--verbose`.
+    pub async fn players_of_round_2(&self) -> Result<usize> {
+        let rest = until_line(&self.process, "called round 2, for").await?;
+        Ok(rest.split(' ').next().unwrap_or_default().parse()?)
+    }
+
     /// Waits for the link of the game that the bots host.
     pub async fn link(&self) -> Result<String> {
         Ok(format!("http{}", until_line(&self.process, "http").await?))
     }
 
-    /// Waits for the report of the round.
+    /// Waits for the report of the first round.
     pub async fn report(&self) -> Result<CrowdReport> {
         until("the bots' report", async || {
             let report = fs::read_to_string(&self.report).unwrap_or_default();

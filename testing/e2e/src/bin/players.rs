@@ -1,5 +1,5 @@
 //! Measures games of many players, each with real connections, for `cargo xtask bench players`: bots join a
-//! game that a page in a real browser hosts, and one that a bot hosts.
+//! game that a page in a real browser hosts, also a slow one, and a game that a bot hosts.
 //!
 //! The delay is measured between two bots in a process of their own, the *witnesses*. The other bots, the *crowd*, share
 //! one thread and wait for each other, which players on their own devices never do.
@@ -14,11 +14,20 @@ use e2e::{
     Build, Comparison, Crowd, CrowdReport, Device, Player, Testbed, print_table, run_scenario,
 };
 use harness::{free_address, http::Request};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::{net::TcpStream, time::sleep};
 
 /// The numbers of bots, including the witnesses.
 const BOTS: [usize; 4] = [8, 32, 64, 100];
+
+/// The games whose page does not paint.
+const UNPAINTED: [Game; 4] = [
+    Game { bots: 100, slowdown: 1, is_relayed: false, paints: false },
+    Game { bots: 100, slowdown: 4, is_relayed: false, paints: false },
+    Game { bots: 30, slowdown: 10, is_relayed: false, paints: false },
+    Game { bots: 30, slowdown: 6, is_relayed: true, paints: false },
+];
 
 const WITNESSES: usize = 2;
 
@@ -31,15 +40,33 @@ const COUNTDOWN: Duration = Duration::from_secs(4);
 /// For how much of the round the page and the relay are watched. The server's metric of relayed links covers this time.
 const WATCHED: Duration = Duration::from_secs(10);
 
-/// Counts the frames that the host's page draws. Each of them shows the page's own player.
-const COUNT_FRAMES: &str = "window.drawn = 0;
-    window.drawnSince = performance.now();
-    window.seesawDrawn = name => { window.drawn += name === arguments[0]; }";
+/// Makes the canvas do nothing. Without a graphics card, the page's own thread would paint it.
+const SKIP_PAINTING: &str = "
+    for (const name of ['clearRect', 'fill', 'stroke', 'fillRect', 'fillText', 'strokeText', 'clip']) {
+        CanvasRenderingContext2D.prototype[name] = () => {};
+    }";
 
-const FRAME_RATE: &str = "return 1000 * window.drawn / (performance.now() - drawnSince)";
+/// Records when the host's page draws a frame, and when it first shows each page. Each frame shows the page's own player.
+const RECORD_TIMES: &str = "window.frameTimes = [];
+    window.seesawDrawn = name => { if (name === arguments[0]) frameTimes.push(performance.now()); };
+    window.shownAt = {};
+    const root = document.documentElement;
+    new MutationObserver(() => { shownAt[root.dataset.page] ??= performance.now(); })
+        .observe(root, { attributeFilter: ['data-page'] });";
+
+/// Returns the [`Times`] of a round that lasts `arguments[0]` seconds. A page that is behind shows the end of the round
+/// late, so the end is computed from the start.
+const READ_TIMES: &str = "const start = shownAt.playing;
+    const end = start + 1000 * arguments[0];
+    const times = [start, ...frameTimes.filter(time => start < time && time < end), end];
+    return {
+        frames_a_second: (times.length - 2) / arguments[0],
+        longest_gap_ms: Math.max(...times.slice(1).map((time, index) => time - times[index])),
+        result_after_ms: shownAt.result - end,
+    };";
 
 /// The columns of the table.
-const COLUMNS: [&str; 13] = [
+const COLUMNS: [&str; 16] = [
     "bots, host",
     "links that are not direct",
     "presses made",
@@ -53,6 +80,9 @@ const COLUMNS: [&str; 13] = [
     "processor of the host's browser, in %",
     "processor of the guest bots, in %",
     "host's frames a second",
+    "longest time without a frame, in ms",
+    "wait for the result, in ms",
+    "players of round 2",
 ];
 
 /// The bots that join a game.
@@ -61,11 +91,31 @@ struct Guests {
     crowd: Crowd,
 }
 
-/// What the round costs the page that hosts it.
+/// A game that a page hosts.
 #[derive(Clone, Copy)]
-struct PageLoad {
+struct Game {
+    bots: usize,
+    /// By how much the page's thread is slowed down, from the start of the match.
+    slowdown: u8,
+    is_relayed: bool,
+    paints: bool,
+}
+
+/// How the round went on the page that hosts it.
+#[derive(Clone, Copy)]
+struct PageReport {
     cores: f64,
+    times: Times,
+    players_of_round_2: usize,
+}
+
+#[derive(Clone, Copy, Deserialize)]
+struct Times {
     frames_a_second: f64,
+    /// The longest time between two frames.
+    longest_gap_ms: f64,
+    /// The time from the end of the round until the page shows the result.
+    result_after_ms: f64,
 }
 
 fn main() -> Result<()> {
@@ -73,32 +123,85 @@ fn main() -> Result<()> {
     let mut rows = Vec::new();
     for &bots in comparison.choose(&BOTS[..], &[32, 100]) {
         for build in &comparison.builds {
-            rows.push(host_by_page(build, bots)?);
+            let game = Game { bots, slowdown: 1, is_relayed: false, paints: true };
+            rows.push(page_row(build, game)?);
         }
         if !comparison.is_brief {
             rows.push(host_by_bot(bots)?);
+        }
+    }
+    for game in UNPAINTED {
+        for build in &comparison.builds {
+            rows.push(page_row(build, game)?);
         }
     }
     print_table(&COLUMNS, &rows);
     Ok(())
 }
 
-/// A page in Chromium hosts a round, and does not press.
-fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
+impl Game {
+    fn name(self) -> String {
+        let mut parts = vec![self.bots.to_string(), "a page".to_owned()];
+        if self.slowdown > 1 {
+            parts.push(format!("slowed by {}", self.slowdown));
+        }
+        if self.is_relayed {
+            parts.push("relayed".to_owned());
+        }
+        if !self.paints {
+            parts.push("not painting".to_owned());
+        }
+        parts.join(", ")
+    }
+}
+
+/// Measures a game that a page hosts. If the game falls apart in another build, the row only says so.
+fn page_row(build: &Build, game: Game) -> Result<Value> {
+    let name = build.label(&game.name());
+    match host_by_page(build, game, &name) {
+        Err(error) if matches!(build, Build::Other(_)) => {
+            eprintln!("{name}: {error:#}");
+            let mut row = vec![Value::Null; COLUMNS.len()];
+            row[0] = format!("{name}: failed").into();
+            Ok(row.into())
+        }
+        row => row,
+    }
+}
+
+/// A page in Chromium hosts a round without pressing, and then calls the next one.
+fn host_by_page(build: &Build, game: Game, name: &str) -> Result<Value> {
     run_scenario("players", async |testbed| {
         let metrics = free_address();
         build.serve(testbed, &[&format!("--metrics={metrics}")]).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
+        let browser = ana.browser();
+        if !game.paints {
+            browser.add_preload_script(SKIP_PAINTING).await?;
+        }
         let link = ana.start_game().await?;
-        ana.lobby().await?.choose(1, ROUND_SECS).await?;
-        let guests = Guests::start(testbed, &link, bots).await?;
-        ana.lobby().await?.wait_for_number(bots + 1).await?;
-        ana.lobby().await?.start().await?;
+        ana.lobby().await?.choose(2, ROUND_SECS).await?;
+        let mut options = vec!["--rounds", "2"];
+        if game.is_relayed {
+            options.push("--relay-only");
+        }
+        let guests = Guests::start(testbed, &link, game.bots, &options).await?;
+        ana.lobby().await?.wait_for_number(game.bots + 1).await?;
 
+        browser.script::<()>(RECORD_TIMES, vec![ana.name().into()]).await?;
+        browser.slow_processor_down(game.slowdown).await?;
+        ana.lobby().await?.start().await?;
         guests.wait_for_round().await?;
-        let page = watch_page(&ana).await?;
+        let cores = watch_processor(&ana).await?;
         let relayed = relayed_links(metrics).await?;
-        guests.row(&build.label(&format!("{bots}, a page")), relayed, Some(page)).await
+
+        // Polling the page for its result would cost that page time.
+        guests.witnesses.report().await?;
+        let result = ana.result().await?;
+        let times = browser.script(READ_TIMES, vec![ROUND_SECS.into()]).await?;
+        result.next_round().await?;
+        let players_of_round_2 = guests.witnesses.players_of_round_2().await?;
+        guests.row(name, relayed, Some(PageReport { cores, times, players_of_round_2 })).await
     })
 }
 
@@ -112,7 +215,7 @@ fn host_by_bot(bots: usize) -> Result<Value> {
         let options = ["--host", "--start-with", &all, "--round-length", &length, "--pause", "60"];
         let host = Crowd::start(testbed, server.address(), 1, &options)?;
         host.wait_for_line("has joined").await?;
-        let guests = Guests::start(testbed, &host.link().await?, bots - 1).await?;
+        let guests = Guests::start(testbed, &host.link().await?, bots - 1, &[]).await?;
 
         guests.wait_for_round().await?;
         sleep(WATCHED).await;
@@ -122,12 +225,13 @@ fn host_by_bot(bots: usize) -> Result<Value> {
 }
 
 impl Guests {
-    async fn start(testbed: &Testbed, link: &str, count: usize) -> Result<Self> {
+    async fn start(testbed: &Testbed, link: &str, count: usize, options: &[&str]) -> Result<Self> {
         // With the crowd's seed, the witnesses would press in step with two of its bots.
-        let witnesses = Crowd::start(testbed, link, WITNESSES, &["--seed=1"])?;
+        let witness_options = [options, &["--seed=1", "--verbose"]].concat();
+        let witnesses = Crowd::start(testbed, link, WITNESSES, &witness_options)?;
         // The first guest is the successor, which could suspect the host falsely if it shared the crowd's thread.
         witnesses.wait_for_line("has joined").await?;
-        let crowd = Crowd::start(testbed, link, count - WITNESSES, &[])?;
+        let crowd = Crowd::start(testbed, link, count - WITNESSES, options)?;
         Ok(Self { witnesses, crowd })
     }
 
@@ -139,7 +243,7 @@ impl Guests {
     }
 
     /// Waits for the end of the round, and returns its row of the table.
-    async fn row(&self, name: &str, relayed: usize, page: Option<PageLoad>) -> Result<Value> {
+    async fn row(&self, name: &str, relayed: usize, page: Option<PageReport>) -> Result<Value> {
         let witnesses = self.witnesses.report().await?;
         let crowd = self.crowd.report().await?;
         let made = witnesses.made + crowd.made;
@@ -161,20 +265,20 @@ impl Guests {
             witnesses.guest.bytes / 1_000.0,
             page.map(|page| page.cores * 100.0),
             sum(|report| report.processor_seconds / report.seconds) * 100.0,
-            page.map(|page| page.frames_a_second),
+            page.map(|page| page.times.frames_a_second),
+            page.map(|page| page.times.longest_gap_ms),
+            page.map(|page| page.times.result_after_ms),
+            page.map(|page| page.players_of_round_2),
         ]))
     }
 }
 
-/// Measures the host's page for [`WATCHED`].
-async fn watch_page(host: &Player) -> Result<PageLoad> {
-    host.browser().script::<()>(COUNT_FRAMES, vec![host.name().into()]).await?;
+/// How many cores the host's browser uses during [`WATCHED`]. Slowing a thread down keeps a core busy.
+async fn watch_processor(host: &Player) -> Result<f64> {
     let before = host.work().await?;
     let began = Instant::now();
     sleep(WATCHED).await;
-    let cores = host.work().await?.since(before).processor.div_duration_f64(began.elapsed());
-    let frames_a_second = host.browser().script(FRAME_RATE, vec![]).await?;
-    Ok(PageLoad { cores, frames_a_second })
+    Ok(host.work().await?.since(before).processor.div_duration_f64(began.elapsed()))
 }
 
 /// The number of links, to the host or to its successor, that have used the server's relay in the last ten seconds.
