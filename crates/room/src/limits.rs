@@ -114,8 +114,11 @@ pub const LATE_TICK: Duration = Duration::from_millis(50);
 /// For how long after a stall a page counts as behind. An overloaded page stalls several times in this span.
 pub(crate) const BEHIND: Duration = Duration::from_secs(2);
 
-/// How often a host that is behind pings its successor, while the application is urgent: half of [`WATCH_QUIET`].
+/// How often the host of a crowd pings its successor while it is behind: half of [`WATCH_QUIET`].
 pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+
+/// For how long after such a ping the successor does not suspect the host.
+pub(crate) const SLOW_HOST_SILENCE: Duration = Duration::from_millis(1_500);
 
 /// A page that has had no input at all for longer than this was not stalled, but has slept. Its timeouts are not
 /// extended, because its peers have given it up by then.
@@ -266,11 +269,11 @@ pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 
 // Who is connected.
 
-/// The most players in a room whose host reports each arrival and departure at once. A report goes to every guest, so
-/// a crowd that arrives together would cost the square of its number.
-pub(crate) const PROMPT_REPORTS: usize = 16;
+/// The most players in a room that is not yet a *crowd*.
+pub(crate) const SMALL_ROOM: usize = 16;
 
-/// The shortest time between two such reports in a larger room. A new successor is reported at once.
+/// The shortest time between two reports of a crowd's arrivals and departures. A report goes to every guest, so one for
+/// each arrival would cost the square of the players. A new successor is reported at once.
 pub(crate) const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
 // The room's state.

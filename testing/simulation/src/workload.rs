@@ -37,6 +37,7 @@ impl Work {
 
 /// A callback that waits for its turn.
 #[derive(Debug)]
+#[expect(clippy::large_enum_variant, reason = "nearly all callbacks are inputs")]
 pub(crate) enum Callback {
     Incoming(Incoming),
     Alarm { ticket: u64 },

@@ -11,8 +11,9 @@
 //! A dead path or a stalled page affects only one guest, so it does not change the host. Each guest adapts its wait to
 //! the round trip of its own path to the host.
 //!
-//! A host with a backlog answers pings late, although it is alive. So it pings its successor unasked, who then has no
-//! reason to make all witnesses add their pings to that backlog.
+//! The host of a crowd may be too slow for that: it answers pings late, and one new page with a hundred players can block
+//! it for longer than the whole suspicion. So while it is behind, it pings its successor unasked. The successor then
+//! allows it a longer silence, and does not make all witnesses add their pings to the host's backlog.
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
@@ -166,7 +167,11 @@ impl Suspicion {
         }
         let suspected_from =
             if host.is_relayed() { self.long_silence_at(host) } else { host.pong_overdue_at() };
-        let ask_at = suspected_from.map(|at| at.max(self.next_question_at));
+        let excused_until = match host.ping_received_at() {
+            Some(at) if context.presence().is_crowd() => at + limits::SLOW_HOST_SILENCE,
+            _ => Instant::default(),
+        };
+        let ask_at = suspected_from.map(|at| at.max(excused_until).max(self.next_question_at));
         if !is_due_or_schedule(ask_at, context.now, out) {
             return None;
         }
@@ -250,7 +255,7 @@ impl Suspicion {
 
 /// How often a host pings the guest on `link`.
 pub(super) fn pace_of_host(link: LinkId, context: &Context) -> PingPace {
-    if context.is_behind && context.conditions.is_urgent {
+    if context.is_behind && context.presence().is_crowd() {
         let successor = context.presence().successor(context.me.player);
         if context.peers.get(link).map(Peer::player) == successor {
             return PingPace::Heartbeat;

@@ -63,6 +63,11 @@ impl Presence {
         self.goodbyes.contains(&player)
     }
 
+    /// Whether more than [`limits::SMALL_ROOM`] players are connected.
+    pub(crate) fn is_crowd(&self) -> bool {
+        self.players.len() > limits::SMALL_ROOM
+    }
+
     /// As the host of a crowd: whether the guests will be told of the last change later, together with further changes.
     /// The new players' entries can wait too, because [`Change::Presence`](crate::Change::Presence) precedes the report.
     #[doc(hidden)]
@@ -156,7 +161,7 @@ impl Membership {
         let turnover = self.set_presence(players, context, out);
 
         let presence = &mut self.presence;
-        presence.is_report_postponed = presence.players.len() > limits::PROMPT_REPORTS
+        presence.is_report_postponed = presence.is_crowd()
             && presence.successor(self.me) == former_successor
             && context.now < presence.reported_at + limits::REPORT_INTERVAL;
         if !presence.is_report_postponed {

@@ -68,16 +68,20 @@ impl Peers {
     /// Answers a ping with the room's time, and records the round trip that the peer has reported in the ping.
     pub(crate) fn answer_ping(
         &mut self,
+        now: Instant,
         id: LinkId,
         nonce: u32,
         round_trip_ms: Option<u16>,
-        now: RoomTime,
+        room_time: RoomTime,
         out: &mut Outbox,
     ) {
-        if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
-            peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
+        if let Some(peer) = self.get_mut(id) {
+            peer.liveness.record_received_ping(now);
+            if let Some(ms) = round_trip_ms {
+                peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
+            }
         }
-        out.send_live(id, &Message::Pong { nonce, now });
+        out.send_live(id, &Message::Pong { nonce, now: room_time });
     }
 
     /// Records a pong. Returns when the matching ping was sent, but only for a pong from this player's host, because

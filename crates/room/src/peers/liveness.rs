@@ -32,6 +32,8 @@ pub(crate) struct Liveness {
     unanswered_pings: Vec<(u32, Instant)>,
     /// When the last ping was sent.
     pinged_at: Option<Instant>,
+    /// When the peer's last ping arrived.
+    ping_received_at: Option<Instant>,
     /// Whether the peer has answered a ping since this page woke up, or was met after that.
     has_answered_since_wake: bool,
     round_trip: Option<Duration>,
@@ -81,6 +83,7 @@ impl Liveness {
             silent_since: None,
             unanswered_pings: Vec::new(),
             pinged_at: None,
+            ping_received_at: None,
             has_answered_since_wake: true,
             round_trip: None,
             measured: RoundTrips::default(),
@@ -106,6 +109,14 @@ impl Liveness {
     pub(crate) fn record_message(&mut self, now: Instant) {
         self.heard_at = now;
         self.silent_since = None;
+    }
+
+    pub(crate) const fn record_received_ping(&mut self, now: Instant) {
+        self.ping_received_at = Some(now);
+    }
+
+    pub(crate) const fn ping_received_at(&self) -> Option<Instant> {
+        self.ping_received_at
     }
 
     /// Records a sent ping. The peer counts as silent from the first such ping until its next message.

@@ -172,7 +172,7 @@ impl Room {
             Message::Bye => self.receive_goodbye(app, link),
             Message::Ping { nonce, round_trip_ms } => {
                 let room_time = self.clock.shared(self.now);
-                self.peers.answer_ping(link, nonce, round_trip_ms, room_time, out);
+                self.peers.answer_ping(self.now, link, nonce, round_trip_ms, room_time, out);
             }
             Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),

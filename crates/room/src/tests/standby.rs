@@ -178,8 +178,8 @@ fn a_flood_of_suspicions_ends_the_link() {
 }
 
 #[test]
-fn a_host_that_is_behind_shows_only_its_successor_that_it_is_alive() {
-    let mut script = Script::host(3).urgent();
+fn the_host_of_a_crowd_that_is_behind_shows_only_its_successor_that_it_is_alive() {
+    let mut script = Script::host(17);
     let pings_in_a_second = |script: &mut Script| {
         script.clear();
         script.pass(SECOND);
@@ -195,4 +195,26 @@ fn a_host_that_is_behind_shows_only_its_successor_that_it_is_alive() {
     script.pass(limits::BEHIND);
     let [successor, _] = pings_in_a_second(&mut script);
     assert!(successor <= 1, "{successor} pings after the host has caught up");
+}
+
+#[test]
+fn only_the_host_of_a_crowd_that_is_behind_may_be_silent_for_longer() {
+    for (players, is_behind, is_suspected_in_a_second) in
+        [(17, true, false), (17, false, true), (16, true, true)]
+    {
+        let mut script = Script::guest(1, players).urgent();
+        let host = script.link(0);
+        let witness = script.connect_guest(2);
+        let has_asked = |script: &Script| count!(script.sent(witness), Message::Suspect(_)) > 0;
+        if is_behind {
+            script.receive(host, Message::Ping { nonce: 1, round_trip_ms: None });
+        }
+        script.silent.push(host);
+
+        script.pass(SECOND);
+        assert_eq!(has_asked(&script), is_suspected_in_a_second, "{players}, {is_behind}");
+
+        script.pass(limits::SLOW_HOST_SILENCE - SECOND);
+        assert!(has_asked(&script), "{players}, {is_behind}");
+    }
 }
