@@ -37,9 +37,14 @@ fn press_for_a_second(clients: &mut Clients) -> Traffic {
     Traffic { from_host: live_messages(0, GUEST), to_host: live_messages(GUEST, 0) }
 }
 
-/// Makes the host's timers late. The guests' timers wait too, so that nobody suspects the host.
-fn stall(clients: &mut Clients) {
-    clients.sleep(2 * SECOND);
+/// Keeps the host busy with other inputs for two seconds, so that its timers are late. The guests' timers wait too, so
+/// that nobody suspects the host.
+fn fall_behind(clients: &mut Clients) {
+    let link = clients.link(0, GUEST).expect("they are connected");
+    for _ in 0..20 {
+        clients.sleep(SECOND / 10);
+        clients.input(0, Input::Drained { link });
+    }
     clients.input(0, Input::Tick);
 }
 
@@ -50,7 +55,7 @@ fn counts_become_rare_while_the_host_is_behind_and_frequent_again_afterwards() {
     assert!(usual.from_host >= 25, "{usual:?}");
     assert_eq!(usual.to_host, 10);
 
-    stall(&mut clients);
+    fall_behind(&mut clients);
     let behind = press_for_a_second(&mut clients);
     assert!((1..=3).contains(&behind.from_host), "{behind:?}");
     assert!((1..=4).contains(&behind.to_host), "{behind:?}");
@@ -64,15 +69,27 @@ fn counts_become_rare_while_the_host_is_behind_and_frequent_again_afterwards() {
 }
 
 #[test]
-fn a_game_of_eight_keeps_its_pace_after_a_stall() {
+fn a_game_of_eight_keeps_its_pace_although_the_host_is_behind() {
     let mut clients = started(8, 4_000);
     press_for_a_second(&mut clients);
 
-    stall(&mut clients);
+    fall_behind(&mut clients);
 
     let traffic = press_for_a_second(&mut clients);
     assert!(traffic.from_host >= 50, "{traffic:?}");
     assert_eq!(traffic.to_host, 10);
+}
+
+#[test]
+fn one_slow_frame_without_a_backlog_does_not_slow_a_crowd_down() {
+    let mut clients = started(30, 4_000);
+    press_for_a_second(&mut clients);
+
+    clients.sleep(SECOND / 2);
+    clients.input(0, Input::Tick);
+
+    let traffic = press_for_a_second(&mut clients);
+    assert!(traffic.from_host >= 25, "{traffic:?}");
 }
 
 /// A host that has nothing to say is not behind.
@@ -91,7 +108,7 @@ fn the_only_player_who_presses_in_a_quiet_crowd_is_heard_at_once() {
 fn the_presses_that_wait_at_the_end_of_a_round_count() {
     let mut clients = started(30, 14_300);
     press_for_a_second(&mut clients);
-    stall(&mut clients);
+    fall_behind(&mut clients);
     press_for_a_second(&mut clients);
 
     await_result(&mut clients, GUEST, 4);

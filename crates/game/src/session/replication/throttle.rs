@@ -1,8 +1,9 @@
 //! Makes live messages rarer while the host of a large game is behind.
 //!
-//! The host knows that it is behind from its [stalls](seesaw_room::StallDetector). It adds the time of its recent stalls
-//! to the interval of its live messages, and so returns to the usual pace when it has caught up. Its guests need not be
-//! told: while they hear their host rarely, each sends one live message for each that it hears.
+//! The host measures its *backlog* by its [stalls](seesaw_room::StallDetector): the time for which it handles other
+//! inputs while a tick is overdue. It adds its longest recent backlog to the interval of its live messages, and so returns
+//! to the usual pace when it has caught up. Its guests need not be told: while they hear their host rarely, each sends one
+//! live message for each that it hears.
 
 use core::time::Duration;
 
@@ -19,15 +20,20 @@ pub(super) struct Throttle {
     /// The delay right after the last stall.
     peak_delay: Duration,
     stalled_at: Instant,
+    /// The backlog of the last stall, up to `stalled_at`.
+    backlog: Duration,
     /// As a guest: when the host's last two live messages arrived, the newer one first.
     heard_at: [Instant; 2],
 }
 
 impl Throttle {
-    /// Records that this page was stalled for a time.
+    /// Records that this page was stalled for a time. A long stall is reported in several parts.
     pub(super) fn record_stall(&mut self, now: Instant, span: Duration) {
+        // The first part is whatever has blocked the page, such as a slow frame. Fewer messages would not shorten it.
+        let is_first_part = now > self.stalled_at + span;
+        self.backlog = if is_first_part { Duration::ZERO } else { self.backlog + span };
         self.advance(now);
-        self.peak_delay = (self.delay + span / 2).min(limits::LONGEST_LIVE_INTERVAL);
+        self.peak_delay = self.delay.max(self.backlog).min(limits::LONGEST_LIVE_INTERVAL);
         self.stalled_at = now;
     }
 
