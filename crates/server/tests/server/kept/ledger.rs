@@ -142,6 +142,11 @@ mod slow {
             return skip::because("there is no nats-server 2.10.27 or newer on PATH");
         }
         let mut cluster = Bus::cluster(program).expect("the program exists");
+        // The timeout for a node's start does not allow for the first election among the NATS servers.
+        for bus in &cluster {
+            let context = bus.context().await;
+            until(async || context.query_account().await.ok()).await;
+        }
         let nodes = join_all(cluster[..2].iter().map(|bus| bus.node(&[]))).await;
         let ledger = Ledger::default();
         let writers = || {
