@@ -8,6 +8,7 @@ use practice::random::Rng;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::Stage;
 
+use crate::ids::TabId;
 use crate::network::{AccessLink, Quality};
 use crate::observation::Observation;
 use crate::paths::Reach;
@@ -71,7 +72,7 @@ impl Class {
         let mut has_lost_player = false;
         let mut observer = |observation: &Observation<'_>| {
             let (changed, _) = observation.changed();
-            let tab = &observation.scene().tabs[crate::TabId::new(changed)];
+            let tab = &observation.scene().tabs[TabId::new(changed)];
             let Some(session) = tab.session().filter(|session| session.is_host()) else { return };
             hosts.insert(changed);
             let present = session.leadership().presence.len();
