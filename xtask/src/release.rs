@@ -39,8 +39,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.12. Each release keeps the API of the releases before it.
-const COMMIT: &str = "11fae8b84d043422a05a3381b51e077afb154f08";
+/// The commit of version 0.1.13. Each release keeps the API of the releases before it.
+const COMMIT: &str = "b7b7e7ed7fc5c1a02f735cb7f22d148323cf30bc";
 
 /// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
 pub(crate) const AS_JSON: &str = "--output-format=json";

@@ -1,4 +1,4 @@
-//! The flags, variables and routes of versions 0.1.0 to 0.1.12, which the files in `tests/released` list.
+//! The flags, variables and routes of versions 0.1.0 to 0.1.13, which the files in `tests/released` list.
 
 use std::fs;
 
