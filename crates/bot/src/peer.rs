@@ -18,8 +18,8 @@ use str0m::{Candidate, Event, Output, Rtc, RtcError};
 
 /// The high and low water marks of the live channel's buffer, as in the app. Deltas are held back above the first, and
 /// sent again once the buffer has shrunk to the second.
-const CONGESTED_BYTES: usize = 16 * 1024;
-const DRAINED_BYTES: usize = 4 * 1024;
+const CONGESTED_BYTES: usize = 4 * 1024;
+const DRAINED_BYTES: usize = 1024;
 
 /// The bytes that may wait on both channels: as many as in Chromium. A host answers a newcomer with
 /// the whole state of a game at once.

@@ -136,17 +136,6 @@ pub const LIVE_INTERVAL: Duration = Duration::from_millis(16);
 /// as anybody can, it sends 7 Mbit/s in all.
 pub const LIVE_INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 
-/// The longest time between two live messages in a large game whose host is behind. With fewer, a player could no longer
-/// follow the race.
-pub(crate) const LONGEST_LIVE_INTERVAL: Duration = Duration::from_millis(700);
-
-/// How long after its last stall the host of a large game is back at its usual pace.
-pub(crate) const RECOVERY: Duration = Duration::from_secs(4);
-
-/// A guest takes a longer gap between its host's live messages as a sign that the host is behind. A host that keeps up
-/// leaves at most 128 ms, in a full game.
-pub(crate) const SLOW_HOST_GAP: Duration = Duration::from_millis(160);
-
 /// The most players in a game whose host proves every count at once. With more, proofs would be most of
 /// what it sends.
 pub const FEW_PLAYERS: usize = 8;
@@ -167,6 +156,15 @@ pub const DIGEST_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How often the ends of a link compare their states once both know that they are equal.
 pub const SETTLED_DIGEST_INTERVAL: Duration = Duration::from_secs(5);
+
+/// During a round, the shortest time between a host's comparisons with any two guests. The host of a large game sends
+/// each guest the players' commitments with its comparison, so this spreads them over the countdown: 0.5 MB over three
+/// seconds with 60 players.
+pub(crate) const COMPARISON_TURN: Duration = Duration::from_millis(50);
+
+/// [`SETTLED_DIGEST_INTERVAL`] for each player, if that is longer in all. An idle host repeats its presence report with
+/// each comparison, so a lobby of 60 takes 30 kbit/s.
+pub(crate) const SETTLED_TURN: Duration = Duration::from_millis(250);
 
 /// How often a guest in a large game pulls the counts of the running round. These counts differ all the time, and the
 /// host sends their proofs unasked, but on the lossy channel.

@@ -101,6 +101,11 @@ impl Driven for Session {
     fn next_wake(&self) -> Option<Instant> {
         self.next_wake()
     }
+
+    #[inline]
+    fn is_behind(&self) -> bool {
+        self.room.is_behind()
+    }
 }
 
 /// Looking at a session.

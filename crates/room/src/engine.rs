@@ -31,6 +31,13 @@ pub trait Driven {
     /// See [`Session::next_wake`].
     #[doc(alias = "poll_timeout")]
     fn next_wake(&self) -> Option<Instant>;
+
+    /// See [`Room::is_behind`](crate::Room::is_behind). The default serves implementations that were written without
+    /// this method.
+    #[doc(hidden)]
+    fn is_behind(&self) -> bool {
+        false
+    }
 }
 
 /// Something that has happened, and waits for an [`Engine`].
@@ -107,7 +114,7 @@ impl<S: Driven> Engine<S> {
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
         match (&mut self.transport, incoming) {
             (Some(transport), incoming) => {
-                transport.set_session_wake(self.session.next_wake());
+                transport.set_behind(self.session.is_behind());
                 transport.handle_input(now, incoming);
             }
             (None, Incoming::Input(input)) => self.session.handle_input(now, input),
@@ -121,7 +128,6 @@ impl<S: Driven> Engine<S> {
         if let Some(transport) = &mut self.transport {
             // An overloaded page still gets its user's actions while its timers are delayed. The transport needs the
             // time of each action to detect such a stall, although it never sees the action itself.
-            transport.set_session_wake(self.session.next_wake());
             transport.record_action(now);
         }
         act(&mut self.session)
@@ -243,6 +249,10 @@ impl<A: Application> Driven for Session<A> {
 
     fn next_wake(&self) -> Option<Instant> {
         self.next_wake()
+    }
+
+    fn is_behind(&self) -> bool {
+        self.room().is_behind()
     }
 }
 

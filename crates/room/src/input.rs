@@ -111,7 +111,7 @@ pub enum Input {
 }
 
 impl Input {
-    /// Whether this is a timer or a message, which a [stalled](crate::StallDetector) page gets late or not at all.
+    /// Whether this is a timer or a message, which a [stalled](crate::StallDetector) page does not get.
     #[must_use]
     pub const fn shows_listening(&self) -> bool {
         matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })

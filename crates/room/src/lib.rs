@@ -108,6 +108,7 @@ mod terms;
 pub mod testing;
 #[cfg(test)]
 mod tests;
+mod throttle;
 mod token_bucket;
 pub mod transport;
 

@@ -107,18 +107,13 @@ pub const CONFIRMING_PINGS: usize = 8;
 /// The time between these pings.
 pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 
+/// How often a host that is [behind](BEHIND) pings its successor while the application is urgent: half of
+/// [`WATCH_QUIET`].
+pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
+
 /// A page whose tick is later than this counts as [stalled](crate::StallDetector). Browsers use the same threshold for
 /// a "long task".
 pub const LATE_TICK: Duration = Duration::from_millis(50);
-
-/// For how long after a stall a page counts as behind. An overloaded page stalls several times in this span.
-pub(crate) const BEHIND: Duration = Duration::from_secs(2);
-
-/// How often the host of a crowd pings its successor while it is behind: half of [`WATCH_QUIET`].
-pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
-
-/// For how long after such a ping the successor does not suspect the host.
-pub(crate) const SLOW_HOST_SILENCE: Duration = Duration::from_millis(1_500);
 
 /// A page that has had no input at all for longer than this was not stalled, but has slept. Its timeouts are not
 /// extended, because its peers have given it up by then.
@@ -136,6 +131,32 @@ pub const SLEEP_THRESHOLD: Duration = Duration::from_millis(1_500);
 /// For how long a page that woke up may still find out what happened while it slept. Dead links are closed
 /// in this time.
 pub const WAKING: Duration = Duration::from_secs(3);
+
+// The throttle, which follows the queueing delay.
+
+/// The part of a round trip's excess over its minimum that is not taken for a queue. Wi-Fi varies by this much.
+pub(crate) const JITTER: Duration = Duration::from_millis(25);
+
+/// A host is *behind* while its queueing delay is longer than this. Its messages then come so rarely and so late that
+/// its guests could take it or their paths for dead.
+pub(crate) const BEHIND: Duration = Duration::from_millis(100);
+
+/// The longest queueing delay that counts. With rarer messages, a player could no longer follow a race.
+pub(crate) const LONGEST_DELAY: Duration = Duration::from_millis(700);
+
+/// A link remembers its shortest round trip for one to two such windows. After that, a longer path or a queue that
+/// somebody else keeps full no longer counts as a delay. A queue of our own drains more often than that.
+pub(crate) const DELAY_WINDOW: Duration = Duration::from_secs(8);
+
+/// How often the throttle looks at the round trips of all links. That is too much work for each message.
+pub(crate) const THROTTLE_STEP: Duration = Duration::from_millis(100);
+
+/// The time constant with which the throttle's delay falls: by a thirtieth in each step, and by half in two seconds.
+pub(crate) const RECOVERY: Duration = Duration::from_secs(3);
+
+/// While a host is behind, the time for each byte of its control messages before further ones that can wait are sent.
+/// That is 800 kbit/s, about the uplink of slow 4G.
+pub(crate) const TIME_PER_BYTE: Duration = Duration::from_micros(10);
 
 // Links through the server's relay. TCP holds back everything behind a lost packet, for 0.2, 0.6, 1.4, 3 or 6.2 s as
 // its retransmissions are lost too. A host sends a thousand messages a second on one socket. If a tenth of all packets

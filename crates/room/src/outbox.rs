@@ -1,6 +1,6 @@
 //! The outputs of the session, in order: commands that the shell must carry out, and events that it
-//! may show. It also keeps when the session wants to be woken and saved. The owners and the application
-//! write to it.
+//! may show. It also keeps when the session wants to be woken and saved, and how much it holds its
+//! messages back. The owners and the application write to it.
 //!
 //! A message with this player's claim or request to join waits here until the shell has signed it. Later control
 //! messages on the same link wait behind it. The peer sees only a network delay, so the rest of the session can act as
@@ -8,6 +8,7 @@
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::application::{DATA, DATA_BYTES};
@@ -20,6 +21,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, Event, Output};
 use crate::persistence::SaveTimer;
+use crate::throttle::Throttle;
 
 /// The outputs that wait for [`Session::poll_output`](crate::Session::poll_output).
 #[derive(Clone, Debug, Default)]
@@ -34,6 +36,7 @@ pub struct Outbox {
     /// The earliest of the times at which something is due.
     wake: Option<Instant>,
     pub(crate) saving: SaveTimer,
+    pub(crate) throttle: Throttle,
 }
 
 /// A control message that has not left yet.
@@ -61,6 +64,23 @@ impl Outbox {
 
     pub(crate) const fn clear_wake(&mut self) {
         self.wake = None;
+    }
+
+    /// The queueing delay, which the sender of a repeated message adds to its interval. It is zero unless the host's
+    /// thread or line is full.
+    #[doc(hidden)]
+    #[must_use]
+    #[inline]
+    pub const fn queueing_delay(&self) -> Duration {
+        self.throttle.delay()
+    }
+
+    /// Returns whether a control message that can wait may be sent now. Otherwise asks to be woken when it may.
+    #[doc(hidden)]
+    pub fn poll_capacity(&mut self) -> bool {
+        let Some(at) = self.throttle.busy_until() else { return true };
+        self.wake_at(at);
+        false
     }
 
     /// Takes the oldest output.
@@ -103,6 +123,7 @@ impl Outbox {
         if must_wait {
             self.blocked_messages.push((link, Blocked::Behind(bytes)));
         } else {
+            self.throttle.record_control_message(bytes.len());
             self.command(Command::Send { link, channel: Channel::Control, bytes });
         }
     }

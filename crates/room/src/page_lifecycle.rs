@@ -9,10 +9,6 @@ use crate::limits;
 use crate::logging::{Log, seconds};
 use crate::stall::StallDetector;
 
-/// A stall that goes on is reported in steps of this length. Each report extends the timeouts of all links, which is
-/// too much work for each message of a backlog.
-const STALL_STEP: Duration = Duration::from_millis(20);
-
 /// The state of the page, as far as the session knows it.
 #[derive(Clone, Debug)]
 pub(crate) struct PageLifecycle {
@@ -22,12 +18,8 @@ pub(crate) struct PageLifecycle {
     stall_detector: StallDetector,
     woke_at: Option<Instant>,
     was_last_sleep_brief: bool,
-    /// How long the present stall has lasted so far. Each input during a stall reveals a part of it.
+    /// How long the present stall has lasted so far. Each of the user's actions during a stall reveals a part of it.
     stall_so_far: Duration,
-    /// The part of the present stall that is not reported yet, because it is shorter than [`STALL_STEP`].
-    unreported_stall: Duration,
-    /// When the page was last stalled.
-    stalled_at: Option<Instant>,
     log: Log,
 }
 
@@ -53,14 +45,12 @@ impl PageLifecycle {
             woke_at: None,
             was_last_sleep_brief: false,
             stall_so_far: Duration::ZERO,
-            unreported_stall: Duration::ZERO,
-            stalled_at: None,
             log: Log::new("seesaw_room::page"),
         }
     }
 
     /// Records a call from the shell, and returns what its timing reveals. The session had asked to be woken at `wake`.
-    /// `input` is `None` for any other call, such as an action of the user.
+    /// `input` is `None` for an action of the user.
     pub(crate) fn record_call(
         &mut self,
         now: Instant,
@@ -68,7 +58,6 @@ impl PageLifecycle {
         input: Option<&Input>,
     ) -> CallTiming {
         let is_resumed = matches!(input, Some(Input::Resumed));
-        let is_tick = matches!(input, Some(Input::Tick));
         let is_timer_or_message = input.is_some_and(Input::shows_listening);
         let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
 
@@ -83,7 +72,7 @@ impl PageLifecycle {
 
         // A tick can't have been due before the call that requested it.
         let tick_due_at = wake.map(|at| at.max(previous_call));
-        let stalled_for = self.measure_stall(now, tick_due_at, is_tick);
+        let stalled_for = self.stall_detector.record(now, tick_due_at, is_timer_or_message);
         let has_slept = wake.is_some_and(is_long_ago);
         if has_slept && let Some(due_at) = tick_due_at {
             self.was_last_sleep_brief = now < due_at + limits::BRIEF_SLEEP;
@@ -95,7 +84,7 @@ impl PageLifecycle {
         } else {
             self.stall_so_far += stalled_for;
         }
-        if is_tick {
+        if is_timer_or_message {
             self.log_end_of_stall(now);
         }
 
@@ -105,19 +94,6 @@ impl PageLifecycle {
             has_slept,
             was_away: has_slept || is_resumed,
         }
-    }
-
-    /// The stalled time to report for a call.
-    fn measure_stall(&mut self, now: Instant, wake: Option<Instant>, is_tick: bool) -> Duration {
-        let span = self.stall_detector.record(now, wake, is_tick);
-        if !span.is_zero() {
-            self.stalled_at = Some(now);
-        }
-        self.unreported_stall += span;
-        if !is_tick && self.unreported_stall < STALL_STEP {
-            return Duration::ZERO;
-        }
-        core::mem::take(&mut self.unreported_stall)
     }
 
     fn log_end_of_stall(&mut self, now: Instant) {
@@ -140,11 +116,6 @@ impl PageLifecycle {
 
     pub(crate) const fn was_last_sleep_brief(&self) -> bool {
         self.was_last_sleep_brief
-    }
-
-    /// Whether the page was stalled a moment ago, and so may answer its peers late.
-    pub(crate) fn is_behind(&self, now: Instant) -> bool {
-        self.stalled_at.is_some_and(|at| now.saturating_since(at) < limits::BEHIND)
     }
 
     /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.
@@ -177,29 +148,6 @@ mod tests {
             assert_eq!(waking.has_slept, has_slept, "{case}");
             assert_eq!(waking.was_away, was_away, "{case}");
         }
-    }
-
-    #[test]
-    fn a_stall_lasts_while_the_page_works_through_its_backlog_of_messages() {
-        let message = Input::Received {
-            link: crate::LinkId(1),
-            channel: seesaw_protocol::peer::Channel::Live,
-            bytes: alloc::vec::Vec::new(),
-        };
-        let mut page = PageLifecycle::new(START);
-        let mut now = START + limits::LATE_TICK;
-        let mut stalled = Duration::ZERO;
-        for _ in 0..1_000 {
-            now = now + Duration::from_millis(1);
-            // Each message does the work that was due, so no later tick is overdue.
-            let wake = if page.is_behind(now) { now + limits::BEHIND } else { START };
-            stalled += page.record_call(now, Some(wake), Some(&message)).stalled_for;
-        }
-        stalled += page.record_call(now, None, Some(&Input::Tick)).stalled_for;
-
-        assert_eq!(stalled, Duration::from_secs(1));
-        assert!(page.is_behind(now));
-        assert!(!page.is_behind(now + limits::BEHIND));
     }
 
     #[test]

@@ -186,8 +186,8 @@ impl Room {
             return;
         }
 
-        // The message that has caused the change follows as an input of its own.
-        self.handle_time(app, now, None);
+        // Like a tick, the change shows that this page is not stalled.
+        self.handle_time(app, now, Some(&Input::Tick));
         // A peer can cause changes at will, so they count against its rate limit.
         match self.peers.charge_message(now, link, &self.connections) {
             Ok(()) => self.peers.set_relayed(link, is_relayed),
@@ -262,9 +262,10 @@ impl Room {
     }
 
     /// Advances the time to `now`, and corrects for a stall or a sleep since the last call: the silence of peers in
-    /// that time proves nothing. `input` is `None` for any call but an input, such as an action of the user.
+    /// that time proves nothing. `input` is `None` for an action of the user.
     fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
+        self.advance_throttle(input);
         let timing = self.page.record_call(now, self.outbox.next_wake(), input);
         if !timing.stalled_for.is_zero() {
             self.extend_deadlines(app, timing.stalled_for);
@@ -280,6 +281,26 @@ impl Room {
         }
         if timing.was_away {
             self.elect(app, election::Input::Woke);
+        }
+    }
+
+    /// Shows the [throttle](crate::throttle) an input, and from time to time the round trips of the links.
+    fn advance_throttle(&mut self, input: Option<&Input>) {
+        let role = self.election.role();
+        let hosts_crowd = role.is_host() && self.membership.presence().is_crowd();
+        let wake = if hosts_crowd { self.outbox.next_wake() } else { None };
+        let throttle = &mut self.outbox.throttle;
+        throttle.record_input(self.now, wake, matches!(input, Some(Input::Tick)));
+        if !throttle.is_update_due() {
+            return;
+        }
+
+        if role.is_host() {
+            throttle
+                .update_as_host(&mut self.peers.iter().map(|(_, peer)| peer.liveness().delays()));
+        } else {
+            let host = role.host_link().and_then(|link| self.peers.get(link));
+            throttle.update_as_guest(host.map(|host| host.liveness().delays()));
         }
     }
 
@@ -436,7 +457,7 @@ impl Room {
             room: self.identity.room,
             me: self.identity.me,
             is_waking: self.page.is_waking(self.now),
-            is_behind: self.page.is_behind(self.now),
+            is_behind: self.is_behind(),
             clock: &self.clock,
             state,
             conditions,

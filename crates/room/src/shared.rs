@@ -54,7 +54,7 @@ use crate::conditions::Conditions;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::role::Relation;
-use crate::room::{Application, Change, Received, Room, Step};
+use crate::room::{Application, Change, Received, Room, Step, View};
 use crate::state::RoomState;
 use crate::status::Ending;
 pub use compat::PassingMessage;
@@ -121,6 +121,16 @@ struct LinkReplication<T> {
     ephemeral: Queue,
     /// The mapping from members to persons that the peer was last sent.
     sent_people: People,
+}
+
+impl<T: State> LinkReplication<T> {
+    /// Whether the names of newcomers can wait for a crowd's next report of its arrivals. They must not be overtaken by
+    /// an edit or a message, which the peer may show with its author's name.
+    fn may_hold_names(&self, view: &View<'_>) -> bool {
+        view.presence().is_report_postponed()
+            && !self.stream.can_send()
+            && self.ephemeral.is_empty()
+    }
 }
 
 /// Where a delta comes from.
@@ -311,13 +321,19 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
 
     fn flush_rosters(&mut self, room: &mut Room) {
         for (&id, link) in self.links.iter_mut() {
-            link.roster.flush(&self.directory, room, id);
+            let may_wait = link.may_hold_names(&room.view());
+            link.roster.flush(&self.directory, room, id, may_wait);
         }
     }
 
     /// Sends what waits for each link, and starts the store requests that are due.
     fn flush(&mut self, room: &mut Room) {
+        let (view, out) = room.split();
+        for (&id, link) in self.links.iter_mut() {
+            link.stream.open(id, &mut self.value, &view, out);
+        }
         self.flush_rosters(room);
+
         let (view, out) = room.split();
         if self.is_unsaved {
             self.is_unsaved = false;
@@ -330,14 +346,13 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
 
         let people = self.people.to_announce(&self.directory, &view);
         for (&id, link) in self.links.iter_mut() {
-            link.stream.flush(id, &mut self.value, timestamp, &view, out);
-            link.ephemeral.flush(id, &view, out);
-            // Each arrival can change this list, so it waits for the report of the arrivals. A first list does not.
-            let waits =
-                view.presence().is_report_postponed() && link.sent_people != People::default();
+            // Each arrival can change this list, so it waits with the names. A first list does not.
+            let waits = link.may_hold_names(&view) && link.sent_people != People::default();
             if link.stream.is_subscribed_to_peer() && !waits {
                 people.send_if_changed(&mut link.sent_people, id, &view, out);
             }
+            link.stream.flush(id, timestamp, &view, out);
+            link.ephemeral.flush(id, &view, out);
         }
 
         self.keeping.advance(view.now, timestamp, self.value.size(), out);

@@ -1,8 +1,8 @@
 //! Detects that a page is stalled: too busy to receive its messages and timers.
 //!
-//! An overloaded browser still delivers keys and clicks, while messages and timers wait in a queue. The page hears its
-//! peers late or not at all, although they have answered. It notices this because a tick that it has requested does not
-//! arrive. Messages don't end a stall, because they may be the old ones at the head of that queue.
+//! An overloaded browser still delivers keys and clicks, while messages and timers wait for seconds. The page hears
+//! nothing from its peers then, although they have answered. The page notices this because a tick that it has requested
+//! does not arrive.
 
 use core::time::Duration;
 
@@ -22,10 +22,15 @@ pub struct StallDetector {
 }
 
 impl StallDetector {
-    /// Records an input of a page that had asked to be woken at `wake`. `is_tick` says whether the input is
-    /// [`Input::Tick`](crate::Input::Tick), which ends a stall. Returns for how long the page was stalled since the
+    /// Records an input of a page that had asked to be woken at `wake`. `is_timer_or_message` is
+    /// [`Input::shows_listening`](crate::Input::shows_listening). Returns for how long the page was stalled since the
     /// previous input. A gap beyond [`limits::LONGEST_STALL`] is a sleep, and counts as zero.
-    pub fn record(&mut self, now: Instant, wake: Option<Instant>, is_tick: bool) -> Duration {
+    pub fn record(
+        &mut self,
+        now: Instant,
+        wake: Option<Instant>,
+        is_timer_or_message: bool,
+    ) -> Duration {
         self.last_input = now;
         let stalled_from = match (self.stalled_from, wake) {
             (Some(from), _) => from,
@@ -33,16 +38,16 @@ impl StallDetector {
             // No tick is overdue.
             (None, _) => return Duration::ZERO,
         };
-        // A tick ends the stall. Otherwise it continues, and the next call reports the time from now on.
-        self.stalled_from = if is_tick { None } else { Some(stalled_from.max(now)) };
+        // A timer or a message ends the stall. Otherwise it continues, and the next call reports the time from now on.
+        self.stalled_from = if is_timer_or_message { None } else { Some(stalled_from.max(now)) };
 
         let span = now.saturating_since(stalled_from);
         let has_slept = span > limits::LONGEST_STALL;
         if has_slept { Duration::ZERO } else { span }
     }
 
-    /// When to wake a page whose next work is due at `wake`. An overdue tick is requested again even if another input
-    /// has done its work, because only the tick shows that the stall is over.
+    /// When to wake a page whose next work is due at `wake`. An overdue tick is requested again even if a click has
+    /// done its work, because a click does not show that the stall is over.
     #[must_use]
     pub fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
         let overdue_tick = self
@@ -61,11 +66,11 @@ mod tests {
     }
 
     #[test]
-    fn a_page_is_stalled_from_a_late_tick_until_that_tick_arrives() {
+    fn a_page_is_stalled_from_a_late_tick_until_it_listens() {
         let mut stall_detector = StallDetector::default();
 
-        // The time, the wake-up before it, whether the input is a tick; the stalled time, and the next wake-up.
-        for (now, wake, is_tick, stalled, next) in [
+        // The time, the wake-up before it, whether the page listens; the stalled time, and the next wake-up.
+        for (now, wake, is_timer_or_message, stalled, next) in [
             (90, 100, false, 0, 60_000),
             (100, 100, false, 0, 150),
             (200, 900, false, 50, 201),
@@ -74,7 +79,7 @@ mod tests {
             (11_050, 1_000, true, 10_000, 60_000),
             (22_051, 12_000, true, 0, 60_000),
         ] {
-            let span = stall_detector.record(at(now), Some(at(wake)), is_tick);
+            let span = stall_detector.record(at(now), Some(at(wake)), is_timer_or_message);
 
             assert_eq!(span.as_millis(), stalled, "at {now}");
             assert_eq!(stall_detector.next_wake(Some(at(60_000))), Some(at(next)), "at {now}");

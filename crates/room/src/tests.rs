@@ -10,6 +10,7 @@ mod logging;
 mod relay;
 mod returns;
 mod signatures;
+mod slow_hosts;
 mod standby;
 mod state;
 mod terms;

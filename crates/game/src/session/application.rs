@@ -113,7 +113,6 @@ impl Application for Game {
                 }
             }
             Change::WasDeaf(stalled_for) => {
-                replication.record_stall(view.now, stalled_for);
                 self.with_rounds(room, |rounds, context, _| {
                     rounds.extend_deadlines(stalled_for, context);
                 });
@@ -132,8 +131,9 @@ impl Application for Game {
     /// Does the game's part of one of the steps that the room runs after an input.
     fn advance(&mut self, room: &mut Room, step: Step) {
         match step {
-            Step::Link(link) => self.compare_if_due(room, link),
+            Step::Link(_) => {}
             Step::Decide => {
+                self.compare_if_due(room);
                 self.adopt_lobby(room);
                 self.advance_rounds(room);
             }
@@ -247,22 +247,22 @@ impl Game {
         }
     }
 
-    /// Sends a checksum or a digest on a link, if one is due. A host first repeats its presence report, except during a
-    /// round, when the report would only update the round-trip times.
-    fn compare_if_due(&mut self, room: &mut Room, link: LinkId) {
-        let (view, out) = room.split();
-        if !self.replication.poll_comparison_due(link, &view, out) {
-            return;
+    /// Sends the checksums and digests that are due. A host first repeats its presence report, except during a round,
+    /// when the report would only update the round-trip times.
+    fn compare_if_due(&mut self, room: &mut Room) {
+        loop {
+            let (view, out) = room.split();
+            let Some(link) = self.replication.poll_comparison_due(&view, out) else { return };
+            // Otherwise the peer would pull the changes that still wait for their turn.
+            self.replication.flush_control(link, out);
+            let now = view.now;
+            let repeats_presence = view.role.is_host()
+                && !view.presence().is_report_postponed()
+                && !self.replication.state().is_in_round();
+            if repeats_presence {
+                room.send_presence(self, link);
+            }
+            self.replication.send_summary(now, link, room.outbox());
         }
-        // Otherwise the peer would pull the changes that still wait for their turn.
-        self.replication.flush_control(link, out);
-        let now = view.now;
-        let repeats_presence = view.role.is_host()
-            && !view.presence().is_report_postponed()
-            && !self.replication.state().is_in_round();
-        if repeats_presence {
-            room.send_presence(self, link);
-        }
-        self.replication.send_summary(now, link, room.outbox());
     }
 }

@@ -33,7 +33,6 @@ impl Game {
                 self.receive_counts(room, link, *stage, counts, &[])?;
             }
             Message::Broadcast { stage, proved, unproved } => {
-                self.replication.record_broadcast(view.now);
                 self.receive_counts(room, link, *stage, proved, unproved)?;
             }
             Message::Checksum(checksum) => {
@@ -68,7 +67,6 @@ impl Game {
                 });
             }
             Message::Gestures(gestures) => {
-                self.replication.record_broadcast(view.now);
                 self.run_rounds(room, |rounds, context, _| {
                     rounds.receive_gestures(gestures, context)
                 });

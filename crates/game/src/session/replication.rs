@@ -13,7 +13,6 @@ mod live_counts;
 mod replicated;
 #[cfg(test)]
 mod tests;
-mod throttle;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -44,7 +43,6 @@ use seesaw_room::LinkId;
 use seesaw_room::Outbox;
 use seesaw_room::{Presence, View};
 use seesaw_room::{Relation, Role};
-use throttle::Throttle;
 
 /// The replica of the game, and what each peer lacks of it.
 #[derive(Clone, Debug)]
@@ -60,7 +58,8 @@ pub(super) struct Replication {
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
     lone_terms: Vec<Term>,
     broadcast: Broadcast,
-    throttle: Throttle,
+    /// As the host: when it last began a periodic comparison with any guest.
+    compared_at: Option<Instant>,
     unproved: UnprovedCounts,
     buffers: Buffers,
 }
@@ -91,7 +90,7 @@ impl Replication {
             absences: Absences::new(),
             lone_terms: Vec::new(),
             broadcast: Broadcast::default(),
-            throttle: Throttle::default(),
+            compared_at: None,
             unproved: UnprovedCounts::default(),
             buffers: Buffers::default(),
         }
@@ -190,12 +189,11 @@ impl Replication {
 
     /// Sends the queued changes that are [due](DeltaQueue::take_due).
     pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
-        self.throttle.advance(view.now);
-        let schedule = self.schedule(view);
+        let schedule = self.schedule(view, out.queueing_delay());
         let state = self.replicated.state();
 
         for (&link, remote) in self.remotes.iter_mut() {
-            let due = remote.deltas.take_due(view.now, schedule);
+            let due = remote.deltas.take_due(view.now, schedule, &mut || out.poll_capacity());
             if let Some(at) = due.next_due_at {
                 out.wake_at(at);
             }
@@ -208,76 +206,47 @@ impl Replication {
         }
 
         if view.role.is_host() {
-            self.broadcast_counts(view.now, schedule.live_interval, out);
+            self.broadcast_counts(view.now, schedule.interval, out);
         }
     }
 
-    /// How often this page's queues send.
-    fn schedule(&self, view: &View) -> Schedule {
-        if view.role.is_host() {
-            let interval = self.broadcast_interval(view);
-            return Schedule {
-                live_interval: interval,
-                control_interval: interval,
-                batches: is_large_game(view.presence()),
-                holds_players: view.presence().is_report_postponed(),
-            };
+    /// How often this page's queues send, at this queueing delay.
+    fn schedule(&self, view: &View, queueing_delay: Duration) -> Schedule {
+        if !view.role.is_host() {
+            // Only a host's traffic grows with the number of players, so a guest has the shortest interval.
+            return Schedule::every(limits::LIVE_INTERVAL + queueing_delay);
         }
-
-        // Only a host's traffic grows with the number of players, so a guest usually has the shortest interval.
-        let host = view.role.host_link().and_then(|link| self.remotes.get(&link));
-        let sent_at = host.and_then(|host| host.deltas.live_sent_at());
-        let live_interval =
-            self.throttled(view.now, view.role, view.presence(), sent_at, limits::LIVE_INTERVAL);
-        Schedule { live_interval, ..Schedule::every(limits::LIVE_INTERVAL) }
-    }
-
-    /// As the host: the shortest time between two messages with counts to one guest.
-    fn broadcast_interval(&self, view: &View) -> Duration {
-        let usual = live_interval(view.presence().players().len());
-        self.throttled(view.now, view.role, view.presence(), None, usual)
-    }
-
-    /// How long to wait after a live message that was sent at `sent_at`. That is the `usual` interval, unless the host
-    /// of a large game [is behind](throttle).
-    pub(super) fn throttled(
-        &self,
-        now: Instant,
-        role: Role,
-        presence: &Presence,
-        sent_at: Option<Instant>,
-        usual: Duration,
-    ) -> Duration {
-        if !is_large_game(presence) {
-            usual
-        } else if role.is_host() {
-            self.throttle.interval_of_host(usual)
-        } else {
-            self.throttle.interval_of_guest(now, sent_at, usual)
+        let batches = is_large_game(view.presence());
+        Schedule {
+            interval: live_interval(view.presence().players().len()) + queueing_delay,
+            batches,
+            holds_commitments: batches && self.state().is_in_round(),
+            holds_players: view.presence().is_report_postponed(),
         }
     }
 
-    /// Records that this page was stalled for a time.
-    pub(super) fn record_stall(&mut self, now: Instant, span: Duration) {
-        self.throttle.record_stall(now, span);
+    /// Whether any peer has yet to be sent a seal.
+    pub(super) fn has_unsent_seals(&self) -> bool {
+        self.remotes.values().any(|remote| remote.deltas.has_seals())
     }
 
-    /// As a guest: records that the host has sent everybody's counts or gestures.
-    pub(super) const fn record_broadcast(&mut self, now: Instant) {
-        self.throttle.record_heard(now);
-    }
-
-    /// As [`flush_control`](Self::flush_control), for all links.
+    /// Sends the reliable changes that wait for any link, whether they are due or not. Only the commitments of a large
+    /// game go on waiting.
     pub(super) fn flush_all_control(&mut self, view: &View, out: &mut Outbox) {
+        let schedule = self.schedule(view, out.queueing_delay());
         for link in view.peers.links() {
-            self.flush_control(link, out);
+            self.send_control(link, schedule.holds_commitments, out);
         }
     }
 
-    /// Sends the reliable changes that wait for a link, whether they are due or not.
+    /// Sends all reliable changes that wait for a link, whether they are due or not.
     pub(super) fn flush_control(&mut self, link: LinkId, out: &mut Outbox) {
+        self.send_control(link, false, out);
+    }
+
+    fn send_control(&mut self, link: LinkId, holds_commitments: bool, out: &mut Outbox) {
         let Some(remote) = self.remotes.get_mut(&link) else { return };
-        if let Some(keys) = remote.deltas.take_control() {
+        if let Some(keys) = remote.deltas.take_control(holds_commitments) {
             out.send_delta(link, remote.features.readable(self.replicated.state().delta(&keys)));
         }
     }
@@ -413,7 +382,7 @@ fn is_large_game(presence: &Presence) -> bool {
     presence.players().len() > limits::FEW_PLAYERS
 }
 
-/// The shortest time between two live messages on one link, for a host of `players` players that keeps up.
+/// The shortest time between two live messages on one link, for a host of `players` players without a queueing delay.
 pub(super) fn live_interval(players: usize) -> Duration {
     limits::LIVE_INTERVAL_PER_PLAYER
         .saturating_mul(u32::try_from(players).unwrap_or(u32::MAX))

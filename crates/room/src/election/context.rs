@@ -28,7 +28,7 @@ pub(crate) struct Context<'a> {
     pub(crate) me: Replica,
     /// Whether the page woke up just now.
     pub(crate) is_waking: bool,
-    /// Whether the page was stalled a moment ago.
+    /// Whether this page hosts, and is [behind](limits::BEHIND).
     pub(crate) is_behind: bool,
     pub(crate) clock: &'a Clock,
     pub(crate) state: &'a RoomState,

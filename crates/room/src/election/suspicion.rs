@@ -11,9 +11,9 @@
 //! A dead path or a stalled page affects only one guest, so it does not change the host. Each guest adapts its wait to
 //! the round trip of its own path to the host.
 //!
-//! The host of a crowd may be too slow for that: it answers pings late, and one new page with a hundred players can block
-//! it for longer than the whole suspicion. So while it is behind, it pings its successor unasked. The successor then
-//! allows it a longer silence, and does not make all witnesses add their pings to the host's backlog.
+//! A host that is [behind](limits::BEHIND) sends little and answers late, so it pings its successor unasked. And one new
+//! page with a hundred players can block a slow device for longer than the whole suspicion. So the successor of a crowd
+//! waits longer before it asks, by twice the longest recent [queueing delay](crate::throttle) of its own pings.
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
@@ -33,6 +33,7 @@
 //! host needs more evidence of its own before it takes over: `CONFIRMING_PINGS` of its pings must have had no answer.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::{Claim, Term};
@@ -167,11 +168,10 @@ impl Suspicion {
         }
         let suspected_from =
             if host.is_relayed() { self.long_silence_at(host) } else { host.pong_overdue_at() };
-        let excused_until = match host.ping_received_at() {
-            Some(at) if context.presence().is_crowd() => at + limits::SLOW_HOST_SILENCE,
-            _ => Instant::default(),
-        };
-        let ask_at = suspected_from.map(|at| at.max(excused_until).max(self.next_question_at));
+        // On the relay, a long delay usually means a lost packet and not a slow host.
+        let may_be_slow = context.presence().is_crowd() && !host.is_relayed();
+        let excused = if may_be_slow { 2 * host.delays().longest() } else { Duration::ZERO };
+        let ask_at = suspected_from.map(|at| (at + excused).max(self.next_question_at));
         if !is_due_or_schedule(ask_at, context.now, out) {
             return None;
         }
@@ -255,7 +255,7 @@ impl Suspicion {
 
 /// How often a host pings the guest on `link`.
 pub(super) fn pace_of_host(link: LinkId, context: &Context) -> PingPace {
-    if context.is_behind && context.presence().is_crowd() {
+    if context.is_behind && context.conditions.is_urgent {
         let successor = context.presence().successor(context.me.player);
         if context.peers.get(link).map(Peer::player) == successor {
             return PingPace::Heartbeat;

@@ -76,6 +76,11 @@ impl Presence {
         self.is_report_postponed
     }
 
+    /// As the host of a crowd: the earliest time for the next report to all guests.
+    fn next_report_at(&self, out: &Outbox) -> Instant {
+        self.reported_at + limits::REPORT_INTERVAL + out.queueing_delay()
+    }
+
     /// The number of this player's guests: zero unless its `role` is that of the host.
     pub(crate) fn guests(&self, role: Role) -> usize {
         if role.is_host() { self.players.len().saturating_sub(1) } else { 0 }
@@ -163,7 +168,7 @@ impl Membership {
         let presence = &mut self.presence;
         presence.is_report_postponed = presence.is_crowd()
             && presence.successor(self.me) == former_successor
-            && context.now < presence.reported_at + limits::REPORT_INTERVAL;
+            && context.now < presence.next_report_at(out);
         if !presence.is_report_postponed {
             presence.reported_at = context.now;
         }
@@ -182,7 +187,7 @@ impl Membership {
         if !presence.is_report_postponed {
             return false;
         }
-        let due = presence.reported_at + limits::REPORT_INTERVAL;
+        let due = presence.next_report_at(out);
         if role.is_host() && now < due {
             out.wake_at(due);
             return false;

@@ -75,11 +75,8 @@ impl Peers {
         room_time: RoomTime,
         out: &mut Outbox,
     ) {
-        if let Some(peer) = self.get_mut(id) {
-            peer.liveness.record_received_ping(now);
-            if let Some(ms) = round_trip_ms {
-                peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
-            }
+        if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
+            peer.liveness.set_round_trip(now, Duration::from_millis(ms.into()));
         }
         out.send_live(id, &Message::Pong { nonce, now: room_time });
     }

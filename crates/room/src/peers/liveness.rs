@@ -13,6 +13,7 @@ use seesaw_protocol::time::Instant;
 
 use super::round_trip::RoundTrips;
 use crate::limits;
+use crate::throttle::DelayMeter;
 
 /// The maximum number of unanswered pings that are remembered; further ones push out the oldest. A session sends
 /// fewer within [`limits::PING_TIMEOUT`].
@@ -32,13 +33,13 @@ pub(crate) struct Liveness {
     unanswered_pings: Vec<(u32, Instant)>,
     /// When the last ping was sent.
     pinged_at: Option<Instant>,
-    /// When the peer's last ping arrived.
-    ping_received_at: Option<Instant>,
     /// Whether the peer has answered a ping since this page woke up, or was met after that.
     has_answered_since_wake: bool,
     round_trip: Option<Duration>,
     /// The round trips of this side's own pings.
     measured: RoundTrips,
+    /// The round trips that either side has measured.
+    delays: DelayMeter,
     is_relayed: bool,
 }
 
@@ -83,10 +84,10 @@ impl Liveness {
             silent_since: None,
             unanswered_pings: Vec::new(),
             pinged_at: None,
-            ping_received_at: None,
             has_answered_since_wake: true,
             round_trip: None,
             measured: RoundTrips::default(),
+            delays: DelayMeter::default(),
             is_relayed: false,
         }
     }
@@ -111,14 +112,6 @@ impl Liveness {
         self.silent_since = None;
     }
 
-    pub(crate) const fn record_received_ping(&mut self, now: Instant) {
-        self.ping_received_at = Some(now);
-    }
-
-    pub(crate) const fn ping_received_at(&self) -> Option<Instant> {
-        self.ping_received_at
-    }
-
     /// Records a sent ping. The peer counts as silent from the first such ping until its next message.
     pub(crate) fn record_ping(&mut self, nonce: u32, now: Instant) {
         if self.unanswered_pings.len() == MAX_UNANSWERED_PINGS {
@@ -135,7 +128,7 @@ impl Liveness {
         let position = self.unanswered_pings.iter().position(|&(pending, _)| pending == nonce)?;
         let (_, sent) = self.unanswered_pings.remove(position);
         let round_trip = now.saturating_since(sent);
-        self.round_trip = Some(round_trip);
+        self.set_round_trip(now, round_trip);
         self.measured.record(round_trip.min(limits::PING_TIMEOUT));
         self.has_answered_since_wake = true;
         Some(sent)
@@ -206,13 +199,8 @@ impl Liveness {
             PingPace::Confirm if is_silent && self.silence_confirmed_at().is_none() => {
                 after_last_ping(limits::CONFIRMING_INTERVAL)
             }
-            // The host is there, and may only answer late. Pings that come faster than its answers would keep it behind.
-            PingPace::Clock if self.awaits_pong() && !is_silent => {
-                let timeout = self.measured.timeout();
-                after_last_ping(timeout.clamp(limits::CLOCK_RETRY, limits::CLOCK_INTERVAL))
-            }
             PingPace::Clock | PingPace::Confirm if self.awaits_pong() => {
-                after_last_ping(limits::CLOCK_RETRY)
+                after_last_ping(limits::CLOCK_RETRY + self.delays.last())
             }
             PingPace::Clock | PingPace::Confirm => after_last_ping(limits::CLOCK_INTERVAL),
         }
@@ -281,9 +269,14 @@ impl Liveness {
         self.round_trip
     }
 
-    /// Records the round trip that the peer has measured and reported.
-    pub(crate) fn set_round_trip(&mut self, round_trip: Duration) {
+    /// Records a round trip that this side has measured, or that the peer has reported.
+    pub(crate) fn set_round_trip(&mut self, now: Instant, round_trip: Duration) {
         self.round_trip = Some(round_trip);
+        self.delays.record(now, round_trip);
+    }
+
+    pub(crate) const fn delays(&self) -> &DelayMeter {
+        &self.delays
     }
 }
 
@@ -336,12 +329,13 @@ mod tests {
     fn a_host_that_answers_late_is_not_pinged_faster_than_it_answers() {
         let mut peer = Liveness::new(at(0));
         peer.record_ping(1, at(0));
-        peer.record_pong(1, at(600));
-
+        peer.record_pong(1, at(20));
         peer.record_ping(2, at(1_000));
-        peer.record_message(at(1_100));
+        peer.record_pong(2, at(1_600));
 
-        assert_eq!(peer.next_ping(at(1_100), PingPace::Clock), at(1_000) + limits::CLOCK_INTERVAL);
+        peer.record_ping(3, at(2_000));
+
+        assert!(peer.next_ping(at(2_000), PingPace::Clock) > at(2_600));
     }
 
     #[test]

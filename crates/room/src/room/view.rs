@@ -79,6 +79,14 @@ impl Room {
         self.page.is_waking(self.now)
     }
 
+    /// Whether this player hosts, and most of its guests get their messages late.
+    #[doc(hidden)]
+    #[inline]
+    #[must_use]
+    pub const fn is_behind(&self) -> bool {
+        self.outbox.throttle.is_behind()
+    }
+
     /// Whether the signalling server has registered this player's address.
     #[inline]
     #[must_use]
@@ -99,7 +107,8 @@ impl Room {
         if self.ending().is_some() {
             return None;
         }
-        self.page.next_wake(self.outbox.next_wake())
+        let wake = self.outbox.throttle.next_wake(self.outbox.next_wake());
+        self.page.next_wake(wake)
     }
 
     /// The earliest time for which a wake-up was [asked for](Outbox::wake_at) after the last input.

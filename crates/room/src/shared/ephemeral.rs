@@ -6,7 +6,7 @@ use seesaw_protocol::id::PlayerId;
 
 use super::frame::{Ephemeral, Frame};
 use super::limits;
-use super::pace::Pacer;
+use super::pace::{self, Pacer};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::room::View;
@@ -36,6 +36,10 @@ impl Queue {
         self.unsent.push((sender, bytes.to_vec()));
     }
 
+    pub(super) const fn is_empty(&self) -> bool {
+        self.unsent.is_empty()
+    }
+
     pub(super) const fn set_congested(&mut self, is_congested: bool) {
         self.is_congested = is_congested;
     }
@@ -44,7 +48,8 @@ impl Queue {
     /// link is congested.
     pub(super) fn flush(&mut self, link: LinkId, view: &View<'_>, out: &mut Outbox) {
         while !self.unsent.is_empty() && !self.is_congested {
-            if !self.pacer.try_acquire(link, limits::MESSAGE_INTERVAL, view, out) {
+            let interval = pace::interval(limits::MESSAGE_INTERVAL, view) + out.queueing_delay();
+            if !self.pacer.try_acquire(link, interval, view, out) {
                 break;
             }
 

@@ -42,10 +42,14 @@ impl Pacer {
             return false;
         }
 
-        // The interval grows in a crowded room, which bounds the host's total rate.
-        let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
-        self.next_frame_at =
-            self.next_frame_at.max(view.now) + interval.max(limits::INTERVAL_PER_PLAYER * players);
+        self.next_frame_at = self.next_frame_at.max(view.now) + interval;
         true
     }
+}
+
+/// The mean time between two frames that are `shortest` apart in a small room. It grows in a crowded room, which bounds
+/// the host's total rate.
+pub(super) fn interval(shortest: Duration, view: &View<'_>) -> Duration {
+    let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
+    shortest.max(limits::INTERVAL_PER_PLAYER * players)
 }

@@ -56,8 +56,14 @@ impl Roster {
     }
 
     /// Sends the unsent entries to this player's host or guest, and asks again for any that this page has dropped. For
-    /// any other peer, only prunes the queue.
-    pub(super) fn flush(&mut self, state: &Directory, room: &mut Room, link: LinkId) {
+    /// any other peer, only prunes the queue. If the entries `may_wait`, only a peer that has none yet gets them.
+    pub(super) fn flush(
+        &mut self,
+        state: &Directory,
+        room: &mut Room,
+        link: LinkId,
+        may_wait: bool,
+    ) {
         if room.role().relation_to(link) == Relation::Other {
             // This queue is not drained while the peer is neither host nor guest. Drop the members that the directory
             // has forgotten, or the queue would grow for as long as the link lasts.
@@ -69,9 +75,7 @@ impl Roster {
             return;
         }
 
-        // The host of a crowd sends the entries of newcomers together with its report of them. A newcomer itself needs
-        // all entries at once.
-        let waits = self.has_sent && room.view().presence().is_report_postponed();
+        let waits = may_wait && self.has_sent;
         if !self.unsent.is_empty() && !waits {
             self.has_sent = true;
             let unsent = take(&mut self.unsent);

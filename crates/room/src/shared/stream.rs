@@ -17,7 +17,7 @@ use seesaw_protocol::time::RoomTime;
 
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
-use super::pace::Pacer;
+use super::pace::{self, Pacer};
 use super::value::{State, Value};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
@@ -74,12 +74,11 @@ impl<T: State> Stream<T> {
     }
 
     /// Subscribes to the peer's state once the peer is this page's host or guest, and starts the initial exchange once
-    /// both have subscribed. Then sends as much as the flow-control window and the rate limit allow.
-    pub(super) fn flush<V: Value<Delta = T>>(
+    /// both have subscribed.
+    pub(super) fn open<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
         value: &mut V,
-        timestamp: RoomTime,
         view: &View<'_>,
         out: &mut Outbox,
     ) {
@@ -103,9 +102,18 @@ impl<T: State> Stream<T> {
             let first_payload = value.opening(hash);
             self.sending = Some((first_payload, 0));
         }
+    }
 
+    /// Sends as much as the flow-control window and the rate limit allow.
+    pub(super) fn flush(
+        &mut self,
+        link: LinkId,
+        timestamp: RoomTime,
+        view: &View<'_>,
+        out: &mut Outbox,
+    ) {
         while self.can_send() {
-            if !self.pacer.try_acquire(link, STATE_INTERVAL, view, out) {
+            if !self.pacer.try_acquire(link, pace::interval(STATE_INTERVAL, view), view, out) {
                 break;
             }
             self.send_part(link, timestamp, view, out);
@@ -125,7 +133,7 @@ impl<T: State> Stream<T> {
         }
     }
 
-    fn can_send(&self) -> bool {
+    pub(super) fn can_send(&self) -> bool {
         let has_bytes = self.sending.is_some() || self.unsent_delta.is_some();
         has_bytes
             && self.peer_subscription == Subscription::Active

@@ -14,23 +14,21 @@ pub(super) struct Clock {
     total_stalled: Duration,
     /// The shell's time of the last input.
     last_input_at: Instant,
-    /// When the session wants its next tick, on the shell's clock. The delay of that tick reveals a stall too.
-    session_wake: Option<Instant>,
 }
 
 impl Clock {
-    pub(super) const fn set_session_wake(&mut self, wake: Option<Instant>) {
-        self.session_wake = wake;
-    }
-
     /// Records an input, and holds the clock back by any stall that the input reveals. `now` and `requested_wake` are
-    /// on the shell's clock. Only a tick ends a stall.
-    pub(super) fn record(&mut self, now: Instant, requested_wake: Option<Instant>, is_tick: bool) {
-        let requested_wake = requested_wake.into_iter().chain(self.session_wake).min();
+    /// on the shell's clock. A timer or a message ends a stall, but a user's action does not.
+    pub(super) fn record(
+        &mut self,
+        now: Instant,
+        requested_wake: Option<Instant>,
+        is_timer_or_message: bool,
+    ) {
         // If the deadline had already passed at the previous input, the shell could not have met it. Measure the tick's
         // delay from that input, so that the time before it does not count as a stall.
         let requested_wake = requested_wake.map(|at| at.max(self.last_input_at));
-        let stalled_for = self.stall_detector.record(now, requested_wake, is_tick);
+        let stalled_for = self.stall_detector.record(now, requested_wake, is_timer_or_message);
         self.total_stalled += stalled_for;
         self.last_input_at = now;
     }

@@ -21,6 +21,16 @@ pub enum Incoming {
     },
 }
 
+impl Incoming {
+    /// Whether this is a timer or a message, which a [stalled](crate::StallDetector) page does not get.
+    pub(super) const fn shows_listening(&self) -> bool {
+        match self {
+            Self::Input(input) => input.shows_listening(),
+            Self::Frame { .. } => true,
+        }
+    }
+}
+
 impl From<Input> for Incoming {
     fn from(input: Input) -> Self {
         Self::Input(input)

@@ -85,6 +85,6 @@ pub const PROBE_TIMEOUT: Duration = Duration::from_millis(350);
 /// How long a spare may take to open. If the old socket is still silent by then, the session's socket counts as closed.
 pub const SPARE_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// How many bytes may wait on a socket before a shell drops live frames: what a host of a hundred sends in a
-/// quarter of a second.
-pub const SOCKET_BACKLOG_BYTES: usize = 256 << 10;
+/// How many bytes may wait on a socket before a shell drops live frames. That is a little more than one message to each
+/// of a hundred guests, and takes 0.7 s on an uplink of 750 kbit/s.
+pub const SOCKET_BACKLOG_BYTES: usize = 64 << 10;

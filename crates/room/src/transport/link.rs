@@ -5,6 +5,10 @@
 //! | not open | the relay |
 //! | open and heard | the direct path |
 //! | open, and doubted by either end | both |
+//!
+//! There is one exception. If a guest doubts a path on which its host still hears it, and that host is
+//! [behind](crate::Room::is_behind), the host's messages are probably just late. A second copy of each would make that
+//! worse, so only pongs take both paths. A guest that goes on hearing nothing else closes its direct path.
 
 use core::time::Duration;
 
@@ -25,8 +29,8 @@ use super::outbox::Outbox;
 use super::path_health::PathHealth;
 use super::stream::Stream;
 
-/// The maximum length of a ping. Longer messages need not be decoded to look for one.
-const MAX_PING_BYTES: usize = 12;
+/// The maximum length of a ping or a pong. Longer messages need not be decoded to look for one.
+const MAX_PING_BYTES: usize = 16;
 
 /// What a link needs to act.
 pub(super) struct Context<'a> {
@@ -115,13 +119,14 @@ impl Link {
             return;
         }
 
+        let is_short = bytes.len() <= MAX_PING_BYTES;
+        let short_message = if is_short { peer::decode(&bytes).ok() } else { None };
         // The peer answers each ping, so the session's pings show whether a path works.
-        let is_ping = bytes.len() <= MAX_PING_BYTES
-            && matches!(peer::decode(&bytes), Ok(Message::Ping { .. }));
-        if is_ping {
+        if matches!(short_message, Some(Message::Ping { .. })) {
             self.health.record_ping(cx.now, self.direct.is_open());
         }
-        if self.is_relaying {
+        let is_pong = matches!(short_message, Some(Message::Pong { .. }));
+        if self.is_relaying || (is_pong && self.health.is_peer_waiting(cx.now)) {
             self.send_relayed(&Packet { header: self.header(Content::Live), body: &bytes }, cx);
         }
         if let Some(link) = self.direct.open_connection() {
@@ -170,7 +175,7 @@ impl Link {
                 self.direct.give_up(cx.now, AttemptEnd::Failed, cx.outbox);
             }
             Input::Received { channel, bytes, .. } => {
-                self.health.record_direct_arrival();
+                self.health.record_direct_arrival(cx.now);
                 self.report_path(false, cx.outbox);
                 self.log_new_direct_path(cx);
                 if channel == Channel::Control {
@@ -354,7 +359,9 @@ impl Link {
             self.congestion.is_direct_congested = false;
         }
 
-        let is_relaying = !self.direct.is_open() || self.health.wants_both_paths(cx.now);
+        let is_only_late = cx.outbox.is_behind && self.health.is_peer_waiting(cx.now);
+        let takes_both_paths = self.health.wants_both_paths(cx.now) && !is_only_late;
+        let is_relaying = !self.direct.is_open() || takes_both_paths;
         if is_relaying && !self.is_relaying {
             self.resends.is_pending = true;
         }

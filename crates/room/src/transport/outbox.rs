@@ -22,6 +22,8 @@ pub(super) struct Outbox {
     outputs: VecDeque<Report>,
     next_id: u32,
     pub(super) webrtc: WebRtc,
+    /// Whether the session is a host whose messages reach most guests late.
+    pub(super) is_behind: bool,
     pub(super) path_log: Log,
     pub(super) socket_log: Log,
 }
@@ -32,6 +34,7 @@ impl Outbox {
             outputs: VecDeque::new(),
             next_id: FIRST_TRANSPORT_ID,
             webrtc,
+            is_behind: false,
             path_log: Log::new("seesaw_room::transport::paths"),
             socket_log: Log::new("seesaw_room::transport::socket"),
         }

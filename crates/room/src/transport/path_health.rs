@@ -26,6 +26,10 @@ pub(super) struct PathHealth {
     unanswered_ping_at: Option<Instant>,
     /// Until this time, the peer wants its messages through the relay too.
     peer_needs_relay_until: Instant,
+    /// When the peer was last heard on the direct path.
+    heard_directly_at: Instant,
+    /// Whether the direct path still carried the peer's messages when the peer last asked for the relay.
+    was_heard_at_request: bool,
 }
 
 impl PathHealth {
@@ -38,7 +42,8 @@ impl PathHealth {
     }
 
     /// Records a message on the direct path, which ends any doubt about that path.
-    pub(super) const fn record_direct_arrival(&mut self) {
+    pub(super) const fn record_direct_arrival(&mut self, now: Instant) {
+        self.heard_directly_at = now;
         self.unanswered_ping_at = None;
         self.direct = DirectHealth::Responsive;
     }
@@ -52,6 +57,7 @@ impl PathHealth {
         }
         if peer_needs_relay {
             self.peer_needs_relay_until = now + limits::BOTH_PATHS;
+            self.was_heard_at_request = now < self.heard_directly_at + limits::DOUBT_AFTER / 2;
         }
     }
 
@@ -93,6 +99,14 @@ impl PathHealth {
     /// Whether messages must take the relay too, because this end or the peer hears nothing on the direct path.
     pub(super) fn wants_both_paths(&self, now: Instant) -> bool {
         self.is_direct_unresponsive() || now < self.peer_needs_relay_until
+    }
+
+    /// Whether only the peer doubts the direct path. Either that path has failed in one direction, or this page's
+    /// messages are late.
+    pub(super) fn is_peer_waiting(&self, now: Instant) -> bool {
+        self.was_heard_at_request
+            && now < self.peer_needs_relay_until
+            && !self.is_direct_unresponsive()
     }
 
     pub(super) fn next_wake(&self) -> Option<Instant> {

@@ -110,8 +110,7 @@ impl Transport {
 
     /// Handles an input from the shell. Ticks, and inputs that do not concern the network, pass through to the session.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
-        let is_tick = matches!(incoming, Incoming::Input(Input::Tick));
-        self.clock.record(now, self.next_wake(), is_tick);
+        self.clock.record(now, self.next_wake(), incoming.shows_listening());
         let now = self.clock.read(now);
         let input = match incoming {
             Incoming::Input(input) => input,
@@ -148,10 +147,9 @@ impl Transport {
         self.clock.record(now, self.next_wake(), false);
     }
 
-    /// Records when the session wants its next tick. The transport has few timers of its own, and would notice a stall
-    /// too late by those alone.
-    pub(crate) const fn set_session_wake(&mut self, wake: Option<Instant>) {
-        self.clock.set_session_wake(wake);
+    /// Records whether the session [is behind](crate::Room::is_behind).
+    pub(crate) const fn set_behind(&mut self, is_behind: bool) {
+        self.outbox.is_behind = is_behind;
     }
 
     pub(crate) fn poll_report(&mut self) -> Option<Report> {

@@ -139,6 +139,8 @@ impl Page {
 struct Peer {
     cipher: Cipher,
     sent: u64,
+    /// Whether it hears nothing on the direct path.
+    needs_relay: bool,
 }
 
 impl Peer {
@@ -151,13 +153,18 @@ impl Peer {
         page.command(Command::TakeAnswer { link: LINK, answer });
         assert!(page.inputs.contains(&Input::LinkUp { link: LINK }));
         page.clear();
-        Self { cipher: own.agree(Side::Answerer, pages.public()).unwrap(), sent: 0 }
+        Self {
+            cipher: own.agree(Side::Answerer, pages.public()).unwrap(),
+            sent: 0,
+            needs_relay: false,
+        }
     }
 
     fn send(&mut self, page: &mut Page, content: Content, body: &[u8]) {
         self.sent += 1;
         let sent = self.sent;
-        let header = Header { content, sent, received: 0, needs_relay: false, wants_resend: false };
+        let needs_relay = self.needs_relay;
+        let header = Header { content, sent, received: 0, needs_relay, wants_resend: false };
         let record = &self.cipher.seal(&Packet { header, body }.encode()).unwrap();
         page.frame(SOCKET, &Frame::Record { channel: Channel::Control, peer: player(1), record });
     }

@@ -8,6 +8,7 @@ use game::{Control, Direction, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::gesture::Reaction;
+use seesaw_protocol::peer;
 
 use crate::{SECOND, await_result, started};
 
@@ -103,6 +104,45 @@ fn the_countdown() {
         let mut clients = Clients::connected(players);
         most_messages(&mut clients, 0, |clients| clients.control(0, Control::Start))
     });
+}
+
+/// The bytes that the host sends while this time passes, without headers.
+fn bytes_sent_during(clients: &mut Clients, span: Duration) -> usize {
+    clients.pass(span);
+    let size = |message| peer::encode(message).expect("it was sent").len();
+    let bytes = clients.sent(0).iter().map(|sent| size(&sent.message)).sum();
+    clients.forget(0);
+    bytes
+}
+
+#[test]
+fn the_commitments_of_sixty_players_are_spread_over_the_countdown_even_if_one_leaves() {
+    let mut clients = Clients::connected(60);
+    clients.pass(5 * SECOND);
+    clients.forget(0);
+    clients.control(0, Control::Start);
+
+    for second in 0..4 {
+        if second == 1 {
+            clients.control(59, Control::Leave);
+        }
+        let bytes = bytes_sent_during(&mut clients, SECOND);
+        assert!(bytes < 220_000, "{bytes} bytes in second {second}");
+    }
+
+    let whole_state = clients.session(0).state().digest();
+    assert!((1..59).all(|guest| clients.session(guest).state().digest() == whole_state));
+}
+
+#[test]
+fn an_idle_lobby_of_sixty_takes_little() {
+    let mut clients = Clients::connected(60);
+    bytes_sent_during(&mut clients, 5 * SECOND);
+
+    let bytes = bytes_sent_during(&mut clients, 30 * SECOND);
+
+    let kbit_per_second = 8 * bytes / 30 / 1_000;
+    assert!(kbit_per_second < 35, "{kbit_per_second} kbit/s");
 }
 
 #[test]

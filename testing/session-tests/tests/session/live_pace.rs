@@ -109,7 +109,7 @@ fn a_press_takes_few_bytes() {
 fn a_hundred_guests_take_turns_in_comparing_their_state() {
     let mut clients = started(101, 5_000);
 
-    let digests = (0..10).map(|press| {
+    let digests = (0..60).map(|press| {
         clients.forget(0);
         clients.press(press, Direction::Right, 1);
         clients.pass(SECOND / 10);
@@ -119,7 +119,7 @@ fn a_hundred_guests_take_turns_in_comparing_their_state() {
     let digests: Vec<usize> = digests.collect();
 
     assert!(digests.iter().sum::<usize>() >= 90, "{digests:?}");
-    assert!(digests.iter().all(|&at_once| at_once <= 30), "{digests:?}");
+    assert!(digests.iter().all(|&at_once| at_once <= 3), "{digests:?}");
 }
 
 /// Guests merge no count without its proof, and with many players proofs are rare. So the last ones have to

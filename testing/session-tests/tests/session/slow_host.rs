@@ -1,119 +1,118 @@
-//! While the host of a large game is behind, live counts become rarer in both directions. The simulation has the whole
-//! matches on a slow page.
+//! While the guests' messages queue up, the host sends less. The simulation has the whole matches on a slow page and
+//! behind a narrow line.
 
-use game::{Direction, Input};
+use std::time::Duration;
+
+use game::{Direction, Input, Phase};
 use practice::Clients;
 use practice::clients::{Sent, player};
-use seesaw_protocol::peer::Message;
+use seesaw_protocol::peer::{Channel, Message};
 
 use crate::{SECOND, await_result, started};
 
 const GUEST: usize = 2;
 
-/// The live messages between the host and [`GUEST`] in one second.
-#[derive(Debug)]
-struct Traffic {
-    from_host: usize,
-    to_host: usize,
+/// Lets every guest report a round trip that is this much longer than usual.
+fn report_delay(clients: &mut Clients, delay_ms: u16) {
+    let ping = Message::Ping { nonce: 0, round_trip_ms: Some(delay_ms) };
+    for guest in 1..clients.count() {
+        clients.forge(guest, 0, Channel::Live, &ping);
+    }
 }
 
-/// Lets everybody press ten times in a second.
-fn press_for_a_second(clients: &mut Clients) -> Traffic {
+/// Lets everybody press ten times in a second. Returns how many live messages [`GUEST`] gets meanwhile.
+fn press_for_a_second(clients: &mut Clients, delay_ms: u16) -> usize {
     let players = clients.count();
     clients.forget(0);
-    clients.forget(GUEST);
-    for press in 0..10 * players {
-        let direction = [Direction::Left, Direction::Right][press / players % 2];
-        clients.press(press % players, direction, 1);
-        clients.pass(SECOND / u32::try_from(10 * players).expect("a few hundred"));
+    for turn in 0..10 {
+        report_delay(clients, delay_ms);
+        for client in 0..players {
+            clients.press(client, [Direction::Left, Direction::Right][turn % 2], 1);
+            clients.pass(SECOND / u32::try_from(10 * players).expect("a few hundred"));
+        }
     }
 
     let is_live =
         |sent: &&Sent| matches!(sent.message, Message::Counts { .. } | Message::Broadcast { .. });
-    let live_messages = |from, to| {
-        let link = clients.link(from, to);
-        clients.sent(from).iter().filter(is_live).filter(|sent| Some(sent.link) == link).count()
-    };
-    Traffic { from_host: live_messages(0, GUEST), to_host: live_messages(GUEST, 0) }
-}
-
-/// Keeps the host busy with other inputs for two seconds, so that its timers are late. The guests' timers wait too, so
-/// that nobody suspects the host.
-fn fall_behind(clients: &mut Clients) {
-    let link = clients.link(0, GUEST).expect("they are connected");
-    for _ in 0..20 {
-        clients.sleep(SECOND / 10);
-        clients.input(0, Input::Drained { link });
-    }
-    clients.input(0, Input::Tick);
+    let link = clients.link(0, GUEST);
+    clients.sent(0).iter().filter(is_live).filter(|sent| Some(sent.link) == link).count()
 }
 
 #[test]
-fn counts_become_rare_while_the_host_is_behind_and_frequent_again_afterwards() {
-    let mut clients = started(30, 4_000);
-    let usual = press_for_a_second(&mut clients);
-    assert!(usual.from_host >= 25, "{usual:?}");
-    assert_eq!(usual.to_host, 10);
+fn counts_become_rare_while_the_guests_are_late_and_frequent_again_afterwards() {
+    for (players, usual) in [(8, 50), (30, 25)] {
+        let mut clients = started(players, 4_000);
+        assert!(press_for_a_second(&mut clients, 0) >= usual, "{players} players");
 
-    fall_behind(&mut clients);
-    let behind = press_for_a_second(&mut clients);
-    assert!((1..=3).contains(&behind.from_host), "{behind:?}");
-    assert!((1..=4).contains(&behind.to_host), "{behind:?}");
+        press_for_a_second(&mut clients, 300);
+        let late = press_for_a_second(&mut clients, 300);
+        assert!((2..=3).contains(&late), "{late} messages with {players} players");
 
-    for _ in 0..3 {
-        press_for_a_second(&mut clients);
+        for _ in 0..10 {
+            press_for_a_second(&mut clients, 0);
+        }
+        assert!(press_for_a_second(&mut clients, 0) >= usual, "{players} players");
     }
-    let caught_up = press_for_a_second(&mut clients);
-    assert!(caught_up.from_host >= 25, "{caught_up:?}");
-    assert_eq!(caught_up.to_host, 10);
-}
-
-#[test]
-fn a_game_of_eight_keeps_its_pace_although_the_host_is_behind() {
-    let mut clients = started(8, 4_000);
-    press_for_a_second(&mut clients);
-
-    fall_behind(&mut clients);
-
-    let traffic = press_for_a_second(&mut clients);
-    assert!(traffic.from_host >= 50, "{traffic:?}");
-    assert_eq!(traffic.to_host, 10);
 }
 
 #[test]
 fn one_slow_frame_without_a_backlog_does_not_slow_a_crowd_down() {
     let mut clients = started(30, 4_000);
-    press_for_a_second(&mut clients);
+    press_for_a_second(&mut clients, 0);
 
     clients.sleep(SECOND / 2);
     clients.input(0, Input::Tick);
 
-    let traffic = press_for_a_second(&mut clients);
-    assert!(traffic.from_host >= 25, "{traffic:?}");
+    let messages = press_for_a_second(&mut clients, 0);
+    assert!(messages >= 25, "{messages} messages");
 }
 
-/// A host that has nothing to say is not behind.
+/// A host that has nothing to say is not behind. The clocks here are as coarse as can be: an echo takes no time at all.
 #[test]
-fn the_only_player_who_presses_in_a_quiet_crowd_is_heard_at_once() {
-    let mut clients = started(30, 6_000);
-    for presses in 1..=10 {
-        clients.press(GUEST, Direction::Right, 1);
-        clients.pass(SECOND / 10);
-        let seen = clients.snapshot(5).player(player(GUEST)).map(|guest| guest.positive);
-        assert_eq!(seen, Some(presses));
+fn the_only_player_who_presses_is_heard_at_once() {
+    for (players, pause) in [(30, SECOND / 10), (12, SECOND / 5)] {
+        let mut clients = started(players, 6_000);
+        for presses in 1..=10 {
+            clients.press(GUEST, Direction::Right, 1);
+            clients.pass(pause);
+            let seen = clients.snapshot(5).player(player(GUEST)).map(|guest| guest.positive);
+            assert_eq!(seen, Some(presses), "{players} players");
+        }
     }
 }
 
 #[test]
 fn the_presses_that_wait_at_the_end_of_a_round_count() {
-    let mut clients = started(30, 14_300);
-    press_for_a_second(&mut clients);
-    fall_behind(&mut clients);
-    press_for_a_second(&mut clients);
+    let mut clients = started(30, 16_300);
+    for _ in 0..2 {
+        press_for_a_second(&mut clients, 700);
+    }
 
     await_result(&mut clients, GUEST, 4);
 
     let result = clients.snapshot(GUEST);
     let scores: Vec<u64> = result.players.iter().map(|player| player.balanced).collect();
     assert_eq!(scores, [10; 30]);
+}
+
+/// Sent at once, they would overflow the router's queue, and some guests would hear nothing for seconds.
+#[test]
+fn a_host_whose_guests_are_late_spreads_the_seals_and_then_calls_the_result() {
+    let mut clients = started(60, 17_300);
+    press_for_a_second(&mut clients, 200);
+
+    let step = Duration::from_millis(100);
+    let mut most_seals = 0;
+    while !matches!(clients.snapshot(0).phase, Phase::Result { .. }) {
+        clients.forget(0);
+        clients.pass(step);
+        let seals = clients.sent(0).iter().map(|sent| match &sent.message {
+            Message::Delta(delta) => delta.rounds.iter().map(|round| round.seals.len()).sum(),
+            _ => 0,
+        });
+        most_seals = most_seals.max(seals.sum());
+    }
+
+    assert!((1..60 * 59 / 4).contains(&most_seals), "{most_seals} seals in {step:?}");
+    assert!(matches!(clients.snapshot(59).phase, Phase::Result { .. }));
 }

@@ -41,11 +41,25 @@ pub(crate) struct AntiEntropy {
     digests_ahead: u32,
 }
 
+/// The time between two comparisons on one link.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Intervals {
+    /// While the states may differ.
+    pub(crate) unsettled: Duration,
+    /// Once both sides know that the states are equal.
+    pub(crate) settled: Duration,
+}
+
 impl AntiEntropy {
     /// Returns when the next checksum or digest is due. The interval is longer while the link is *settled*, which means
     /// that both sides have reported the same state. The first call after a settled link has seen a change restarts the
     /// interval, shortened by `offset` so that the links of a large game are not all due at once.
-    pub(crate) fn next_comparison(&mut self, now: Instant, offset: Duration) -> Instant {
+    pub(crate) fn next_comparison(
+        &mut self,
+        now: Instant,
+        intervals: Intervals,
+        offset: Duration,
+    ) -> Instant {
         let is_settled = self.has_sent_current_summary && self.peer_has_same_state;
         if self.was_settled && !is_settled {
             // The change is still on its way as a delta. Comparing now would find a difference, and pull it needlessly.
@@ -55,8 +69,7 @@ impl AntiEntropy {
         }
         self.was_settled = is_settled;
 
-        let interval =
-            if is_settled { limits::SETTLED_DIGEST_INTERVAL } else { limits::DIGEST_INTERVAL };
+        let interval = if is_settled { intervals.settled } else { intervals.unsettled };
         self.summary_sent_at.map_or(now, |at| at + interval)
     }
 
@@ -200,10 +213,12 @@ mod tests {
     use super::*;
 
     const START: Instant = Instant::from_micros(1_000_000);
+    const USUAL: Intervals =
+        Intervals { unsettled: limits::DIGEST_INTERVAL, settled: limits::SETTLED_DIGEST_INTERVAL };
 
     #[test]
     fn equal_peers_compare_less_often_until_something_changes() {
-        let next = |peer: &mut AntiEntropy, now| peer.next_comparison(now, Duration::ZERO);
+        let next = |peer: &mut AntiEntropy, now| peer.next_comparison(now, USUAL, Duration::ZERO);
         let mut peer = AntiEntropy::default();
         assert_eq!(next(&mut peer, START), START);
 
@@ -279,11 +294,11 @@ mod tests {
         let mut peer = AntiEntropy::default();
         peer.record_summary_sent(START);
         peer.record_summary_received(true, true);
-        peer.next_comparison(START, offset);
+        peer.next_comparison(START, USUAL, offset);
         peer.record_mismatch();
         assert!(!peer.matches_except_counts());
         let later = START + 2 * limits::DIGEST_INTERVAL;
-        assert_eq!(peer.next_comparison(later, offset), later + 3 * offset);
+        assert_eq!(peer.next_comparison(later, USUAL, offset), later + 3 * offset);
     }
 
     /// Otherwise the last guests of a crowd would get a digest for each arrival, and close the link for flooding.
@@ -293,9 +308,9 @@ mod tests {
         let mut peer = AntiEntropy::default();
         peer.record_summary_sent(START);
         peer.record_summary_received(true, true);
-        peer.next_comparison(START, offset);
+        peer.next_comparison(START, USUAL, offset);
         peer.record_change();
-        assert_eq!(peer.next_comparison(START, offset), START + limits::DIGEST_INTERVAL);
+        assert_eq!(peer.next_comparison(START, USUAL, offset), START + limits::DIGEST_INTERVAL);
     }
 
     #[test]
@@ -310,9 +325,9 @@ mod tests {
         let mut peer = AntiEntropy::default();
         peer.record_summary_sent(START);
         peer.record_summary_received(true, true);
-        assert!(peer.next_comparison(START, Duration::ZERO) > START);
+        assert!(peer.next_comparison(START, USUAL, Duration::ZERO) > START);
         peer.record_summary_received(false, false);
-        assert_eq!(peer.next_comparison(START, Duration::ZERO), START);
+        assert_eq!(peer.next_comparison(START, USUAL, Duration::ZERO), START);
     }
 
     #[test]

@@ -34,6 +34,8 @@ pub(super) struct Broadcast {
     groups: Vec<Group>,
     /// The index of the group that got the last message.
     last_group: usize,
+    /// The time between two messages to one group, as of the last flush.
+    interval: Duration,
 }
 
 /// The counts that the next message to a group of guests brings.
@@ -64,7 +66,8 @@ impl Broadcast {
 
     /// The index of the group whose turn is next, and when its message is due. `None` if that group has no pending
     /// counts.
-    fn next_due_group(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
+    fn next_due_group(&self, now: Instant) -> Option<(usize, Instant)> {
+        let interval = self.interval;
         if self.groups.is_empty() {
             return None;
         }
@@ -117,8 +120,7 @@ impl Replication {
         if !view.role.is_host() {
             return false;
         }
-        let interval = self.broadcast_interval(view);
-        let Some((_, due)) = self.broadcast.next_due_group(view.now, interval) else {
+        let Some((_, due)) = self.broadcast.next_due_group(view.now) else {
             return false;
         };
         next_wake.is_some_and(|next_wake| view.now < next_wake && next_wake <= due)
@@ -127,7 +129,8 @@ impl Replication {
     /// As the host: sends the counts that rose to the next group of guests, if they are due.
     pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration, out: &mut Outbox) {
         let broadcast = &mut self.broadcast;
-        while let Some((index, due)) = broadcast.next_due_group(now, interval) {
+        broadcast.interval = interval;
+        while let Some((index, due)) = broadcast.next_due_group(now) {
             if due > now {
                 out.wake_at(due);
                 return;

@@ -9,6 +9,7 @@ use seesaw_protocol::limits::SECTIONS_IN_PULL;
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::time::Instant;
 
+use super::anti_entropy::Intervals;
 use super::replicated::Replicated;
 use super::{Replication, is_large_game};
 use crate::changes::Changes;
@@ -49,27 +50,41 @@ impl Replication {
         self.remotes.get(&link).is_some_and(|remote| remote.anti_entropy.peer_has_same_state())
     }
 
-    /// Returns whether a checksum or a digest is due on a link, and schedules a wake for the next one. Only a host and
-    /// its guest compare their states.
-    pub(crate) fn poll_comparison_due(
-        &mut self,
-        link: LinkId,
-        view: &View,
-        out: &mut Outbox,
-    ) -> bool {
-        if view.role.relation_to(link) == Relation::Other {
-            return false;
-        }
-        let Some(remote) = self.remotes.get_mut(&link) else { return false };
+    /// Returns the link on which the next checksum or digest is to be sent now, or schedules a wake for it. Only a host
+    /// and its guest compare their states. The guests of a host take turns, and the one that has waited longest is next.
+    pub(crate) fn poll_comparison_due(&mut self, view: &View, out: &mut Outbox) -> Option<LinkId> {
+        let is_in_round = self.state().is_in_round();
+        let queueing_delay = out.queueing_delay();
+        let intervals = intervals(view, is_in_round, queueing_delay);
+        let is_large = is_large_game(view.presence());
 
-        let guest = if view.role.is_host() { remote.player } else { self.me };
-        let offset =
-            if is_large_game(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
-        let due = remote.anti_entropy.next_comparison(view.now, offset);
-        let is_due = due <= view.now;
-        let next_at = if is_due { view.now + limits::DIGEST_INTERVAL } else { due };
-        out.wake_at(next_at);
-        is_due
+        let mut next: Option<(Instant, LinkId)> = None;
+        for (&link, remote) in self.remotes.iter_mut() {
+            if view.role.relation_to(link) == Relation::Other {
+                continue;
+            }
+            let guest = if view.role.is_host() { remote.player } else { self.me };
+            let offset = if is_large { digest_offset(guest) } else { Duration::ZERO };
+            let due = remote.anti_entropy.next_comparison(view.now, intervals, offset);
+            if next.is_none_or(|(earliest, _)| due < earliest) {
+                next = Some((due, link));
+            }
+        }
+        let (mut due, link) = next?;
+
+        let takes_turns = view.role.is_host() && is_large && is_in_round;
+        if takes_turns && let Some(at) = self.compared_at {
+            due = due.max(at + limits::COMPARISON_TURN + queueing_delay);
+        }
+        if due > view.now {
+            out.wake_at(due);
+            return None;
+        }
+        if !out.poll_capacity() {
+            return None;
+        }
+        self.compared_at = Some(view.now);
+        Some(link)
     }
 
     /// Sends a checksum, or a digest if more than counts differed the last time.
@@ -184,13 +199,10 @@ impl Replication {
             }
         }
 
-        // In a large game the running round's counts differ all the time, so a guest pulls them less often. So does a
-        // host that is behind, unless the guest may bring the counts of other players.
+        // In a large game the running round's counts differ all the time, so a guest pulls them less often.
         let running_counts = state.round_span().map(|span| Section::Counts(span.round));
         let counts_differ = running_counts.is_some_and(|counts| sections.contains(&counts));
-        let is_sparing =
-            is_peer_host || (self.throttle.is_behind() && !anti_entropy.is_catching_up());
-        if is_sparing && is_large_game(view.presence()) && counts_differ {
+        if is_peer_host && is_large_game(view.presence()) && counts_differ {
             let are_counts_due = anti_entropy.try_pull_counts(view.now);
             if !are_counts_due {
                 sections.retain(|&section| Some(section) != running_counts);
@@ -278,6 +290,20 @@ fn is_written_by_hosts_only(state: &GameState, section: Section) -> bool {
             state.stage().is_none_or(|record| record.is_over(round))
         }
     }
+}
+
+/// How often this page compares its state on one link. The more players there are, the more a host's turns limit that.
+fn intervals(view: &View, is_in_round: bool, queueing_delay: Duration) -> Intervals {
+    let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
+    let all_turns = |turn: Duration| turn.saturating_mul(players);
+
+    let mut unsettled = limits::DIGEST_INTERVAL + queueing_delay;
+    if is_in_round && !view.role.is_host() && is_large_game(view.presence()) {
+        // A guest compares no more often than its host does with it.
+        unsettled = unsettled.max(all_turns(limits::COMPARISON_TURN + queueing_delay));
+    }
+    let settled = all_turns(limits::SETTLED_TURN).max(limits::SETTLED_DIGEST_INTERVAL);
+    Intervals { unsettled, settled: unsettled.max(settled) }
 }
 
 /// An offset of up to one interval, derived from the guest's id. It spreads out the digests that follow a change in a

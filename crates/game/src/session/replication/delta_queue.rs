@@ -11,7 +11,7 @@ use seesaw_protocol::time::Instant;
 
 use crate::changes::{Changes, EntryKey};
 use crate::limits;
-use seesaw_room::TokenBucket;
+use seesaw_room::{Keys, TokenBucket};
 
 /// The keys that a peer has not been sent yet.
 #[derive(Clone, Debug)]
@@ -30,13 +30,13 @@ pub(crate) struct DeltaQueue {
 /// How often a queue sends.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Schedule {
-    /// The shortest time between two live messages.
-    pub(crate) live_interval: Duration,
-    /// The shortest time between two control messages, unless their changes are urgent.
-    pub(crate) control_interval: Duration,
+    /// The shortest time between two messages on one channel, unless their changes are urgent.
+    pub(crate) interval: Duration,
     /// Whether only a new stage is urgent. The host of a large game forwards all other changes in batches, because each
     /// player makes them, and each guest gets them.
     pub(crate) batches: bool,
+    /// Whether commitments wait for the next comparison, or for the first seal. They are most of a large game's bytes.
+    pub(crate) holds_commitments: bool,
     /// Whether members and profiles wait for the room's report of who is connected.
     pub(crate) holds_players: bool,
 }
@@ -44,12 +44,7 @@ pub(crate) struct Schedule {
 impl Schedule {
     /// The schedule of a page with few peers.
     pub(crate) const fn every(interval: Duration) -> Self {
-        Self {
-            live_interval: interval,
-            control_interval: interval,
-            batches: false,
-            holds_players: false,
-        }
+        Self { interval, batches: false, holds_commitments: false, holds_players: false }
     }
 
     fn is_urgent(self, changes: &Changes) -> bool {
@@ -58,11 +53,11 @@ impl Schedule {
 
     /// Whether the changes are a reason for a control message.
     fn needs_control(self, changes: &Changes) -> bool {
-        if self.holds_players {
-            changes.stage || !changes.commitments.is_empty() || !changes.sealed.is_empty()
-        } else {
-            changes.needs_control()
-        }
+        let has_players = !changes.members.is_empty() || !changes.profiles.is_empty();
+        changes.stage
+            || !changes.sealed.is_empty()
+            || (has_players && !self.holds_players)
+            || (!changes.commitments.is_empty() && !self.holds_commitments)
     }
 }
 
@@ -106,8 +101,8 @@ impl DeltaQueue {
         self.is_congested
     }
 
-    pub(crate) fn live_sent_at(&self) -> Option<Instant> {
-        self.live_sent_at
+    pub(crate) fn has_seals(&self) -> bool {
+        !self.keys.sealed.is_empty()
     }
 
     /// Whether any change waits for the control channel.
@@ -115,40 +110,54 @@ impl DeltaQueue {
         self.keys.needs_control()
     }
 
-    /// Removes and returns the changes for the control channel, whether they are due or not.
-    pub(crate) fn take_control(&mut self) -> Option<Changes> {
-        if !self.has_control() {
-            return None;
+    /// Removes and returns the changes for the control channel, whether they are due or not. With `holds_commitments`, the
+    /// commitments stay in the queue unless a seal needs them.
+    pub(crate) fn take_control(&mut self, holds_commitments: bool) -> Option<Changes> {
+        let mut held = Keys::default();
+        if holds_commitments && !self.has_seals() {
+            held = core::mem::take(&mut self.keys.commitments);
         }
-        Some(self.keys.take_control())
+        let control = if self.has_control() { Some(self.keys.take_control()) } else { None };
+        self.keys.commitments = held;
+        control
     }
 
     /// Removes and returns the changes that are due.
     ///
-    /// Each channel sends at most once per interval. Urgent changes skip that wait, within the rate limit
-    /// [`limits::URGENT`]. Counts also wait while the live channel is congested.
-    pub(crate) fn take_due(&mut self, now: Instant, schedule: Schedule) -> Due<'_> {
+    /// Each channel sends at most once per interval, and the control channel only if the line `has_capacity`. Urgent
+    /// changes skip both waits, within the rate limit [`limits::URGENT`]. Counts also wait while the live channel is
+    /// congested.
+    pub(crate) fn take_due(
+        &mut self,
+        now: Instant,
+        schedule: Schedule,
+        has_capacity: &mut dyn FnMut() -> bool,
+    ) -> Due<'_> {
         let mut due = Due::default();
         let next_after = |last: Option<Instant>, interval| last.map_or(now, |at| at + interval);
 
         if schedule.needs_control(&self.keys) {
-            let control_due_at = next_after(self.control_sent_at, schedule.control_interval);
-            let mut may_send = control_due_at <= now;
+            let control_due_at = next_after(self.control_sent_at, schedule.interval);
+            let mut may_send = control_due_at <= now && has_capacity();
             if !may_send && schedule.is_urgent(&self.keys) {
                 may_send = self.urgent_rate_limit.take(now, 1);
             }
             if may_send {
-                due.control = Some(self.keys.take_control());
+                due.control = self.take_control(schedule.holds_commitments);
                 self.control_sent_at = Some(now);
-            } else {
+            } else if control_due_at > now {
                 due.next_due_at = Some(control_due_at);
             }
         }
 
-        if self.is_congested || self.keys.counts.is_empty() {
+        // A seal that waits takes its count along.
+        if self.is_congested
+            || self.keys.counts.is_empty()
+            || (schedule.batches && self.has_seals())
+        {
             return due;
         }
-        let live_due_at = next_after(self.live_sent_at, schedule.live_interval);
+        let live_due_at = next_after(self.live_sent_at, schedule.interval);
         if live_due_at > now {
             due.next_due_at = Some(due.next_due_at.map_or(live_due_at, |at| at.min(live_due_at)));
             return due;
@@ -190,7 +199,7 @@ mod tests {
 
     /// The number of counts in each kind of message that is due, and when more are.
     fn due(queue: &mut DeltaQueue, ms: u64) -> ([usize; 2], Option<Instant>) {
-        let due = queue.take_due(at(ms), SCHEDULE);
+        let due = queue.take_due(at(ms), SCHEDULE, &mut || true);
         let control = due.control.map_or(0, |changes| changes.counts.len());
         ([control, due.live.map_or(0, Iterator::count)], due.next_due_at)
     }
@@ -230,7 +239,7 @@ mod tests {
         let mut queue = DeltaQueue::new(at(0));
         let mut is_sent = |ms| {
             queue.extend(&Changes { stage: true, ..Changes::default() });
-            queue.take_due(at(ms), SCHEDULE).control.is_some()
+            queue.take_due(at(ms), SCHEDULE, &mut || true).control.is_some()
         };
 
         assert!((0..=limits::URGENT.burst).all(|_| is_sent(0)));
@@ -239,7 +248,7 @@ mod tests {
         assert!(is_sent(20));
         assert!(!is_sent(21));
 
-        assert!(queue.take_control().is_some());
+        assert!(queue.take_control(false).is_some());
     }
 
     #[test]
@@ -249,15 +258,15 @@ mod tests {
         let mut queue = DeltaQueue::new(at(0));
 
         queue.extend(&commitment);
-        assert!(queue.take_due(at(0), SCHEDULE).control.is_some());
+        assert!(queue.take_due(at(0), SCHEDULE, &mut || true).control.is_some());
 
         queue.extend(&commitment);
-        let due = queue.take_due(at(19), SCHEDULE);
+        let due = queue.take_due(at(19), SCHEDULE, &mut || true);
         assert!(due.control.is_none());
         assert_eq!(due.next_due_at, Some(at(20)));
         drop(due);
 
-        assert!(queue.take_due(at(20), SCHEDULE).control.is_some());
+        assert!(queue.take_due(at(20), SCHEDULE, &mut || true).control.is_some());
     }
 
     #[test]

@@ -113,7 +113,8 @@ impl Rounds {
         self.call(record?, context)
     }
 
-    /// As the host: calls the result once every connected player has sealed its count, or [`limits::TALLY`] has passed.
+    /// As the host: calls the result once every connected player has sealed its count and the guests have been sent the
+    /// seals, or once [`limits::TALLY`] has passed.
     pub(super) fn call_result_if_due(
         &mut self,
         span: Span,
@@ -127,9 +128,11 @@ impl Rounds {
         let record = context.state().stage()?;
         let now = context.game_time();
         let deadline = self.sealing.deadline(span, limits::TALLY);
-        if now < deadline
-            && !stages::unsealed_players(context.state(), context.presence()).is_empty()
-        {
+        let awaits_seals =
+            !stages::unsealed_players(context.state(), context.presence()).is_empty();
+        // The result takes all unsent seals along at once, which would overflow a line that is full already.
+        let forwards_seals = context.is_behind && context.replication.has_unsent_seals();
+        if now < deadline && (awaits_seals || forwards_seals) {
             out.wake_at(context.clock.local(deadline));
             return None;
         }

@@ -158,15 +158,8 @@ impl Rounds {
         if self.gestures.send_queue.is_empty() {
             return;
         }
-        let sent_at = self.gestures.sent_at;
-        let interval = context.replication.throttled(
-            now,
-            context.role,
-            context.presence(),
-            sent_at,
-            limits::GESTURE_INTERVAL,
-        );
-        let due = sent_at.map_or(now, |at| at + interval);
+        let interval = limits::GESTURE_INTERVAL + out.queueing_delay();
+        let due = self.gestures.sent_at.map_or(now, |at| at + interval);
         if due > now {
             out.wake_at(due);
             return;

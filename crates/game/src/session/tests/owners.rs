@@ -42,6 +42,7 @@ impl Owners {
             identity,
             role,
             is_waking: false,
+            is_behind: false,
             has_server: true,
             clock,
             peers,

@@ -1,4 +1,4 @@
-//! What a page sends to a peer that it does not hear, or that is neither its host nor its guest.
+//! What a page sends to a peer that it does not hear, that is late, or that is neither its host nor its guest.
 
 use core::ops::RangeInclusive;
 
@@ -68,4 +68,23 @@ fn a_former_host_gets_few_frames_from_each_guest_and_all_changes_when_it_hosts_a
     script.clear();
     script.receive(present, Message::Claim(testing::claim(term(3, 0))));
     assert_eq!(script.stream(former), frame::encode(&count(0, 50)));
+}
+
+#[test]
+fn ephemeral_messages_wait_while_the_guests_are_late_and_changes_do_not() {
+    let mut script = Script::room_of(4);
+    for round_trip_ms in [Some(20), Some(320)] {
+        for guest in 1..4 {
+            script.receive(script.link(guest), Message::Ping { nonce: 1, round_trip_ms });
+        }
+    }
+    script.pass(SECOND / 10);
+    script.clear();
+
+    script.be_busy(1..=100);
+
+    let frames = script.frames(script.link(1));
+    let ephemeral = crate::count!(frames, Frame::Ephemeral(_));
+    assert!((3..=5).contains(&ephemeral), "{ephemeral} frames in a second");
+    assert_eq!(frames.len() - ephemeral, 100);
 }

@@ -1,6 +1,7 @@
 //! How pages with a shared state replicate who is in the room, and who hosts it.
 
 use seesaw_protocol::delta::Digest;
+use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::membership::Removal;
 use seesaw_protocol::peer::Hello;
 
@@ -125,4 +126,29 @@ fn a_crowd_that_arrives_together_is_reported_in_batches() {
     let few = messages_while_arriving(16);
     let many = messages_while_arriving(100);
     assert!(many <= 2 * few, "{many} messages with 100 players, {few} with 16");
+}
+
+#[test]
+fn in_a_crowd_the_name_and_the_person_of_a_newcomer_are_there_before_its_first_edit() {
+    let mut script = Script::room_of(17);
+    let reader = script.link(2);
+    let bytes = seesaw_protocol::wire::encode(&Notice::Understands(Feature::People));
+    script.input(Input::Received { link: reader, channel: Channel::Control, bytes });
+    script.frame(script.link(1), &Frame::People(vec![(player(1), player(80))]));
+    let newcomer = script.connect(Side::Answerer, &hello(17, None));
+    script.subscribe(newcomer, &Board::default());
+    script.frame(newcomer, &Frame::People(vec![(player(17), player(90))]));
+    assert!(script.room().view().presence().is_report_postponed());
+    script.clear();
+
+    script.delta(newcomer, &count(17, 1));
+
+    let first_bytes = script.commands.iter().find_map(|command| match command {
+        Command::Send { link, bytes, .. } if *link == reader => Some(bytes),
+        _ => None,
+    });
+    let first = seesaw_protocol::peer::decode(first_bytes.unwrap());
+    assert!(first.is_ok_and(|message| names(&message, 17)));
+    let frames = script.frames(reader);
+    assert!(matches!(frames[..], [Frame::People(_), Frame::Part { .. }]), "{frames:?}");
 }

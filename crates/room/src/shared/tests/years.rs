@@ -221,12 +221,12 @@ fn a_standby_link_keeps_no_endless_list_of_forgotten_members() {
     let mut roster = Roster::new(&directory);
 
     roster.queue_players(&Vec::from_iter((9..).map(player).take(2 * MEMBERS + 1)));
-    roster.flush(&directory, script.session.parts_mut().1, link);
+    roster.flush(&directory, script.session.parts_mut().1, link, false);
 
     script.lose(0);
     directory.merge(&entries([9]), player(1));
     let room = script.session.parts_mut().1;
-    roster.flush(&directory, room, link);
+    roster.flush(&directory, room, link, false);
 
     assert_eq!(room.outbox().take_messages(), []);
 }

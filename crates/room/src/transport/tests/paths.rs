@@ -65,3 +65,37 @@ fn a_link_sends_its_messages_again_only_once_for_a_new_socket() {
     page.pass(SECOND);
     assert_eq!(page.frames, [SOCKET; 3], "a probe, a request to resend, and its own messages");
 }
+
+/// The peer asks for the relay, this long after it was last heard on the direct path. Returns whether a count and a
+/// pong then take the relay.
+fn what_takes_the_relay(is_behind: bool, since_heard: Duration) -> [bool; 2] {
+    let (mut page, mut peer) = Page::linked();
+    page.input(Input::LinkUp { link: LINK });
+    page.transport.set_behind(is_behind);
+    page.input(Input::Received { link: LINK, channel: Channel::Live, bytes: b"a ping".into() });
+    page.pass(since_heard);
+    peer.needs_relay = true;
+    peer.send(&mut page, Content::Control, b"a checksum");
+
+    let pong = peer::encode(&Message::Pong { nonce: u32::MAX, now: crate::limits::LATEST_TIME });
+    [b"a count".to_vec(), pong.unwrap()].map(|bytes| {
+        page.clear();
+        page.command(Command::Send { link: LINK, channel: Channel::Live, bytes: bytes.into() });
+        !page.frames.is_empty()
+    })
+}
+
+#[test]
+fn a_host_that_is_behind_sends_only_pongs_through_the_relay_to_a_guest_that_it_still_hears() {
+    assert_eq!(what_takes_the_relay(true, Duration::ZERO), [false, true]);
+}
+
+#[test]
+fn a_dead_path_moves_to_the_relay_at_once_even_if_the_host_is_behind() {
+    assert_eq!(what_takes_the_relay(true, limits::DOUBT_AFTER), [true, true]);
+}
+
+#[test]
+fn a_path_that_fails_in_one_direction_moves_to_the_relay_at_once() {
+    assert_eq!(what_takes_the_relay(false, Duration::ZERO), [true, true]);
+}

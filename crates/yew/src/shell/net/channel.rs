@@ -14,13 +14,12 @@ use web_sys::{
 
 use super::call::call;
 
-/// The bytes that may be buffered in the live channel before deltas are held back. That is a little
-/// more than a new SCTP association sends in a round trip (RFC 9260 section 7.2.1); anything beyond
-/// would be outdated when it arrives.
-const CONGESTED_BYTES: u32 = 16 * 1024;
+/// The bytes that may be buffered in the live channel before deltas are held back: a few packets. Each link has such a
+/// buffer, and all of them share one uplink, so anything beyond would be outdated when it arrives.
+const CONGESTED_BYTES: u32 = 4 * 1024;
 
 /// The bytes to which the buffer must shrink before deltas are sent again.
-const DRAINED_BYTES: u32 = 4 * 1024;
+const DRAINED_BYTES: u32 = 1024;
 
 /// An event of a channel.
 pub(super) enum ChannelEvent {

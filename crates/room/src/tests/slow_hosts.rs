@@ -1,0 +1,92 @@
+//! Only a host that is really slow gets more time, and gives its guests more.
+
+use core::time::Duration;
+
+use super::*;
+use crate::testing::SECOND;
+use crate::{count, limits};
+
+fn report_round_trip(script: &mut Script, guests: u64, round_trip_ms: u16) {
+    for guest in 1..=guests {
+        let ping = Message::Ping { nonce: 0, round_trip_ms: Some(round_trip_ms) };
+        script.receive(script.link(guest), ping);
+    }
+}
+
+/// How often the host pings its successor and one other guest in half a second.
+fn pings(script: &mut Script) -> [usize; 2] {
+    script.clear();
+    script.pass(SECOND / 2);
+    [1, 2].map(|guest| count!(script.sent(script.link(guest)), Message::Ping { .. }))
+}
+
+#[test]
+fn a_host_that_is_behind_shows_only_its_successor_that_it_is_alive() {
+    let mut script = Script::host(5).urgent();
+    report_round_trip(&mut script, 4, 20);
+    script.pass(SECOND / 2);
+
+    report_round_trip(&mut script, 4, 400);
+    script.pass(limits::THROTTLE_STEP);
+    report_round_trip(&mut script, 4, 400);
+
+    assert_eq!(pings(&mut script), [5, 0]);
+}
+
+/// A successor of version 0.1.13 would take the pings as an excuse for 1.5 s of silence.
+#[test]
+fn one_late_tick_does_not_put_a_host_behind() {
+    let mut script = Script::host(17).urgent();
+
+    script.now = script.room().next_wake().unwrap() + 2 * limits::LATE_TICK;
+    script.input(Input::Tick);
+    report_round_trip(&mut script, 16, 20);
+
+    assert_eq!(pings(&mut script), [0, 0]);
+}
+
+/// After a pong with this delay, the host falls silent. Returns when its successor asks a witness.
+fn time_until_question(players: u64, delay: Duration) -> Duration {
+    let mut script = Script::guest(1, players).urgent();
+    let host = script.link(0);
+    let witness = script.connect_guest(2);
+    let round_trip_ms = Some(u16::try_from(delay.as_millis()).unwrap());
+    script.receive(host, Message::Ping { nonce: 0, round_trip_ms });
+    script.silent.push(host);
+
+    let silent_from = script.now;
+    while count!(script.sent(witness), Message::Suspect(_)) == 0 {
+        script.pass(Duration::from_millis(5));
+    }
+    script.now.saturating_since(silent_from)
+}
+
+#[test]
+fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay() {
+    let delay = Duration::from_millis(400);
+    let usual = time_until_question(17, Duration::ZERO);
+    assert!(usual < SECOND / 2, "{usual:?}");
+
+    assert_eq!(time_until_question(17, delay + limits::JITTER), usual + 2 * delay);
+    assert_eq!(time_until_question(16, delay + limits::JITTER), usual);
+}
+
+/// The timers of a hidden page may come that rarely, although it reads its messages at once.
+#[test]
+fn a_host_whose_ticks_come_once_a_second_still_notices_a_dead_guest() {
+    for players in [2, 3, 17] {
+        let mut script = Script::host(players);
+        let dead = script.link(players - 1);
+        script.silent.push(dead);
+
+        for tenth in 1..=60 {
+            script.now = script.now + SECOND / 10;
+            report_round_trip(&mut script, players - 2, 20);
+            if tenth % 10 == 0 {
+                script.input(Input::Tick);
+            }
+        }
+
+        assert!(!script.is_open(dead), "{players} players");
+    }
+}
