@@ -16,6 +16,7 @@ use crate::environment::Environment;
 use crate::event::{Delivery, Event};
 use crate::ids::{EndId, TabId};
 use crate::time::Moment;
+use crate::uplink::Carrier;
 
 use ends::{End, Ends};
 
@@ -227,7 +228,8 @@ impl Connections {
 
     fn send_control(&mut self, env: &mut Environment, from: TabId, end: EndId, bytes: Vec<u8>) {
         let End { tab: to, ref mut inbound, .. } = self.ends[end];
-        let (arrives, last_sent) = env.network.reliably(env.queue.now(), from, to);
+        let size = Carrier::DataChannel.bytes_on_line(bytes.len());
+        let (arrives, last_sent) = env.network.reliably(env.queue.now(), from, to, size);
         let arrives = inbound.send(bytes, arrives);
         env.tally.control_waiting = env.tally.control_waiting.max(inbound.len());
         env.queue.at(arrives, Event::Control { end, last_sent_us: last_sent.as_micros() });
@@ -235,16 +237,21 @@ impl Connections {
 
     fn send_live(&self, env: &mut Environment, from: TabId, end: EndId, bytes: Vec<u8>) {
         let to = self.ends[end].tab;
+        let size = Carrier::DataChannel.bytes_on_line(bytes.len());
+        let Some(queueing) = env.network.pass_uplink(env.queue.now(), from, to, size) else {
+            env.tally.lost += 1;
+            return;
+        };
         if !env.network.reaches(from, to) || env.network.loses() {
             env.tally.lost += 1;
             return;
         }
         if env.network.doubles() {
             env.tally.doubled += 1;
-            let span = env.network.delay(from, to);
+            let span = queueing + env.network.delay(from, to);
             env.queue.after(span, Event::Live { end, bytes: bytes.clone() });
         }
-        let span = env.network.delay(from, to);
+        let span = queueing + env.network.delay(from, to);
         env.queue.after(span, Event::Live { end, bytes });
     }
 

@@ -17,6 +17,8 @@ use crate::ids::TabId;
 use crate::network::Path;
 use crate::phase::Phase;
 use crate::time::Moment;
+use crate::uplink::Line;
+use crate::workload::Slowness;
 
 /// A planned fault.
 #[derive(Clone, Copy, Debug)]
@@ -84,6 +86,10 @@ pub(crate) enum FaultKind {
     ServerDown { span: Duration },
     /// The uplink of a machine is full: packets wait there for `delay`.
     Congestion { span: Duration, delay: Duration },
+    /// The uplink of a machine is narrow, so that its own traffic may fill it.
+    NarrowLine { span: Duration, line: Line },
+    /// The pages of a tab take time for each message and each frame.
+    SlowPage { span: Duration, slowness: Slowness },
     /// Many packets are lost, on all paths.
     Loss { span: Duration, percent: u64 },
     /// The host removes the player.
@@ -109,6 +115,10 @@ pub(crate) enum Repair {
     Server,
     /// A congested uplink is free again.
     Drain(TabId),
+    /// A narrow uplink is unlimited again.
+    Widen(TabId),
+    /// A slow page takes no time any more.
+    SpeedUp(TabId),
     /// Losses are as before.
     Loss,
 }
@@ -134,6 +144,8 @@ impl FaultKind {
             Self::Move { .. } => "network changed",
             Self::ServerDown { .. } => "server restarted",
             Self::Congestion { .. } => "line congested",
+            Self::NarrowLine { .. } => "line narrow",
+            Self::SlowPage { .. } => "page slow",
             Self::Loss { .. } => "heavy loss",
             Self::Remove => "player removed",
             Self::Leave => "player left",

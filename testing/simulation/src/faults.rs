@@ -18,7 +18,7 @@ pub(crate) struct Faults {
     active: usize,
     /// Since when no fault is active or about to strike at a known time.
     healed_at: Moment,
-    /// When the last message arrives that heavy losses had delayed.
+    /// When the last message arrives that heavy losses or a narrow line had delayed.
     caught_up_at: Moment,
 }
 
@@ -75,9 +75,9 @@ impl Faults {
         self.healed_at = now;
     }
 
-    /// Delayed messages keep arriving until then, as an effect of losses.
+    /// Delayed messages keep arriving until then, as an effect of losses or of a narrow line.
     pub(crate) fn wait_for_arrivals(&mut self, until: Moment) {
-        self.caught_up_at = until;
+        self.caught_up_at = self.caught_up_at.max(until);
     }
 
     /// Since when no fault is active or about to strike at a known time; `now` if one is.

@@ -17,7 +17,7 @@
 //! The files, from the bottom up:
 //! - [`ids`], [`time`], `practice::random`, [`queue`]: ids, time, random numbers, and the events to come.
 //! - [`plan`], [`paths`] and [`fault`]: what a seed decides.
-//! - [`environment`], with the [`network`], the [`event`]s, the [`trace`] and the tally
+//! - [`environment`], with the [`network`] and its narrow [`uplink`]s, the [`event`]s, the [`trace`] and the tally
 //!   ([`report`]).
 //! - The parts of the world, each with its own state: [`tabs`], [`connections`], [`signalling`],
 //!   [`ledger`]. Together they are the [`scene`].
@@ -47,6 +47,8 @@ mod ledger;
 mod lobby_tests;
 mod network;
 mod observation;
+#[cfg(test)]
+mod pace_tests;
 mod paths;
 mod phase;
 mod pipe;
@@ -60,8 +62,6 @@ pub mod shared;
 mod shell;
 mod signalling;
 mod simulation;
-#[cfg(test)]
-mod slow_page_tests;
 mod strike;
 mod tab;
 mod tabs;
@@ -72,6 +72,7 @@ mod time;
 )]
 pub mod topology;
 mod trace;
+mod uplink;
 mod users;
 mod violation;
 mod workload;

@@ -5,6 +5,7 @@ use core::time::Duration;
 
 use crate::ids::MachineId;
 use crate::time::Moment;
+use crate::uplink::{Line, Uplink};
 use practice::random::Rng;
 
 /// One direction between two machines: from, to.
@@ -40,6 +41,8 @@ pub(crate) struct Network {
     quality: Quality,
     /// For each machine, how long its packets wait at its own congested access link, in microseconds.
     queueing_us: Vec<u64>,
+    /// For each machine, its uplink if that is narrow.
+    uplinks: Vec<Option<Uplink>>,
     /// For each path, how many faults cut it.
     cuts: Vec<u16>,
     /// For each path, how many times it was healed.
@@ -51,10 +54,12 @@ impl Network {
     pub(crate) fn new(access_links: Vec<AccessLink>, quality: Quality, rng: Rng) -> Self {
         let pairs = access_links.len() * access_links.len();
         let queueing_us = vec![0; access_links.len()];
+        let uplinks = access_links.iter().map(|_| None).collect();
         Self {
             access_links,
             quality,
             queueing_us,
+            uplinks,
             cuts: vec![0; pairs],
             epochs: vec![0; pairs],
             rng,
@@ -72,6 +77,37 @@ impl Network {
 
     pub(crate) fn is_congested(&self, machine: impl Into<MachineId>) -> bool {
         self.queueing_us[machine.into().index()] > 0
+    }
+
+    /// Makes the uplink of a machine narrow, or with `None` unlimited again.
+    pub(crate) fn set_line(&mut self, machine: impl Into<MachineId>, line: Option<Line>) {
+        self.uplinks[machine.into().index()] = line.map(Uplink::new);
+    }
+
+    pub(crate) fn uplink(&self, machine: impl Into<MachineId>) -> Option<&Uplink> {
+        self.uplinks[machine.into().index()].as_ref()
+    }
+
+    /// Passes a packet that is never repeated through its sender's uplink. Returns how long it waits there, or `None` if
+    /// it is dropped. `bytes` includes the headers.
+    pub(crate) fn pass_uplink(
+        &mut self,
+        now: Moment,
+        from: impl Into<MachineId>,
+        to: impl Into<MachineId>,
+        bytes: usize,
+    ) -> Option<Duration> {
+        self.acknowledge(now, to.into());
+        match &mut self.uplinks[from.into().index()] {
+            Some(uplink) => uplink.send(now, bytes),
+            None => Some(Duration::ZERO),
+        }
+    }
+
+    fn acknowledge(&mut self, now: Moment, receiver: MachineId) {
+        if let Some(uplink) = &mut self.uplinks[receiver.index()] {
+            uplink.acknowledge(now);
+        }
     }
 
     /// Whether so many packets are lost that few exchanges succeed.
@@ -129,12 +165,14 @@ impl Network {
         self.rng.per_million(self.quality.double_ppm)
     }
 
-    /// Draws when a message of a reliable stream arrives, and when it was last sent before that.
+    /// Draws when a message of a reliable stream arrives, and when it was last sent before that. `bytes` includes
+    /// the headers.
     pub(crate) fn reliably(
         &mut self,
         now: Moment,
         from: impl Into<MachineId>,
         to: impl Into<MachineId>,
+        bytes: usize,
     ) -> (Moment, Moment) {
         let from = from.into();
         let to = to.into();
@@ -144,7 +182,13 @@ impl Network {
             sent = sent + wait;
             wait *= 2;
         }
-        (sent + self.delay(from, to), sent)
+
+        self.acknowledge(now, to);
+        let queueing = match &mut self.uplinks[from.index()] {
+            Some(uplink) => uplink.send_reliably(now, bytes),
+            None => Duration::ZERO,
+        };
+        (sent + queueing + self.delay(from, to), sent)
     }
 
     /// Whether packets arrive in this direction.

@@ -11,6 +11,8 @@ use crate::network::{AccessLink, Quality};
 use crate::paths::Reach;
 use crate::phase::Phase;
 use crate::time::{Clock, Moment};
+use crate::uplink::Line;
+use crate::workload::Slowness;
 use practice::random::Rng;
 
 /// The plan of a run.
@@ -43,8 +45,6 @@ pub(crate) struct Player {
     pub(crate) pace: Duration,
     pub(crate) spectates: bool,
     pub(crate) is_byzantine: bool,
-    /// By how much its page is [slowed down](crate::workload). `None` if the page takes no time.
-    pub(crate) slowdown: Option<u32>,
 }
 
 impl Plan {
@@ -77,7 +77,8 @@ impl Plan {
     /// The plan of a seed with every kind of path and fault.
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
         let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
-        plan.with_late_outages(seed).with_stalled_pages(seed).with_sharing_host(seed)
+        let plan = plan.with_late_outages(seed).with_stalled_pages(seed);
+        plan.with_sharing_host(seed).with_bottlenecks(seed)
     }
 
     /// One round in which everybody presses twelve times a second, and one page is stalled for up to 8 s. Nothing else
@@ -248,6 +249,30 @@ impl Plan {
         self
     }
 
+    /// The same plan. In a fifth of the runs one or two machines also have a narrow uplink or a slow page for a while.
+    /// Both are scaled to the number of players, so that they often limit a host. These draws have a stream of their own
+    /// too.
+    pub(crate) fn with_bottlenecks(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(40) ^ 1 << 59);
+        let players = self.players.len() as u64;
+        for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
+            let when = When::At(Moment::default() + rng.millis(500, 12_000));
+            let victim = victim(rng, self.players.len());
+            let span = rng.millis(5_000, 25_000);
+            let kind = if rng.percent(50) {
+                let kbit_per_second = players * rng.between(10, 50);
+                let line = Line { kbit_per_second, queue: rng.millis(50, 1_000) };
+                FaultKind::NarrowLine { span, line }
+            } else {
+                let factor = u32::try_from(rng.between(200, 1_200) / players).expect("small");
+                let slowness = Slowness { factor, long_frame: rng.millis(0, 600) };
+                FaultKind::SlowPage { span, slowness }
+            };
+            self.faults.push(Fault { when, victim, kind });
+        }
+        self
+    }
+
     /// The same plan with a relay, which nobody needs.
     pub(crate) fn with_relay(self) -> Self {
         Self { has_relay: true, ..self }
@@ -321,7 +346,6 @@ fn player(rng: &mut Rng, index: usize, reach_us: u64, with_byzantine: bool) -> P
         pace: if rng.percent(10) { rng.millis(40, 80) } else { rng.millis(120, 500) },
         spectates: index > 1 && rng.percent(5),
         is_byzantine: with_byzantine && index > 0 && rng.percent(40),
-        slowdown: None,
     }
 }
 

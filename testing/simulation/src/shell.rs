@@ -78,7 +78,7 @@ pub(crate) trait Shell {
             self.run_callback(tab, callback);
             return;
         };
-        let is_first = workload.push(env.now(), callback);
+        let is_first = workload.push(callback);
         if is_first {
             env.queue.after(Duration::ZERO, Event::Turn { tab });
         }

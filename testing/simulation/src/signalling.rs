@@ -22,6 +22,7 @@ use crate::pipe::Pipe;
 use crate::program::Program;
 use crate::tab::Tab;
 use crate::time::Moment;
+use crate::uplink::Carrier;
 
 /// About the size of a signalling message with a description, in bytes.
 const PAYLOAD_BYTES: usize = 900;
@@ -119,6 +120,10 @@ fn reaches_server(env: &Environment, tab: TabId) -> bool {
     env.network.connects(tab, env.network.server())
 }
 
+const fn approximate_bytes(message: &Envelope<Payload>) -> usize {
+    if message.payload.is_some() { PAYLOAD_BYTES } else { BARE_BYTES }
+}
+
 /// The broker's number of a socket.
 const fn broker_id(socket: SocketNo) -> broker::SocketId {
     broker::SocketId(socket.index() as u64)
@@ -213,7 +218,12 @@ impl Signalling {
     fn upload(&mut self, env: &mut Environment, tab: TabId, id: SocketId, message: FromPage) {
         let Some(&socket) = self.held[tab.index()].get(&id) else { return };
         let server = env.network.server();
-        let (arrives, _) = env.network.reliably(env.queue.now(), tab, server);
+        let bytes = match &message {
+            FromPage::Message(envelope) => approximate_bytes(envelope),
+            FromPage::Frame(bytes) => bytes.len(),
+        };
+        let size = Carrier::WebSocket.bytes_on_line(bytes);
+        let (arrives, _) = env.network.reliably(env.queue.now(), tab, server, size);
         let at = self.sockets[socket].to_server.send(message, arrives);
         env.queue.at(at, Event::ToServer { socket });
     }
@@ -223,7 +233,8 @@ impl Signalling {
         self.sockets[socket].is_held = false;
         if reaches_server(env, tab) && !self.sockets[socket].is_severed {
             let server = env.network.server();
-            let (arrives, _) = env.network.reliably(env.queue.now(), tab, server);
+            let size = Carrier::WebSocket.bytes_on_line(0);
+            let (arrives, _) = env.network.reliably(env.queue.now(), tab, server, size);
             let at = arrives.max(self.sockets[socket].to_server.last());
             env.queue.at(at, Event::SocketGone { socket });
         }
@@ -349,7 +360,7 @@ impl Signalling {
         match message {
             _ if is_severed || !self.server.sockets.contains_key(&socket) => {}
             FromPage::Message(message) => {
-                let bytes = if message.payload.is_some() { PAYLOAD_BYTES } else { BARE_BYTES };
+                let bytes = approximate_bytes(&message);
                 self.pass_to_broker(
                     env,
                     broker::Input::Received { socket, message: *message, bytes },
@@ -449,7 +460,8 @@ impl Signalling {
         let Some(&socket) = self.server.sockets.get(&socket) else { return };
         let Socket { tab, ref mut to_page, .. } = self.sockets[socket];
         let server = env.network.server();
-        let (arrives, _) = env.network.reliably(env.queue.now(), server, tab);
+        // The server's uplink is never narrow, so the size does not matter.
+        let (arrives, _) = env.network.reliably(env.queue.now(), server, tab, 0);
         let at = to_page.send(what, arrives);
         env.queue.at(at, Event::ToPage { socket });
     }

@@ -14,6 +14,7 @@ use crate::program::Program;
 use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::tab::{Activity, Tab};
+use crate::workload::Slowness;
 
 /// The time after joining by which a page has saved the game.
 const SAVED_AFTER: Duration = Duration::from_millis(1_500);
@@ -67,6 +68,15 @@ pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repai
                 world.deliver(Delivery::new(tab, Input::Drained { link }));
             }
         }
+        Repair::Widen(tab) => {
+            let env = &mut world.scene_mut().env;
+            let now = env.now();
+            if let Some(uplink) = env.network.uplink(tab) {
+                faults.wait_for_arrivals(now + uplink.backlog(now));
+            }
+            env.network.set_line(tab, None);
+        }
+        Repair::SpeedUp(tab) => world.scene_mut().tabs[tab].set_slowness(Slowness::NONE),
         Repair::Loss => {
             let Scene { env, plan, connections, .. } = world.scene_mut();
             env.network.set_quality(plan.quality);
@@ -129,6 +139,14 @@ impl<W: Shell> Strike<'_, W> {
             FaultKind::Move { is_noticed } => self.change_network(tab, is_noticed),
             FaultKind::ServerDown { span } => self.stop_server(span),
             FaultKind::Congestion { span, delay } => self.congest(tab, span, delay),
+            FaultKind::NarrowLine { span, line } => {
+                self.world.scene_mut().env.network.set_line(tab, Some(line));
+                self.repair_after(span, Repair::Widen(tab))
+            }
+            FaultKind::SlowPage { span, slowness } => {
+                self.world.scene_mut().tabs[tab].set_slowness(slowness);
+                self.repair_after(span, Repair::SpeedUp(tab))
+            }
             FaultKind::Loss { span, percent } => self.lose_packets(span, percent),
             FaultKind::Remove => self.remove(tab),
             FaultKind::Leave => self.leave(tab),

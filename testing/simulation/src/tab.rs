@@ -19,7 +19,7 @@ use crate::paths::Reach;
 use crate::plan::Player;
 use crate::program::Program;
 use crate::time::{Clock, Moment};
-use crate::workload::Workload;
+use crate::workload::{Callback, Slowness, Workload};
 
 /// How many inputs may wait for a page that does not run. A browser keeps any number, so this bound only exposes peers
 /// that send far more than they need to.
@@ -50,7 +50,7 @@ pub(crate) struct Tab<P = Session> {
     removal: Removal,
     /// When it last sent a live message through the relay.
     relayed_at: Option<Moment>,
-    /// `None` if its pages take no time.
+    /// `None` if its pages have never been slow.
     workload: Option<Workload>,
 }
 
@@ -134,7 +134,7 @@ impl<P: Program> Tab<P> {
             has_left: false,
             removal: Removal::None,
             relayed_at: None,
-            workload: plan.slowdown.map(Workload::new),
+            workload: None,
         }
     }
 
@@ -185,6 +185,10 @@ impl<P: Program> Tab<P> {
 
     pub(crate) const fn workload_mut(&mut self) -> Option<&mut Workload> {
         self.workload.as_mut()
+    }
+
+    pub(crate) fn set_slowness(&mut self, slowness: Slowness) {
+        self.workload.get_or_insert_default().set_slowness(slowness);
     }
 
     /// The clock of its machine stood still for this long.
@@ -250,6 +254,9 @@ impl<P: Program> Tab<P> {
 
     /// Drops the page. Returns whether there was one.
     pub(crate) fn close(&mut self) -> bool {
+        if let Some(workload) = &mut self.workload {
+            workload.take_backlog();
+        }
         self.page.take().is_some()
     }
 
@@ -365,10 +372,17 @@ impl<P: Program> Tab<P> {
         self.page.as_ref().is_some_and(|page| page.activity == Activity::Stalled)
     }
 
-    /// The page stops running.
+    /// The page stops running. The backlog of a slow page waits with the inputs that arrive from now on.
     pub(crate) fn stop_running(&mut self, activity: Activity) {
-        if let Some(page) = &mut self.page {
-            page.activity = activity;
+        let Some(page) = &mut self.page else { return };
+        page.activity = activity;
+        let Some(workload) = &mut self.workload else { return };
+        for callback in workload.take_backlog() {
+            match callback {
+                Callback::Incoming(incoming) => page.inbox.push(Queued::Incoming(incoming)),
+                // The page gets a tick when it runs again.
+                Callback::Alarm { .. } => page.alarm = None,
+            }
         }
     }
 

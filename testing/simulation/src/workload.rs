@@ -1,4 +1,4 @@
-//! The time that a slow page needs for its messages, and the inputs that wait meanwhile.
+//! The time that a slow page needs for its messages and frames, and the inputs that wait meanwhile.
 //!
 //! A browser runs one callback at a time, and queues messages and timers in the order of their arrival. Only key presses
 //! overtake that queue. All other simulated pages take no time.
@@ -43,28 +43,63 @@ pub(crate) enum Callback {
     Alarm { ticket: u64 },
 }
 
+/// How slow a page is.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Slowness {
+    /// How many times as long its work takes as in the profile.
+    pub(crate) factor: u32,
+    /// For how long a frame blocks the page once in each [`LONG_FRAME_INTERVAL`].
+    pub(crate) long_frame: Duration,
+}
+
+impl Slowness {
+    pub(crate) const NONE: Self = Self { factor: 0, long_frame: Duration::ZERO };
+}
+
+/// The time between two long frames. It is no multiple of a second, so that they don't always hit the same guests' pings.
+const LONG_FRAME_INTERVAL: Duration = Duration::from_millis(2_300);
+
 /// The main thread of a slow page.
 #[derive(Debug)]
 pub(crate) struct Workload {
-    slowdown: u32,
+    slowness: Slowness,
     busy_until: Moment,
-    /// The callbacks that wait, each with the time of its arrival.
-    backlog: VecDeque<(Moment, Callback)>,
+    next_long_frame_at: Moment,
+    backlog: VecDeque<Callback>,
+}
+
+impl Default for Workload {
+    fn default() -> Self {
+        Self {
+            slowness: Slowness::NONE,
+            busy_until: Moment::default(),
+            next_long_frame_at: Moment::default(),
+            backlog: VecDeque::new(),
+        }
+    }
 }
 
 impl Workload {
-    /// An idle thread whose work takes `slowdown` times as long as in the profile.
-    pub(crate) fn new(slowdown: u32) -> Self {
-        Self { slowdown, busy_until: Moment::default(), backlog: VecDeque::new() }
+    pub(crate) const fn set_slowness(&mut self, slowness: Slowness) {
+        self.slowness = slowness;
+    }
+
+    /// Whether callbacks take time, or still wait from when they did.
+    pub(crate) fn is_slow(&self) -> bool {
+        self.slowness.factor > 0 || !self.backlog.is_empty()
     }
 
     pub(crate) fn charge(&mut self, now: Moment, work: Work) {
-        self.busy_until = self.busy_until.max(now) + work.cost() * self.slowdown;
+        self.busy_until = self.busy_until.max(now) + work.cost() * self.slowness.factor;
+        if now >= self.next_long_frame_at {
+            self.busy_until = self.busy_until + self.slowness.long_frame;
+            self.next_long_frame_at = now + LONG_FRAME_INTERVAL;
+        }
     }
 
     /// Queues a callback. Returns whether it is the only one, so that the caller must plan the thread's next turn.
-    pub(crate) fn push(&mut self, now: Moment, callback: Callback) -> bool {
-        self.backlog.push_back((now, callback));
+    pub(crate) fn push(&mut self, callback: Callback) -> bool {
+        self.backlog.push_back(callback);
         self.backlog.len() == 1
     }
 
@@ -73,12 +108,12 @@ impl Workload {
         if now < self.busy_until {
             return None;
         }
-        self.backlog.pop_front().map(|(_, callback)| callback)
+        self.backlog.pop_front()
     }
 
-    /// For how long the oldest callback has waited.
-    pub(crate) fn delay(&self, now: Moment) -> Duration {
-        self.backlog.front().map_or(Duration::ZERO, |&(arrived_at, _)| now.since(arrived_at))
+    /// Takes all callbacks that wait, because the page stops running or is closed.
+    pub(crate) fn take_backlog(&mut self) -> VecDeque<Callback> {
+        core::mem::take(&mut self.backlog)
     }
 
     /// When the next callback can run. `None` if none waits.

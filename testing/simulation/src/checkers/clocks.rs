@@ -13,6 +13,7 @@ use crate::scene::Scene;
 use crate::tab::Tab;
 use crate::time::Moment;
 use crate::violation::Violation;
+use crate::workload::Workload;
 
 /// The largest difference between two clocks beyond what the path between them explains.
 const CLOCK_ERROR: Duration = Duration::from_millis(20);
@@ -31,6 +32,8 @@ const PONG_BYTES: usize = 16;
 pub(super) struct ClockChecker {
     /// For each tab, since when it has run and been well connected with the host.
     steady_since: Vec<Moment>,
+    /// For each tab, when its page was last slow or its uplink narrow.
+    limited_at: Vec<Option<Moment>>,
     /// For each tab, when its unanswered pings were sent, by their nonce.
     pings: Vec<BTreeMap<u32, Moment>>,
     /// For each tab, who answered each of its pings, when that was sent, and after what time.
@@ -41,6 +44,7 @@ impl ClockChecker {
     pub(super) fn new(tabs: usize) -> Self {
         Self {
             steady_since: vec![Moment::default(); tabs],
+            limited_at: vec![None; tabs],
             pings: vec![BTreeMap::new(); tabs],
             round_trips: vec![Vec::new(); tabs],
         }
@@ -56,6 +60,7 @@ impl ClockChecker {
         let Some(host) = scene.tabs.host() else { return Ok(()) };
         let now = scene.env.now();
         self.note_steady(scene, host);
+        self.note_bottlenecks(scene);
         let honest = Some(&scene.tabs[host]).filter(|host| !host.is_byzantine());
         let Some(hosting) = honest.and_then(Tab::running) else { return Ok(()) };
         let right = hosting.game_time(scene.tabs[host].local(now));
@@ -74,7 +79,8 @@ impl ClockChecker {
             // A relayed message takes two ways, each with its jitter.
             let network = &scene.env.network;
             let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };
-            let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed) / 2;
+            let backlog = self.backlog_in_samples(scene, page, host);
+            let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed + backlog) / 2;
             if by > allowed && !self.is_explained_by_relay(scene, (page, host), by, time) {
                 return Err(Violation::ClockOff { tab, by, allowed });
             }
@@ -104,6 +110,39 @@ impl ClockChecker {
     pub(super) fn last_answered(&self, tab: TabId, host: TabId) -> Option<Moment> {
         let answers = self.round_trips[tab.index()].iter().filter(|(peer, ..)| *peer == host);
         answers.map(|&(_, sent_at, _)| sent_at).max()
+    }
+
+    /// For how long the samples of a guest's clock have waited for a slow page or a narrow uplink at either end. Such a
+    /// backlog delays one direction only, so half of it becomes an error of the clock.
+    ///
+    /// The clock relies on its quickest samples. This takes the median, because a session ignores some of its pongs.
+    fn backlog_in_samples(&self, scene: &Scene, page: &Tab, host: TabId) -> Duration {
+        let tab = page.id();
+        let Some(limited_at) = self.limited_at[tab.index()].max(self.limited_at[host.index()])
+        else {
+            return Duration::ZERO;
+        };
+        let now = page.local(scene.env.now());
+        let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
+        let network = &scene.env.network;
+        let shortest = network.min_delay(tab, host) + network.min_delay(host, tab);
+
+        let to_host = self.round_trips[tab.index()].iter().filter(|(peer, ..)| *peer == host);
+        let backlog = |&(_, sent_at, took): &(TabId, Moment, Duration)| {
+            if sent_at <= limited_at { took.saturating_sub(shortest) } else { Duration::ZERO }
+        };
+        let mut backlogs: Vec<Duration> = to_host.rev().take(samples.max(1)).map(backlog).collect();
+        backlogs.sort_unstable();
+        backlogs.get(backlogs.len() / 2).copied().unwrap_or_default()
+    }
+
+    fn note_bottlenecks(&mut self, scene: &Scene) {
+        for page in scene.tabs.iter() {
+            let is_slow = page.workload().is_some_and(Workload::is_slow);
+            if is_slow || scene.env.network.uplink(page.id()).is_some() {
+                self.limited_at[page.id().index()] = Some(scene.env.now());
+            }
+        }
     }
 
     /// Whether a clock that is off `by` so much is as good as the relay allows. On a socket, what follows a lost packet
@@ -148,14 +187,7 @@ impl ClockChecker {
     /// it is a tab that is not the host's guest, or for which the page or the connection fails at either end.
     fn note_steady(&mut self, scene: &Scene, host: TabId) {
         let network = &scene.env.network;
-        // The backlog of a slow page delays a ping or a pong in one direction only, as congestion does.
-        let has_backlog = |tab: TabId| {
-            let workload = scene.tabs[tab].workload();
-            workload.is_some_and(|workload| workload.delay(scene.env.now()) > CLOCK_ERROR)
-        };
-        let runs = |tab| {
-            scene.tabs[tab].running().is_some() && !network.is_congested(tab) && !has_backlog(tab)
-        };
+        let runs = |tab| scene.tabs[tab].running().is_some() && !network.is_congested(tab);
         let term = |tab| scene.tabs[tab].session().map(|session| session.state().host_term());
         for tab in scene.tabs.ids() {
             let steady = !network.is_lossy()

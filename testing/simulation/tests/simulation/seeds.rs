@@ -30,7 +30,7 @@ fn no_fault_leads_to_a_violation() {
     }
     let (lies, faults): (Vec<_>, Vec<_>) =
         tally.faults.iter().partition(|(kind, _)| kind.starts_with("byzantine"));
-    assert_eq!(faults.len(), 19, "every kind of fault strikes: {faults:?}");
+    assert_eq!(faults.len(), 21, "every kind of fault strikes: {faults:?}");
     assert!(lies.len() > 20, "{lies:?}");
     assert!(faults.iter().all(|(_, times)| **times > 2), "{faults:?}");
     assert!(tally.relayed > 0);
@@ -47,7 +47,7 @@ fn no_fault_loses_or_doubles_a_change_of_a_shared_state() {
         assert_eq!(report.failure, None, "`cargo xtask sim --shared --replay {seed}` has a log");
         tally.add(&report.tally);
     }
-    assert_eq!(tally.faults.len(), 18, "every fault but a removal strikes: {:?}", tally.faults);
+    assert_eq!(tally.faults.len(), 20, "every fault but a removal strikes: {:?}", tally.faults);
     assert!(tally.presses > 0);
     assert!(tally.relayed > 0);
     assert!(tally.host_changes > 0);
