@@ -51,6 +51,7 @@ use crate::site::page::Settings;
 use crate::site::private::PrivateFiles;
 use crate::site::{files, invite, qr};
 use crate::system::file_limit;
+use crate::tls::renewal::RenewalWatch;
 use crate::tls::{CertificateError, CertificateSource, Tls};
 use crate::{metrics, signalling};
 
@@ -107,7 +108,7 @@ pub enum StartError {
 #[error("the signalling failed; a service manager should start the server again")]
 pub struct RealmFailed;
 
-/// Reloads the certificate of a running server.
+/// Reloads the certificate of a running server at once. The server also notices new files by itself, within a minute.
 #[derive(Clone)]
 pub struct Reload(Option<Tls>);
 
@@ -287,6 +288,9 @@ impl Server {
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
         self.start_acme(&stopping, &tasks);
+        if let Some(watch) = self.tls.as_ref().and_then(RenewalWatch::new) {
+            tasks.spawn(stopping.clone().run_until_cancelled_owned(watch.run()));
+        }
         let counting = counter.map(|counter| self.counting(counter, Arc::clone(&realm)));
         let router = self.router(Arc::clone(&realm), counting, rooms, &readiness, tasks.clone());
         let port = Port {

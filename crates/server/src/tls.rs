@@ -4,6 +4,7 @@
 //! certificate, a phone on the local network gets these features after its owner has accepted the certificate once.
 
 pub(crate) mod pem_file;
+pub(crate) mod renewal;
 pub(crate) mod validity;
 
 use std::io;
@@ -132,15 +133,29 @@ impl Tls {
     /// Reloads the certificate from its files. Returns `false` if it does not come from files. After an error the
     /// current certificate stays in use.
     pub(crate) fn reload(&self) -> Result<bool, CertificateError> {
-        let Some(CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files))) =
-            &self.certificate.source
-        else {
-            return Ok(false);
-        };
-        let loaded = load(files)?;
+        let Some(files) = self.files() else { return Ok(false) };
+        self.set_loaded_certificate(load(files)?);
+        Ok(true)
+    }
+
+    /// The files that the certificate comes from, if any.
+    fn files(&self) -> Option<&CertificateFiles> {
+        match self.certificate.source.as_ref()? {
+            CertificateSource::Files(files) => Some(files),
+            CertificateSource::SelfSigned(files) => files.as_ref(),
+        }
+    }
+
+    /// Serves a certificate from the files, and warns if it is outside its dates.
+    fn set_loaded_certificate(&self, loaded: CertifiedKey) {
         self.certificate.validity.watch(&loaded.cert[0]);
         self.set_certificate(loaded);
-        Ok(true)
+    }
+
+    /// Whether new connections get this certificate, with the same intermediate certificates.
+    fn serves(&self, certificate: &CertifiedKey) -> bool {
+        let current = self.certificate.current.read().unwrap_or_else(PoisonError::into_inner);
+        current.as_ref().is_some_and(|current| current.cert == certificate.cert)
     }
 
     /// Performs the handshake on a new connection. A client that speaks plain HTTP is sent to the same address over

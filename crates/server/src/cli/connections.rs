@@ -22,7 +22,8 @@ const MAPPED_BITS: u8 = 96;
 #[derive(Args, Clone, Debug)]
 #[command(next_help_heading = "TLS")]
 pub(super) struct TlsOptions {
-    /// The certificate, with those of its authorities, in PEM; SIGHUP reads it again
+    /// The certificate, with those of its authorities, in PEM; new files are noticed within a minute, or at
+    /// once after SIGHUP
     #[arg(
         long,
         alias = "sslcert",

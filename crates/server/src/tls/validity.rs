@@ -58,8 +58,8 @@ impl Limits {
         if let Some(end) = self.end.take_if(|end| now >= *end) {
             let end = fmt_http_date(end);
             return Some(format!(
-                "expired on {end}, so browsers refuse it; renew it, and restart or reload the server (with \
-                 `--self-signed`, delete both files and restart)"
+                "expired on {end}, so browsers refuse it; renew it (with `--self-signed`, delete both files and \
+                 restart)"
             ));
         }
         None

@@ -1,6 +1,7 @@
 //! Tests of TLS, origins and security headers, over real sockets.
 
 use std::path::Path;
+use std::time::Duration;
 
 use broker::Rate;
 use futures_util::{SinkExt, StreamExt};
@@ -60,6 +61,29 @@ async fn with_the_operators_certificate_browsers_are_told_to_stay_with_tls() {
     let response = get_over_tls(server.address, "/healthz", &files.certificate).await;
     let response = response.expect("the certificate is in use");
     assert_eq!(response.header("strict-transport-security"), Some("max-age=63072000"));
+}
+
+#[tokio::test]
+async fn a_renewed_certificate_is_served_within_a_minute_without_a_signal() {
+    let folders = [(); 2].map(|()| tempfile::tempdir().expect("a temporary folder"));
+    let [served, renewed] = folders.each_ref().map(|folder| files(folder.path()));
+    for files in [&served, &renewed] {
+        let tls = Some(CertificateSource::SelfSigned(Some(files.clone())));
+        TestServer::start(Config { tls, ..Config::default() }).stop().await;
+    }
+    let tls = Some(CertificateSource::Files(served.clone()));
+    let server = TestServer::start(Config { tls, ..Config::default() });
+    let is_renewed =
+        async || get_over_tls(server.address, "/healthz", &renewed.certificate).await.is_ok();
+    assert!(!is_renewed().await);
+
+    std::fs::copy(&renewed.certificate, &served.certificate).expect("the folder is writable");
+    std::fs::copy(&renewed.key, &served.key).expect("the folder is writable");
+    tokio::time::pause();
+    tokio::time::advance(Duration::from_secs(40)).await;
+    tokio::time::resume();
+
+    within(async { while !is_renewed().await {} }).await;
 }
 
 #[tokio::test]
