@@ -1,6 +1,7 @@
 //! Response headers that make browsers restrict what a page may do, and what others may do to it.
 //! The content security policy, which depends on the page, is in [`crate::site`].
 
+use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
 use crate::http::json;
@@ -11,6 +12,9 @@ pub(crate) const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), 
 
 /// Tells browsers to use only TLS for two years. It does not cover subdomains, which may have other operators.
 const HSTS: &str = "max-age=63072000";
+
+/// The port of an `https` URL that names none.
+const HTTPS_PORT: u16 = 443;
 
 /// The headers that protect any response.
 const FOR_ALL: [(HeaderName, &str); 3] = [
@@ -36,18 +40,32 @@ const FOR_ACTIVE_CONTENT: [(HeaderName, &str); 2] = [
 pub(crate) struct Defaults {
     for_all: Vec<(HeaderName, HeaderValue)>,
     for_active_content: Vec<(HeaderName, HeaderValue)>,
+    has_hsts: bool,
 }
 
 impl Defaults {
-    /// The security headers. `hsts` adds HTTP Strict Transport Security (RFC 6797), which tells browsers to use only
-    /// TLS from now on.
-    pub(crate) fn secure(hsts: bool) -> Self {
-        let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
+    /// The security headers. `has_hsts` enables HTTP Strict Transport Security (RFC 6797), which tells browsers to use
+    /// only TLS from now on.
+    pub(crate) fn secure(has_hsts: bool) -> Self {
         let parsed = |(name, value)| (name, HeaderValue::from_static(value));
         Self {
-            for_all: FOR_ALL.into_iter().chain(hsts).map(parsed).collect(),
+            for_all: FOR_ALL.map(parsed).into(),
             for_active_content: FOR_ACTIVE_CONTENT.map(parsed).into(),
+            has_hsts,
         }
+    }
+
+    /// The HSTS header for the response to a request with these headers, if the visitor came to port 443.
+    ///
+    /// A browser applies HSTS to every port of a host name. A server on another port may share its name with services
+    /// that have no TLS. The visitor's port is the one in `Host`, because a router may forward 443 to another port.
+    pub(crate) fn hsts_for(&self, request: &HeaderMap) -> Option<HeaderValue> {
+        if !self.has_hsts {
+            return None;
+        }
+        let host = Authority::try_from(request.get(header::HOST)?.as_bytes()).ok()?;
+        let port = host.port_u16().unwrap_or(HTTPS_PORT);
+        (port == HTTPS_PORT).then(|| HeaderValue::from_static(HSTS))
     }
 
     /// Adds those headers that a response needs and has not set itself.

@@ -232,8 +232,12 @@ impl Port {
         request.extensions_mut().insert(Arc::clone(permit));
         request.extensions_mut().insert(ConnectInfo(client));
         request.extensions_mut().insert(source);
+        let hsts = self.headers.hsts_for(request.headers());
         let Ok(mut response) = self.router.clone().oneshot(request).await;
         self.headers.add_to(response.headers_mut());
+        if let Some(hsts) = hsts {
+            response.headers_mut().insert(header::STRICT_TRANSPORT_SECURITY, hsts);
+        }
         response.map(Body::new)
     }
 

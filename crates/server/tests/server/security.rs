@@ -50,17 +50,34 @@ async fn a_certificate_that_the_server_signs_is_accepted_by_who_trusts_it() {
     assert!(refused.is_err(), "another certificate is not this server's");
 }
 
+/// The HSTS header that a visitor gets who has opened `https://HOST/`, and was forwarded to the server's port.
+async fn hsts_at(host: &str, server: &TestServer, certificate: &Path) -> Option<String> {
+    let stream = TcpStream::connect(server.address).await.expect("the server listens");
+    let stream = over_tls(stream, server.address.ip(), certificate).await;
+    let stream = stream.expect("the certificate is in use");
+    let response = within(Request::new("GET", host, "/healthz").exchange(stream, b"")).await;
+    let response = response.expect("the server responds");
+    assert_eq!(response.status, 200, "{host}");
+    response.header("strict-transport-security").map(str::to_owned)
+}
+
 #[tokio::test]
-async fn with_the_operators_certificate_browsers_are_told_to_stay_with_tls() {
+async fn only_visitors_of_port_443_are_told_to_stay_with_tls() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let files = files(folder.path());
     let tls = Some(CertificateSource::SelfSigned(Some(files.clone())));
-    drop(TestServer::start(Config { tls, ..Config::default() }));
+    let self_signed = TestServer::start(Config { tls, ..Config::default() });
     let tls = Some(CertificateSource::Files(files.clone()));
     let server = TestServer::start(Config { tls, ..Config::default() });
-    let response = get_over_tls(server.address, "/healthz", &files.certificate).await;
-    let response = response.expect("the certificate is in use");
-    assert_eq!(response.header("strict-transport-security"), Some("max-age=63072000"));
+
+    for host in ["games.example", "games.example:443", "[2001:db8::8443]", "[::1]:443"] {
+        let hsts = hsts_at(host, &server, &files.certificate).await;
+        assert_eq!(hsts.as_deref(), Some("max-age=63072000"), "{host}");
+        assert_eq!(hsts_at(host, &self_signed, &files.certificate).await, None, "{host}");
+    }
+    for host in ["games.example:8443", "games.example:4430", "[2001:db8::443]:8443", ""] {
+        assert_eq!(hsts_at(host, &server, &files.certificate).await, None, "{host}");
+    }
 }
 
 #[tokio::test]
