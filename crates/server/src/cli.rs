@@ -399,16 +399,6 @@ mod tests {
     }
 
     #[test]
-    fn every_option_for_a_secret_or_its_file_hides_its_value() {
-        for option in Cli::command().get_arguments() {
-            let is_secret = option.get_value_names().is_some_and(|names| names[0] == "SECRET");
-            if is_secret || SECRET_FILES.contains(&option.get_id().as_str()) {
-                assert!(option.is_hide_env_values_set(), "{}", option.get_id());
-            }
-        }
-    }
-
-    #[test]
     fn without_options_the_config_has_its_defaults() {
         let config = parsed(&[]);
         assert_eq!(config.port, PORT);

@@ -30,6 +30,8 @@ pub(super) struct TlsOptions {
         value_name = "FILE",
         requires = "tls_key",
         env = "SEESAW_TLS_CERT",
+        // One file may hold both the certificate and its key.
+        hide_env_values = true,
         value_parser = PathBufValueParser::new().try_map(pem_path)
     )]
     tls_cert: Option<PathBuf>,
@@ -41,6 +43,7 @@ pub(super) struct TlsOptions {
         value_name = "FILE",
         requires = "tls_cert",
         env = "SEESAW_TLS_KEY",
+        hide_env_values = true,
         value_parser = PathBufValueParser::new().try_map(pem_path)
     )]
     tls_key: Option<PathBuf>,

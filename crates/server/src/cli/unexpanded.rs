@@ -6,6 +6,7 @@ use std::path::Path;
 
 use clap::{Arg, ArgMatches, Command};
 
+use super::words::takes;
 use crate::system::text_file;
 
 /// The options that name a file in which any text is a valid secret.
@@ -35,7 +36,9 @@ fn warning(option: &Arg) -> String {
 /// The text that contains the option's secret, if the option has one.
 fn secret(option: &Arg, value: &OsStr) -> Option<String> {
     if !FILES.contains(&option.get_id().as_str()) {
-        return option.is_hide_env_values_set().then(|| value.to_string_lossy().into_owned());
+        // The name of a file may be hidden too, but is not itself a secret.
+        let is_secret = option.is_hide_env_values_set() && !takes(option, &["FILE"]);
+        return is_secret.then(|| value.to_string_lossy().into_owned());
     }
     let path = Path::new(value);
     if !path.is_file() {

@@ -12,6 +12,9 @@ use tokio_rustls::rustls::sign::CertifiedKey;
 
 use crate::system::text_file;
 
+/// The length of the shortest private key, which is one for Ed25519, in Base64.
+const ENCODED_KEY_BYTES: usize = 64;
+
 /// The files of a certificate, in PEM.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateFiles {
@@ -26,7 +29,7 @@ pub struct CertificateFiles {
 #[non_exhaustive]
 pub enum CertificateError {
     /// A file can't be read or is not PEM.
-    #[error("can't read {path}")]
+    #[error("can't read {}", shown(path))]
     Read {
         /// The file.
         path: PathBuf,
@@ -55,7 +58,7 @@ pub enum CertificateError {
     #[error("can't make a certificate")]
     Signing(#[from] rcgen::Error),
     /// The certificate that was made can't be kept.
-    #[error("can't write {path}")]
+    #[error("can't write {}", shown(path))]
     Write {
         /// The file.
         path: PathBuf,
@@ -161,6 +164,17 @@ fn read(path: &Path) -> Result<String, CertificateError> {
 
 fn at(path: &Path, source: PemFault) -> CertificateError {
     CertificateError::Content { path: path.to_owned(), source }
+}
+
+/// A path for an error message. An operator may give the key itself in place of its file, so a path that could be an
+/// encoded key is hidden. Nearly every long path has a dot, and no form of Base64 has one.
+fn shown(path: &Path) -> String {
+    let text = path.display().to_string();
+    if text.len() >= ENCODED_KEY_BYTES && !text.contains('.') {
+        return "a file whose name is hidden, because the name looks like a key in Base64"
+            .to_owned();
+    }
+    text
 }
 
 /// Rewrites the PEM sections of `text` in their strict form. Drops white space, and line ends that are escaped as in

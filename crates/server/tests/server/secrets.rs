@@ -1,7 +1,11 @@
-//! No example becomes a secret without a warning.
+//! No example becomes a secret without a warning, and the program prints no secret.
 
 use std::fs;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use clap::CommandFactory;
+use server::cli::Cli;
 use tokio::process::Command;
 
 use crate::nodes::NATS;
@@ -99,6 +103,61 @@ async fn refusal_with(variables: &[(&str, &str)]) -> String {
     String::from_utf8(output.stderr).expect("the message is text")
 }
 
+/// The variables of all options that take a secret or a file. A new option is among them unless it is listed as public.
+fn variables_of_secrets() -> Vec<String> {
+    let public = ["acme_roots", "keep_rooms", "nats_ca", "store"];
+    let command = Cli::command();
+    let mut variables = Vec::new();
+    for option in command.get_arguments() {
+        let kind = option.get_value_names().map(|names| names[0].as_str());
+        if matches!(kind, Some("FILE" | "SECRET")) && !public.contains(&option.get_id().as_str()) {
+            variables.push(option.get_env().expect("it has one").display().to_string());
+        }
+    }
+    assert!(variables.iter().any(|it| it == "SEESAW_TLS_KEY"), "{variables:?}");
+    variables
+}
+
+/// The shortest kind of private key, in the forms in which people put it into a variable.
+fn forms_of_a_key() -> [String; 5] {
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ED25519).expect("a key");
+    let pem = key.serialize_pem();
+    let encoded = STANDARD.encode(&pem);
+    let wrapped = format!("{}\n{}", &encoded[..76], &encoded[76..]);
+    [pem.replace('\n', "\\n"), pem, encoded, wrapped, STANDARD.encode(key.serialize_der())]
+}
+
+/// Whether a text has any 16 consecutive bytes of a secret.
+fn quotes(text: &str, secret: &str) -> bool {
+    (16..=secret.len()).any(|end| text.contains(&secret[end - 16..end]))
+}
+
+#[tokio::test]
+async fn the_help_shows_no_secret() {
+    let [secret, ..] = forms_of_a_key();
+    for variable in variables_of_secrets() {
+        let output = within(program(&["--help"]).env(&variable, &secret).output()).await;
+
+        let help = String::from_utf8(output.expect("the program starts").stdout).expect("text");
+        assert!(help.contains(&variable), "{help}");
+        assert!(!quotes(&help, &secret), "{variable}");
+    }
+}
+
+#[tokio::test]
+async fn no_refusal_quotes_a_key() {
+    for variable in variables_of_secrets() {
+        for key in forms_of_a_key() {
+            // A certificate is no key, so the start fails even if the variable accepts any text.
+            let files = [("SEESAW_TLS_CERT", "certificate"), ("SEESAW_TLS_KEY", "certificate")];
+
+            let message = refusal_with(&[files[0], files[1], (&variable, &key)]).await;
+
+            assert!(!quotes(&message, &key), "{variable}: {message}");
+        }
+    }
+}
+
 #[tokio::test]
 async fn a_secret_in_place_of_its_file_is_not_quoted() {
     const SECRET: &str = "8e03978e40d543e8";
@@ -131,9 +190,28 @@ async fn a_private_key_in_place_of_its_file_is_not_quoted() {
 
 #[tokio::test]
 async fn a_missing_file_of_a_private_key_is_named() {
-    let variables = [("SEESAW_TLS_CERT", "certificate"), ("SEESAW_TLS_KEY", "private key.pem")];
+    let long = "letsencrypt/live/a-rather-long-name-of-a-school.games.example/privkey.pem";
+    for file in ["private key.pem", "secrets/key", long] {
+        let variables = [("SEESAW_TLS_CERT", "certificate"), ("SEESAW_TLS_KEY", file)];
 
-    let message = refusal_with(&variables).await;
+        let message = refusal_with(&variables).await;
 
-    assert!(message.contains("can't read private key.pem"), "{message}");
+        assert!(message.contains(&format!("can't read {file}")), "{message}");
+    }
+}
+
+#[tokio::test]
+async fn a_file_whose_name_looks_like_a_secret_is_used_without_a_warning() {
+    for name in ["a".repeat(64), "${NAME}".to_owned()] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let options = ["--port=0", "--self-signed", "--tls-cert=certificate", "--tls-key", &name];
+        let mut command = program(&options);
+        command.current_dir(&folder);
+
+        let (mut child, _) = started(command).await;
+
+        let log = log_until(&mut child, "open files").await;
+        assert!(!log.contains(WARNING), "{log}");
+        assert!(folder.path().join(name).exists());
+    }
 }
