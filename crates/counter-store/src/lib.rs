@@ -44,5 +44,7 @@ pub use log::LOG_BYTES;
 #[doc(hidden)]
 pub use log::check_damaged_log;
 pub use pair::Pair;
+#[doc(hidden)]
+pub use snapshot::{Snapshot, snapshot};
 pub use snapshot::{may_lack_log, read};
 pub use store::Store;

@@ -6,7 +6,8 @@
 //!
 //! Each record ends with the *mark* of its log. A record is written only after the previous one is durable, so a crash
 //! can damage only the last record. If two marks follow the last intact record, something other than a crash has
-//! damaged the log.
+//! damaged the log. A damaged last record is ignored. It can be told from the old records behind it only by its mark or by
+//! its hash.
 //!
 //! The file ends with an *ending* that is written once. It holds the version of the format and a *seal*, by which the
 //! database recognises its log. A file without an ending has the first version.
@@ -125,6 +126,8 @@ pub(crate) struct Logged {
     pub(crate) rows: Vec<Row>,
     /// Whether any record that was once durable is missing.
     pub(crate) is_damaged: bool,
+    /// Whether any remains of a further record follow the intact records.
+    pub(crate) has_ignored_record: bool,
 }
 
 /// Reads all intact records that follow `start`. `log` is the content of the file, which may look damaged if it was
@@ -140,8 +143,16 @@ pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
         log = rest;
         last = hash;
     }
-    let marks = log.windows(MARK_BYTES).filter(|bytes| *bytes == mark(&start));
-    Logged { rows, is_damaged: marks.count() > 1 }
+    let marks = log.windows(MARK_BYTES).filter(|bytes| *bytes == mark(&start)).count();
+    let has_ignored_record = marks > 0 || lacks_only_its_mark(log, &last, &start);
+    Logged { rows, is_damaged: marks > 1, has_ignored_record }
+}
+
+/// Whether the first record of `log` would follow `last` if it ended with the mark of `start`.
+fn lacks_only_its_mark(log: &[u8], last: &Hash, start: &Hash) -> bool {
+    let Some((body, hash, _)) = split_record(log) else { return false };
+    let Some((rows, _)) = body.split_last_chunk::<MARK_BYTES>() else { return false };
+    hash == following(last, &[rows, mark(start)].concat())
 }
 
 /// The last bytes of the file with this seal.
@@ -248,9 +259,9 @@ mod tests {
         bytes
     }
 
-    /// The state of a log to which nothing worse than a crash has happened.
+    /// The state of a log in which no damage shows.
     fn whole(rows: impl Into<Vec<Row>>) -> Logged {
-        Logged { rows: rows.into(), is_damaged: false }
+        Logged { rows: rows.into(), is_damaged: false, has_ignored_record: false }
     }
 
     #[test]
@@ -264,14 +275,17 @@ mod tests {
             let mut flipped = log.clone();
             flipped[at] ^= 1;
             let found = read(&flipped, start);
+            assert!(found.has_ignored_record, "another byte {at}");
             if at < record {
-                assert_eq!(found, Logged { rows: vec![], is_damaged: true }, "another byte {at}");
+                assert_eq!(found.rows, [], "another byte {at}");
+                assert!(found.is_damaged, "another byte {at}");
             } else if at < 2 * record {
                 // A mark that is damaged itself is not found.
                 assert_eq!(found.rows, [row(1)]);
                 assert_eq!(found.is_damaged, at < 2 * record - 8);
             } else {
-                assert_eq!(found, whole([row(1), row(2)]), "another byte {at}");
+                assert_eq!(found.rows, [row(1), row(2)], "another byte {at}");
+                assert!(!found.is_damaged, "another byte {at}");
                 assert_eq!(read(&log[..at], start), whole([row(1), row(2)]), "{at} bytes");
             }
         }

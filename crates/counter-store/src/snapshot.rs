@@ -23,9 +23,30 @@ const ATTEMPTS: usize = 100;
 /// # Errors
 /// There is no store, it is damaged, or its files can't be read.
 pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
+    Ok(snapshot(files)?.pairs)
+}
+
+/// What a store held at one moment.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Snapshot {
+    /// All rows.
+    pub pairs: Vec<Pair>,
+    /// Whether a damaged record at the end of the log was ignored.
+    pub has_ignored_record: bool,
+}
+
+/// Like [`read`], but also says whether a record was ignored.
+///
+/// # Errors
+/// As for [`read`].
+pub fn snapshot(files: &impl Files) -> Result<Snapshot, StoreError> {
     for _ in 0..ATTEMPTS {
         match attempt(files) {
-            Ok(Some(content)) => return Ok(content.checked()?.pairs),
+            Ok(Some(content)) => {
+                let Content { pairs, logged, .. } = content.checked()?;
+                return Ok(Snapshot { pairs, has_ignored_record: logged.has_ignored_record });
+            }
             Ok(None) => {}
             // A file shrank while it was being read, so try again.
             Err(StoreError::Io(error)) if error.kind() == io::ErrorKind::UnexpectedEof => {}
@@ -70,7 +91,7 @@ fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
         error => error,
     })?;
     // A log that is written while it is read may look damaged.
-    if content.logged.is_damaged && log != bytes(files, Part::Log)? {
+    if content.logged.has_ignored_record && log != bytes(files, Part::Log)? {
         return Ok(None);
     }
     Ok(Some(content))

@@ -33,6 +33,7 @@ pub struct Store<F: Files> {
     needs_log: bool,
     /// The rows that are in the log and not in the database, oldest first. The size of the log bounds them.
     logged: Vec<Row>,
+    has_ignored_record: bool,
 }
 
 /// Whether the database needs the log for further commits after a checkpoint, or is complete without it.
@@ -57,7 +58,7 @@ impl<F: Files> Store<F> {
         let (pairs, logged, start) = match &database {
             Some(database) => {
                 let content = Content::read(database, &bytes(&files, Part::Log)?)?.checked()?;
-                (content.pairs, content.logged.rows, content.start)
+                (content.pairs, content.logged, content.start)
             }
             None => Default::default(),
         };
@@ -73,10 +74,17 @@ impl<F: Files> Store<F> {
             is_new,
             log: None,
             needs_log: false,
-            logged,
+            logged: logged.rows,
+            has_ignored_record: logged.has_ignored_record,
         };
         unless_full(store.take_over(&[], Then::Rest))?;
         Ok((store, pairs))
+    }
+
+    /// Whether [`Store::open`] has ignored a damaged record at the end of the log.
+    #[doc(hidden)]
+    pub const fn has_ignored_record(&self) -> bool {
+        self.has_ignored_record
     }
 
     /// Writes all rows, and waits until they are durable. After a crash, none of them or all are stored.

@@ -88,7 +88,7 @@ impl CounterCommand {
         }
         match self {
             Self::Export(StoreOption { store }) => {
-                let pairs = match store::read(store) {
+                let pairs = match read(store) {
                     Err(UnusableStore { source: StoreError::DamagedLog(pairs), .. }) => {
                         eprintln!("the store's log is damaged; what was counted later is missing");
                         pairs
@@ -99,7 +99,7 @@ impl CounterCommand {
                         );
                         pairs
                     }
-                    read => read?,
+                    other => other?,
                 };
                 // Refuse to write a backup that could not be imported.
                 stored_counters(&pairs)?;
@@ -109,14 +109,23 @@ impl CounterCommand {
                 let mut bytes = Vec::new();
                 input.read_to_end(&mut bytes)?;
                 import(store, decode(&bytes)?)?;
-                output.write_all(report(store::read(store)?)?.as_bytes())?;
+                output.write_all(report(read(store)?)?.as_bytes())?;
             }
             Self::Verify(StoreOption { store }) => {
-                output.write_all(report(store::read(store)?)?.as_bytes())?;
+                output.write_all(report(read(store)?)?.as_bytes())?;
             }
         }
         Ok(output.flush()?)
     }
+}
+
+/// The rows of an existing store. Prints a warning if a record is ignored.
+fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
+    let snapshot = store::read(path)?;
+    if snapshot.has_ignored_record {
+        eprintln!("{}", store::IGNORED_RECORD);
+    }
+    Ok(snapshot.pairs)
 }
 
 /// Creates a store from the rows of a backup. The node gets a new incarnation, because the original node may still be

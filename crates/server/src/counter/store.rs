@@ -5,7 +5,7 @@ use std::io;
 use std::iter::successors;
 use std::path::{Path, PathBuf};
 
-use counter_store::{Files, Pair, Part, Store, StoreError};
+use counter_store::{Files, Pair, Part, Snapshot, Store, StoreError};
 use redb::backends::FileBackend;
 use tracing::warn;
 use uuid::Uuid;
@@ -14,6 +14,10 @@ use crate::system::sandbox::{self, Access};
 
 /// The maximum number of symbolic links that are followed, as on Linux.
 const LINKS: usize = 40;
+
+/// The warning about a damaged last record, of which nobody can know whether it was acknowledged.
+pub(super) const IGNORED_RECORD: &str = "the store's log ends with a damaged record, whose counts are ignored; if a \
+    crash interrupted that write, they were never acknowledged, and otherwise other nodes or a backup may have them";
 
 /// A store with its files.
 pub(crate) type DiskStore = Store<StoreFiles>;
@@ -56,7 +60,12 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
     if let Some(doubt) = doubt(path) {
         warn!(store = %path.display(), "{doubt}");
     }
-    Store::open(files, Uuid::new_v4().as_u128(), log_bytes).map_err(UnusableStore::at(path))
+    let opened = Store::open(files, Uuid::new_v4().as_u128(), log_bytes);
+    let (store, pairs) = opened.map_err(UnusableStore::at(path))?;
+    if store.has_ignored_record() {
+        warn!(store = %path.display(), "{IGNORED_RECORD}");
+    }
+    Ok((store, pairs))
 }
 
 /// A warning if the store is usable but may have lost its last counts.
@@ -79,9 +88,9 @@ pub(super) fn free_space(_: &Path) -> u64 {
     0
 }
 
-/// The rows of an existing store, which a server may have open.
-pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
-    counter_store::read(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
+/// Reads an existing store, which a server may have open.
+pub(crate) fn read(path: &Path) -> Result<Snapshot, UnusableStore> {
+    counter_store::snapshot(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
 }
 
 /// All files that the store at `path` may have.
@@ -192,14 +201,14 @@ mod tests {
         store.commit(vec![(vec![1], Some(vec![1])), (vec![2], Some(vec![1]))]).expect("space");
         store.commit(vec![(vec![1], None), (vec![3], Some(vec![2]))]).expect("space");
         let expected = [(vec![2], vec![1]), (vec![3], vec![2])];
-        assert_eq!(read(&path).expect("it can be read while it is open"), expected);
+        assert_eq!(read(&path).expect("it can be read while it is open").pairs, expected);
         assert!(
             matches!(open(&path, LOG_BYTES).map(drop), Err(error) if matches!(error.source, StoreError::Locked))
         );
         drop(store);
         let files = folder.path().read_dir().expect("it exists").count();
         assert_eq!(files, 1);
-        assert_eq!(read(&path).expect("it is whole without its log"), expected);
+        assert_eq!(read(&path).expect("it is whole without its log").pairs, expected);
     }
 
     #[cfg(unix)]
@@ -212,9 +221,9 @@ mod tests {
         store.commit(vec![(vec![1], Some(vec![2]))]).expect("space");
         let expected = [(vec![1], vec![2])];
         for name in ["link", "store"] {
-            assert_eq!(read(&path(name)).expect("it is whole"), expected, "{name}");
+            assert_eq!(read(&path(name)).expect("it is whole").pairs, expected, "{name}");
         }
         rename(path("store.log"), path("link.log")).expect("it is writable");
-        assert_eq!(read(&path("link")).expect("a log beside the link is found"), expected);
+        assert_eq!(read(&path("link")).expect("a log beside the link is found").pairs, expected);
     }
 }

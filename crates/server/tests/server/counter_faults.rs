@@ -16,7 +16,7 @@ use tokio::process::Child;
 use tokio::task::JoinSet;
 
 use crate::nodes::{NATS, start_nats};
-use crate::program::{program, start_at};
+use crate::program::{log_until, program, start_at};
 use crate::support::{request, try_request, within};
 
 /// The promise: when nodes can reach each other, they are equal within this time. It is longer than a
@@ -269,6 +269,34 @@ async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
         let counted = counted.and_then(|counted| counted.parse().ok());
         assert!(imported, "{report}");
         assert!(counted.is_some_and(|counted| left.contains(&counted)), "{report}");
+    }
+}
+
+#[tokio::test]
+async fn a_damaged_last_record_is_not_ignored_in_silence() {
+    // The distance of the damaged byte from the record's end, which is a mark of eight bytes.
+    for (damage, left, warnings) in [(Some(1), 20, 1), (Some(20), 20, 1), (None, 21, 0)] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let store = folder.path().join("store");
+        crashed(&store);
+        if let Some(distance) = damage {
+            let file = store.with_extension("log");
+            let mut bytes = std::fs::read(&file).expect("a crash leaves it");
+            let last = bytes[..LOG_BYTES].iter().rposition(|byte| *byte != 0);
+            bytes[last.expect("it has records") - distance] ^= 1;
+            std::fs::write(file, bytes).expect("it is writable");
+        }
+
+        let (exported, export) = command(["counter", "export"], &store, "").await;
+        let (verified, report) = command(["counter", "verify"], &store, "").await;
+        let (mut process, address) = start_at(0, &[&format!("--store={}", store.display())]).await;
+
+        assert!(exported, "{export}");
+        assert!(verified, "{report}");
+        assert_eq!(value(address).await, left);
+        for said in [export, report, log_until(&mut process, "open files").await] {
+            assert_eq!(said.matches("damaged record").count(), warnings, "{damage:?}: {said}");
+        }
     }
 }
 
