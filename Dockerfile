@@ -3,6 +3,7 @@
 #     docker build --tag seesaw .
 #     docker run --publish 8080:8080 --publish 8080:8080/udp seesaw
 #
+# On the internet, add the IPv6 network from `docs/OPERATING.md`, or all IPv6 visitors share one address's limits.
 # `deploy/Dockerfile` makes the same image from a finished binary.
 
 FROM docker.io/library/rust:1.95-bookworm AS build

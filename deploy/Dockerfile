@@ -3,9 +3,11 @@
 #
 #     cargo xtask dist
 #     docker build --tag seesaw deploy
-#     docker run --publish 8080:8080 --publish 8080:8080/udp \
+#     docker network create --ipv6 --subnet fd6b:2c94:e1a7:1::/64 seesaw
+#     docker run --network seesaw --publish 8080:8080 --publish 8080:8080/udp \
 #         --volume seesaw:/data --env SEESAW_STORE=/data/counter seesaw
 #
+# Without that network, or before Docker 27, all IPv6 visitors share one address's limits.
 # The image has no shell. `docker run seesaw --help` lists the options; each has a variable too.
 
 # Without a shell, only WORKDIR can make an empty folder, and only COPY can give it an owner.
