@@ -6,8 +6,8 @@
 //!
 //! Each record ends with the *mark* of its log. A record is written only after the previous one is durable, so a crash
 //! can damage only the last record. If two marks follow the last intact record, something other than a crash has
-//! damaged the log. A damaged last record is ignored. It can be told from the old records behind it only by its mark or by
-//! its hash.
+//! damaged the log. A damaged last record is ignored. Only its mark or its hash tells it apart from the old records
+//! that the file still holds.
 //!
 //! The file ends with an *ending* that is written once. It holds the version of the format and a *seal*, by which the
 //! database recognises its log. A file without an ending has the first version.

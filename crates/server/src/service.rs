@@ -429,8 +429,8 @@ impl Server {
         )
     }
 
-    /// Whether visitors of port 443 get the HSTS header. A self-signed certificate gets none: it is for a local network,
-    /// where other services under the same host name may have no TLS.
+    /// Whether visitors of port 443 get the HSTS header. A self-signed certificate gets none: it is for a local
+    /// network, where other services under the same host name may have no TLS.
     const fn wants_hsts(&self) -> bool {
         self.config.acme.is_some() || matches!(self.config.tls, Some(CertificateSource::Files(_)))
     }
