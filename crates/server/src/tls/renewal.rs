@@ -56,7 +56,7 @@ impl RenewalWatch {
             };
             match self.handle_files(loaded) {
                 Some(News::Renewed) => {
-                    info!("the files have a new certificate, which is now served")
+                    info!("the files have a new certificate, which is now served");
                 }
                 Some(News::Unusable(cause)) => {
                     warn!(cause, "the certificate stays as it was until its files are usable");
