@@ -38,7 +38,7 @@ pub(super) fn Home(props: &HomeProps) -> Html {
                 redraw.force_update();
             } else if before.lesson() != Lesson::Learned {
                 // A paddle takes no focus, and a name is stored only when its field loses it.
-                focus::focus_heading(false);
+                focus::focus_page();
                 on_play.emit(());
             }
         }

@@ -20,5 +20,5 @@ pub(super) fn LabPage(props: &LabPageProps) -> Html {
     // Each call draws the lab in the present language.
     use_effect(move || lab::show(true, move || on_missing.emit(())));
     use_effect_with((), |()| || lab::show(false, || {}));
-    html! { <Frame page={Page::Lab}><PlainSeesaw /><h1 tabindex="-1">{ words.how_it_works() }</h1></Frame> }
+    html! { <Frame page={Page::Lab}><PlainSeesaw /><h1 id="heading">{ words.how_it_works() }</h1></Frame> }
 }

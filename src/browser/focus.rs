@@ -25,8 +25,8 @@ pub(crate) fn listen(on_change: impl Fn(bool) + Clone + 'static) -> [EventListen
     browser::listen(["focus", "blur", "visibilitychange"], move || on_change(is_elsewhere()))
 }
 
-/// Moves the focus to the heading when the page changes, so that a screen reader announces the new page. Within one
-/// page, the focus moves to the heading only if the focused element was removed.
+/// Calls [`focus_page`] when the page changes, so that a screen reader announces the new page. Within one page, the
+/// focus moves only if the focused element was removed.
 ///
 /// It also writes the page's name to the `html` element, for the style sheet.
 #[derive(Default)]
@@ -50,8 +50,7 @@ impl PageFocus {
             let is_removed = |element: &Element| !element.is_connected();
             if focused().is_none() && self.focused.as_ref().is_some_and(is_removed) {
                 self.focused = None;
-                // Don't scroll, so that the reader keeps their place.
-                focus_heading(false);
+                focus_page();
             }
             return;
         }
@@ -61,7 +60,8 @@ impl PageFocus {
         // `set_attribute` throws only for an invalid attribute name.
         let _ = root.set_attribute(PAGE, page.name());
         if !first && before.map(Page::section) != Some(page.section()) {
-            focus_heading(true);
+            browser::window().scroll_to_with_x_and_y(0.0, 0.0);
+            focus_page();
         }
     }
 }
@@ -97,13 +97,18 @@ fn move_to(control: &HtmlElement) {
     let _ = control.focus();
 }
 
-/// `scrolls` says whether the browser scrolls to the heading.
-pub(crate) fn focus_heading(scrolls: bool) {
-    let heading = browser::document().query_selector("main h1").ok().flatten();
-    if let Some(heading) = heading.and_then(|heading| heading.dyn_into::<HtmlElement>().ok()) {
-        // It fails only for a hidden heading, which needs no focus.
-        let options = FocusOptions::new();
-        options.set_prevent_scroll(!scrolls);
-        let _ = heading.focus_with_options(&options);
-    }
+/// Gives the focus to the page's `main` element, which has the name of its heading. Does not scroll.
+///
+/// The heading itself is no good target. When the focused element is removed, Orca silently moves to the first text of
+/// the page, which is the heading, and then ignores that the heading gets the focus.
+pub(crate) fn focus_page() {
+    let Some(target) = find("main") else { return };
+    let options = FocusOptions::new();
+    options.set_prevent_scroll(true);
+    // It fails only for a hidden page, which needs no focus.
+    let _ = target.focus_with_options(&options);
+}
+
+fn find(selector: &str) -> Option<HtmlElement> {
+    browser::document().query_selector(selector).ok()??.dyn_into().ok()
 }

@@ -11,7 +11,7 @@ const CONTROLS: &str = "a[href], button:not(.paddle), input";
 /// The factor by which a vertical offset outweighs a horizontal one in the distance between two controls.
 const ROW_WEIGHT: f64 = 10.0;
 
-/// Moves the focus to the nearest control in the direction of an arrow key. Escape moves it back to the heading.
+/// Moves the focus to the nearest control in the direction of an arrow key. Escape moves it back to the page.
 ///
 /// This works only on a display and on the landing, failure and connecting pages. On the landing page, ← and → count as
 /// presses instead, unless a control has the focus.
@@ -38,7 +38,7 @@ pub(super) fn move_focus(event: &KeyboardEvent) {
         "ArrowLeft" if is_at_start && !arrows_are_presses => (-1.0, 0.0),
         "ArrowRight" if is_at_end && !arrows_are_presses => (1.0, 0.0),
         "Escape" if find("dialog[open]").is_none() => {
-            focus::focus_heading(false);
+            focus::focus_page();
             return;
         }
         _ => return,

@@ -29,7 +29,7 @@ pub(crate) fn Connecting(
     html! {
         <Frame page={Page::Connecting}>
             <PlainSeesaw />
-            <h1 tabindex="-1">{ words.connecting() }</h1>
+            <h1 id="heading">{ words.connecting() }</h1>
             <p class="waiting" role="status">{ *status }</p>
             if let Some(onclick) = on_cancel {
                 <button class="quiet" {onclick}>{ words.cancel() }</button>
@@ -77,7 +77,7 @@ pub(crate) fn Door(DoorProps { knocking, is_in_round, children }: &DoorProps) ->
     html! {
         <Frame page={Page::Connecting}>
             <PlainSeesaw rider={Rider::at_rest(knocking.colour, Mood::Calm)} />
-            <h1 class="code" tabindex="-1">{ knocking.code.grouped() }</h1>
+            <h1 class="code" id="heading">{ knocking.code.grouped() }</h1>
             <p class="waiting" role="status">
                 { status }
                 if *is_in_round {

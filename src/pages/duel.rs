@@ -38,11 +38,11 @@ pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     html! {
         <div class="frame">
-            <main data-layout="duel">
+            <main data-layout="duel" tabindex="-1" aria-labelledby="heading">
                 <div class="duel" role="application">
                     { canvas_element }
                     <div class="referee">
-                        <h1 tabindex="-1">{ title }</h1>
+                        <h1 id="heading">{ title }</h1>
                         if let Some((label, seconds)) = clock {
                             <strong role="timer" aria-label={label}>{ seconds }</strong>
                         }

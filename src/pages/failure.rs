@@ -42,7 +42,7 @@ pub(crate) fn FailurePage(
         <Frame page={Page::Failure}>
             <PlainSeesaw balance={TIPPED} rider={Rider::at_rest(Colour::from(4), Mood::Worried)} />
             <div class="problem" role="alert">
-                <h1 tabindex="-1">{ problem.heading }</h1>
+                <h1 id="heading">{ problem.heading }</h1>
                 { subject.clone() }
                 <p>{ problem.sentence }</p>
             </div>

@@ -44,7 +44,7 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
     html! {
         <Frame page={Page::Join}>
             <div class="hero">
-                <h1 tabindex="-1">{ title }</h1>
+                <h1 id="heading">{ title }</h1>
                 <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
                 if let Some(dare) = dare {
                     <p class="tagline">{ dare }</p>

@@ -40,7 +40,7 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
     html! {
         <Frame page={Page::Landing}>
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
-                <h1 tabindex="-1">{ words.title() }</h1>
+                <h1 id="heading">{ words.title() }</h1>
                 <PlainSeesaw balance={first_presses.balance()} rider={Rider { colour, mood, presses: first_presses.presses() }} />
                 <p class="tagline" role="status">
                     if *is_in_form {

@@ -53,7 +53,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
     html! {
         <Frame page={Page::Lobby}>
-            <div class="said"><h1 tabindex="-1">{ words.lobby() }</h1></div>
+            <div class="said"><h1 id="heading">{ words.lobby() }</h1></div>
             <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />
                 <Sheet name={words.invite()} class="unfolds invite" {button_class} {dialog}>

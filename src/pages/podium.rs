@@ -43,7 +43,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let again = (label.into(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
+            <div class="title"><h1 id="heading">{ text::who_won(words, snapshot) }</h1></div>
             <EarlyEnd />
             { steps(words, snapshot) }
             <div class="verdict">

@@ -46,7 +46,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
     let feat = me.and_then(|me| view_model::feat(snapshot, me, props.best, props.fouls));
     html! {
         <Frame page={Page::Result}>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
+            <div class="title"><h1 id="heading">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
             <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
                 { trouble(words, snapshot) }

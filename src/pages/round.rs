@@ -84,7 +84,11 @@ pub(crate) fn Round(
         </div>
     };
     // The canvas measures its slots when this component has rendered, and a `Frame` could render them later.
-    html! { <div class="frame"><main data-layout={Page::Playing.name()}>{ content }</main></div> }
+    html! {
+        <div class="frame">
+            <main data-layout={Page::Playing.name()} tabindex="-1" aria-labelledby="heading">{ content }</main>
+        </div>
+    }
 }
 
 /// A round on a big screen, which has no player of its own. The countdown is shown in front of the lanes, unless the
@@ -121,7 +125,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
 fn title(words: &Words, snapshot: &Snapshot, team: Option<&str>) -> Html {
     let mut round = text::round_of(words, snapshot);
     round.extend(team.into_iter().flat_map(|team| [" · ", team]));
-    html! { <div class="title"><h1 tabindex="-1">{ round }</h1>{ dots(snapshot) }</div> }
+    html! { <div class="title"><h1 id="heading">{ round }</h1>{ dots(snapshot) }</div> }
 }
 
 /// The pot, unless it is hidden or, between teams, decides nothing.

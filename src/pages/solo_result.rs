@@ -54,7 +54,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
     html! {
         <Frame page={Page::Result}>
             <div class="solo" data-colour={u8::from(me.colour).to_string()}>
-                <div class="title"><h1 tabindex="-1">{ heading }</h1></div>
+                <div class="title"><h1 id="heading">{ heading }</h1></div>
                 <div class="own-score">
                     { character(me.colour, mood) }
                     <p>

@@ -57,7 +57,8 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
     let has_wide_table =
         !scorecard.is_empty() && ScorecardText { words, snapshot, card: scorecard }.has_totals();
     html! {
-        <main key={page.name()} class="tv" data-shows={page.name()} data-wide-table={has_wide_table.then_some("")}>
+        <main key={page.name()} class="tv" data-shows={page.name()} data-wide-table={has_wide_table.then_some("")}
+            tabindex="-1" aria-labelledby="heading">
             { content }
             <footer>
                 <p class="waiting">{ line }</p>
@@ -90,7 +91,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
             <div class="welcome" data-crowded={(snapshot.players.len() >= CROWDED).then_some("")}>
                 <div>
                     <div class="headline">
-                        <h1 tabindex="-1">{ words.title() }</h1>
+                        <h1 id="heading">{ words.title() }</h1>
                         if is_open && !link.local {
                             <p>{ link.reach(words) }</p>
                         }
@@ -166,7 +167,7 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
 fn winners_heading(words: &Words, snapshot: &Snapshot) -> Html {
     let heading = text::who_won(words, snapshot);
     let style = format!("--whole: {}", view_model::text_width(&heading));
-    html! { <h1 tabindex="-1" {style}>{ heading }</h1> }
+    html! { <h1 id="heading" {style}>{ heading }</h1> }
 }
 
 /// Says how many players the list leaves out, if any.

@@ -24,7 +24,7 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
     html! {
         <Frame page={Page::of(snapshot)}>
             <div class="undecided">
-                <div class="title"><h1 tabindex="-1">{ problem.heading }</h1></div>
+                <div class="title"><h1 id="heading">{ problem.heading }</h1></div>
                 <p class="why">{ problem.sentence }</p>
                 <EarlyEnd />
                 { trouble(words, snapshot) }
@@ -46,9 +46,9 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
 pub(crate) fn undecided_on_tv(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     let problem = words.undecided();
     html! {
-        <main class="tv" data-shows={Page::Result.name()}>
+        <main class="tv" data-shows={Page::Result.name()} tabindex="-1" aria-labelledby="heading">
             <div class="undecided">
-                <h1 tabindex="-1">{ problem.heading }</h1>
+                <h1 id="heading">{ problem.heading }</h1>
                 <p class="why">{ problem.sentence }</p>
                 <ScoreTable {snapshot} label={words.results()} columns={[Column::Balanced].as_slice()} />
             </div>

@@ -10,10 +10,14 @@ pub(crate) struct FrameProps {
     pub(crate) children: Html,
 }
 
-/// A page in its frame. The first `h1` of the children is the page's heading. Changing the page recreates its elements,
-/// which closes its sheets and restarts its animations.
+/// A page in its frame. The children include an `h1` with the id `heading`, which names the page. Changing the page
+/// recreates its elements, which closes its sheets and restarts its animations.
 #[component]
 pub(crate) fn Frame(FrameProps { page, children }: &FrameProps) -> Html {
     let layout = page.name();
-    html! { <div class="frame"><main key={layout} data-layout={layout}>{ children.clone() }</main></div> }
+    html! {
+        <div class="frame">
+            <main key={layout} data-layout={layout} tabindex="-1" aria-labelledby="heading">{ children.clone() }</main>
+        </div>
+    }
 }

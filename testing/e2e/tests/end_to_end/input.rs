@@ -62,10 +62,10 @@ fn f2_toggles_the_statistics_and_characters_do_nothing() -> Result<()> {
             Ok(Poll::ready_if(!is_open, "open"))
         })
         .await?;
-        // The button “Close” is gone after a click, so the focus moves to a heading.
+        // The button “Close” is gone after a click, so the focus moves to the page.
         ana.browser().press_statistics_key().await?;
         ana.browser().click(Role::Button, "Close").await?;
-        ana.browser().wait_for_focus(Role::Heading, "Lobby").await
+        ana.browser().wait_for_focus(Role::Main, "Lobby").await
     })
 }
 
