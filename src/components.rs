@@ -38,6 +38,7 @@ pub(crate) use round::lost_focus::LostFocus;
 pub(crate) use round::paddles::{Paddles, taps_beside_paddles};
 pub(crate) use round::race::{is_announcing, racetrack};
 pub(crate) use round::timer::{Clock, TrafficLight, dots};
+pub(crate) use shared::alert::alert;
 pub(crate) use shared::delayed_warning::DelayedWarning;
 pub(crate) use shared::device::{Device, use_device, use_keys};
 pub(crate) use shared::frame::Frame;

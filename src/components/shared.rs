@@ -1,5 +1,6 @@
 //! The components that all pages share.
 
+pub(super) mod alert;
 pub(super) mod delayed_warning;
 pub(super) mod device;
 pub(super) mod frame;

@@ -41,12 +41,20 @@ pub(super) struct Notices {
     toasts: Vec<Toast>,
     last_id: u32,
     announcement: AttrValue,
+    /// The number of announcements so far.
+    announcement_count: u32,
 }
 
 impl Notices {
     /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(send: Callback<Msg>) -> Self {
-        Self { send, toasts: Vec::new(), last_id: 0, announcement: AttrValue::default() }
+        Self {
+            send,
+            toasts: Vec::new(),
+            last_id: 0,
+            announcement: AttrValue::default(),
+            announcement_count: 0,
+        }
     }
 
     pub(super) fn update(&mut self, msg: Msg) {
@@ -96,6 +104,7 @@ impl Notices {
             text = format!("{}. {text}", text::ended_by(words, snapshot, host));
         }
         self.announcement = text.into();
+        self.announcement_count += 1;
     }
 
     pub(super) fn latest_toast(&self) -> Option<AttrValue> {
@@ -119,7 +128,12 @@ impl Notices {
     }
 
     /// Renders the announcement for screen readers. It is time-critical, so it interrupts other speech.
+    ///
+    /// Each announcement is a new element. Firefox reports only the changed characters of a text, and Orca drops them
+    /// if the timer has just changed to the same digit.
     pub(super) fn view_announcement(&self) -> Html {
-        html! { <p class="said" aria-live="assertive">{ &self.announcement }</p> }
+        html! {
+            <div class="said" aria-live="assertive"><p key={self.announcement_count}>{ &self.announcement }</p></div>
+        }
     }
 }

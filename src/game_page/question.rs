@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::reception::Knock;
 use crate::browser::focus::BorrowedFocus;
 use crate::browser::sheets;
-use crate::components::AboveSheets;
+use crate::components::{AboveSheets, alert};
 use crate::input::dismissal;
 use crate::text::{self, Words};
 
@@ -79,12 +79,18 @@ fn Question(props: &QuestionProps) -> Html {
     );
     use_dismissal(&question, props.is_user_initiated, props.on_answer.reform(|()| false));
     html! {
-        <aside ref={question} class="question" aria-label={props.prompt.clone()}>
-            <p role="alert">{ &props.prompt }</p>
-            <button ref={first_button} class="yes"
-                onclick={props.on_answer.reform(move |_| first_answer)}>{ first_label }</button>
-            <button onclick={props.on_answer.reform(move |_| second_answer)}>{ second_label }</button>
-        </aside>
+        <>
+            // A question that takes the focus is spoken anyway.
+            if !props.is_user_initiated {
+                { alert(&props.prompt) }
+            }
+            <aside ref={question} class="question" aria-label={props.prompt.clone()}>
+                <p>{ &props.prompt }</p>
+                <button ref={first_button} class="yes"
+                    onclick={props.on_answer.reform(move |_| first_answer)}>{ first_label }</button>
+                <button onclick={props.on_answer.reform(move |_| second_answer)}>{ second_label }</button>
+            </aside>
+        </>
     }
 }
 

@@ -7,7 +7,7 @@ use seesaw_protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{
-    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, keycaps, use_keys, use_room,
+    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, alert, keycaps, use_keys, use_room,
     use_words,
 };
 use crate::text::{self, Keys, Words};
@@ -108,11 +108,13 @@ fn Deadline(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     // Screen readers are told once, and not of each second.
     let first = use_state(|| text.clone());
     html! {
-        <div class="deadline">
-            <p class="said" role="alert">{ (*first).clone() }</p>
-            <p role="timer">{ text }</p>
-            <button type="button" class="yes" onclick={on_control.reform(|_| Control::Hold)}>{ words.pause() }</button>
-        </div>
+        <>
+            { alert(first.as_deref().unwrap_or_default()) }
+            <div class="deadline">
+                <p role="timer">{ text }</p>
+                <button type="button" class="yes" onclick={on_control.reform(|_| Control::Hold)}>{ words.pause() }</button>
+            </div>
+        </>
     }
 }
 
