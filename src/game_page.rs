@@ -94,6 +94,8 @@ pub(crate) enum Msg {
     View(Rc<GameView>),
     /// The DOM has lagged behind the canvas for [`MAX_RENDER_DELAY_MS`], and must be rendered now.
     DeferredRenderDue,
+    /// The player's hands may have rested by now.
+    RestDue,
     Event(GameEvent),
     /// The player has used a control.
     Control(Control),
@@ -121,6 +123,8 @@ pub(crate) struct GamePage {
     page_focus: PageFocus,
     /// The timer for [`Msg::DeferredRenderDue`]. Set while the DOM lags behind the canvas.
     deferred_render: Option<Timeout>,
+    /// The timer for [`Msg::RestDue`]. Set from the end of a round until the player's hands have rested.
+    rest: Option<Timeout>,
     /// Whether a practice is drawn in place of the lobby, which stays open behind it.
     is_practising_in_lobby: bool,
 }
@@ -160,6 +164,7 @@ impl Component for GamePage {
             confirmation,
             page_focus: PageFocus::default(),
             deferred_render: None,
+            rest: None,
             is_practising_in_lobby: false,
         };
         page.update_input_guards();
@@ -174,6 +179,7 @@ impl Component for GamePage {
         // buttons.
         if must_draw && !self.is_practising_in_lobby {
             self.update_input_guards();
+            self.follow_rest(ctx);
         }
         must_draw
     }
@@ -237,6 +243,7 @@ impl GamePage {
                 return must_draw;
             }
             Msg::DeferredRenderDue => self.deferred_render = None,
+            Msg::RestDue => self.rest = None,
             Msg::Event(event) => {
                 let Some(playing) = self.join_flow.playing() else { return false };
                 let Some(effect) = playing.shown().effect_of_event(&event) else { return false };
@@ -298,6 +305,18 @@ impl GamePage {
         // question will be shown.
         confirmation.before_drawing(shown);
         cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());
+    }
+
+    /// Releases the announcements, unless the player is still pressing after a round. Each key silences a screen
+    /// reader, so the result would be lost.
+    fn follow_rest(&mut self, ctx: &Context<Self>) {
+        let Some(left_ms) = self.cooldown.as_ref().and_then(Cooldown::quiet_left_ms) else {
+            self.rest = None;
+            self.notices.release_announcements();
+            return;
+        };
+        let scope = ctx.link().clone();
+        self.rest = Some(Timeout::new(left_ms, move || scope.send_message(Msg::RestDue)));
     }
 
     /// Whether the session has ended because it could not reach the server.
@@ -365,7 +384,10 @@ impl GamePage {
                 playing.record(score);
                 self.join_flow.store_solo_result();
             }
-            Effect::AnnounceToScreenReader(news) => self.notices.announce(news, playing),
+            Effect::AnnounceToScreenReader(news) => {
+                self.notices.announce(news, playing);
+                return true;
+            }
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::ToastReconnected => {
                 self.notices.toast_to(audience, words.connected_again().into());

@@ -97,12 +97,13 @@ fn move_to(control: &HtmlElement) {
     let _ = control.focus();
 }
 
-/// Gives the focus to the page's `main` element, which has the name of its heading. Does not scroll.
+/// Gives the focus to the page's `main` element, which has the name of its heading. While the arrow keys are
+/// presses, the element of the component `ArrowKeys` gets the focus instead. Does not scroll.
 ///
 /// The heading itself is no good target. When the focused element is removed, Orca silently moves to the first text of
 /// the page, which is the heading, and then ignores that the heading gets the focus.
 pub(crate) fn focus_page() {
-    let Some(target) = find("main") else { return };
+    let Some(target) = find("#arrow-keys").or_else(|| find("main")) else { return };
     let options = FocusOptions::new();
     options.set_prevent_scroll(true);
     // It fails only for a hidden page, which needs no focus.

@@ -1,5 +1,6 @@
 //! The components of a running round.
 
+pub(super) mod arrow_keys;
 pub(crate) mod canvas;
 pub(super) mod lost_focus;
 pub(super) mod paddles;

@@ -40,6 +40,8 @@ pub(super) struct Notices {
     /// The oldest is first.
     toasts: Vec<Toast>,
     last_id: u32,
+    /// The announcements that have not been released yet. The oldest is first.
+    held_announcements: Vec<String>,
     announcement: AttrValue,
     /// The number of announcements so far.
     announcement_count: u32,
@@ -52,6 +54,7 @@ impl Notices {
             send,
             toasts: Vec::new(),
             last_id: 0,
+            held_announcements: Vec::new(),
             announcement: AttrValue::default(),
             announcement_count: 0,
         }
@@ -80,8 +83,8 @@ impl Notices {
         self.toasts.push(Toast { id, audience, text, _expiry });
     }
 
-    /// Sets the text that a screen reader speaks. Up to four parts follow each other: who ended the match early, any
-    /// caveats about the result, the news itself, and a new personal best.
+    /// Holds a text for screen readers until [`Self::release_announcements`]. Up to four parts follow each other: who
+    /// ended the match early, any caveats about the result, the news itself, and a new personal best.
     pub(super) fn announce(&mut self, news: News, playing: &Playing) {
         let words = text::current_language().words();
         let Some(snapshot) = playing.shown().snapshot() else { return };
@@ -103,7 +106,16 @@ impl Notices {
         {
             text = format!("{}. {text}", text::ended_by(words, snapshot, host));
         }
-        self.announcement = text.into();
+        self.held_announcements.push(text);
+    }
+
+    /// Lets a screen reader speak the announcements that are held, if any.
+    pub(super) fn release_announcements(&mut self) {
+        if self.held_announcements.is_empty() {
+            return;
+        }
+        self.announcement = self.held_announcements.join(" ").into();
+        self.held_announcements.clear();
         self.announcement_count += 1;
     }
 

@@ -17,7 +17,8 @@ use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, question};
 use crate::browser::{self, address};
 use crate::components::{
-    DelayedWarning, NameForm, Preference, Preferences, ReactionPictures, Room, menu, sound_switch,
+    ArrowKeys, DelayedWarning, NameForm, Preference, Preferences, ReactionPictures, Room, menu,
+    sound_switch,
 };
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::storage::scores::Scores;
@@ -37,6 +38,8 @@ impl GamePage {
         let view = self.join_flow.playing().and_then(|playing| playing.shown().view());
         let is_offline = view.is_some_and(|view| view.is_offline(self.window_state.is_online));
         let room = Rc::new(self.room_context(words));
+        let shown = self.join_flow.playing().map(Playing::shown);
+        let takes_arrow_keys = self.rest.is_some() || shown.is_some_and(Shown::is_played_with_keys);
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -44,6 +47,9 @@ impl GamePage {
                     <DelayedWarning warning={is_offline.then(|| words.no_network())} />
                 </p>
                 { self.question(ctx).unwrap_or_default() }
+                if takes_arrow_keys {
+                    <ArrowKeys />
+                }
                 <ContextProvider<Rc<Room>> context={room}>
                     { self.content(ctx) }
                     if !props.is_display {

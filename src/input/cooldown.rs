@@ -64,6 +64,12 @@ impl Cooldown {
         Self { listeners, button_layout: None }
     }
 
+    /// The time until the player's hands have rested after a round, if they press no more. `None` if they have rested,
+    /// and during a round.
+    pub(crate) fn quiet_left_ms(&self) -> Option<u32> {
+        self.listeners.borrow().keys.quiet_left_ms()
+    }
+
     /// Tells the listeners which page is about to be drawn, and whether its buttons change. `knock` is the number of
     /// the knock that the host will be asked about, and `has_confirmation` says whether the player will be asked to
     /// confirm a control.

@@ -35,11 +35,11 @@ pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html
         Phase::Playing { left } => Some((words.time_left(), view_model::seconds(left))),
         _ => None,
     };
-    // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
+    // A click takes the focus from `ArrowKeys`, and screen readers must still pass the arrow keys to the page.
     html! {
         <div class="frame">
             <main data-layout="duel" tabindex="-1" aria-labelledby="heading">
-                <div class="duel" role="application">
+                <div class="duel" role="application" tabindex="-1">
                     { canvas_element }
                     <div class="referee">
                         <h1 id="heading">{ title }</h1>

@@ -42,9 +42,9 @@ pub(crate) fn Round(
     let is_start = matches!(time, Time::UntilStart(_)) && text::special(words, snapshot).is_none();
     // The thumbs come from the landing page, whose paddles are higher up.
     let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
-    // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
+    // A click takes the focus from `ArrowKeys`, and screen readers must still pass the arrow keys to the page.
     let content = html! {
-        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")}
+        <div class="round" role={me.map(|_| "application")} tabindex="-1" data-plays={me.map(|_| "")}
             data-taps-anywhere={is_solo.then_some("")} {onpointerdown}>
             { canvas_element }
             { title(words, snapshot, me.and_then(|me| text::team(words, me.team))) }

@@ -122,6 +122,17 @@ impl Shown {
         }
     }
 
+    /// Whether the page is one on which this device plays: a round that it does not just watch, or the start of a duel.
+    #[must_use]
+    pub(crate) fn is_played_with_keys(&self) -> bool {
+        let section = self.page().section();
+        if self.mode == GameMode::Duel {
+            return matches!(section, Page::Lobby | Page::Playing);
+        }
+        let me = self.snapshot().and_then(|snapshot| snapshot.player(snapshot.me));
+        section == Page::Playing && me.is_some_and(|me| me.plays)
+    }
+
     pub(super) fn is_in_match(&self) -> bool {
         matches!(self.page().section(), Page::Playing | Page::Result)
     }

@@ -69,6 +69,10 @@ impl ContinueKeys {
             if listens { Some(self.listen_to_directions(extra_keys)) } else { None };
     }
 
+    pub(crate) fn quiet_left_ms(&self) -> Option<u32> {
+        self.overlay.quiet_left_ms()
+    }
+
     /// Passes ←, → and a gamepad's confirming buttons to the rules, and continues when the rules say so.
     fn listen_to_directions(&self, extra_keys: fn() -> bool) -> (Keyboard, Gamepads) {
         let overlay = Rc::clone(&self.overlay);

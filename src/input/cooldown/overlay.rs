@@ -84,6 +84,12 @@ impl Overlay {
         result
     }
 
+    /// The time until the quiet period ends, rounded up; `None` if the page waits for no quiet period.
+    pub(super) fn quiet_left_ms(&self) -> Option<u32> {
+        let left_ms = self.state.borrow().rules.quiet_left_ms(clock::time_stamp())?;
+        Some(truncate(left_ms.ceil()).unsigned_abs())
+    }
+
     /// Restarts the quiet period for a tap that counts in a round, or that hits a shield afterwards. During a round,
     /// also records the tap for placing the shields. Ignores other taps.
     fn handle_tap(&self, event: &Event) {

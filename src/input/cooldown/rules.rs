@@ -65,6 +65,11 @@ impl Rules {
         (progress < 1.0).then_some(progress)
     }
 
+    /// The time until the quiet period ends if no further input comes; `None` if the page waits for no quiet period.
+    pub(crate) fn quiet_left_ms(&self, now_ms: f64) -> Option<f64> {
+        self.quiet_progress(now_ms).map(|progress| (1.0 - progress) * QUIET_PERIOD_MS)
+    }
+
     /// Records an input of a kind that counts in a round, which restarts an unfinished quiet period. Returns whether
     /// the quiet period on this page is over.
     pub(crate) fn record_round_input(&mut self, at_ms: f64) -> bool {
@@ -178,6 +183,7 @@ mod tests {
         assert!(!rules.handle_press((Left, 1_400.0)));
         assert!(!rules.handle_press((Right, 1_500.0)));
         assert_eq!(quiet_progress(&rules), [Some(0.0), Some(0.25), None]);
+        assert_eq!(rules.quiet_left_ms(2_000.0), Some(1_500.0));
     }
 
     #[test]
