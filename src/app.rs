@@ -104,7 +104,7 @@ struct App {
     failures: u32,
     _download: Timeout,
     _address: [EventListener; 2],
-    _shortcuts: [EventListener; 2],
+    _shortcuts: [EventListener; 3],
 }
 
 impl Component for App {

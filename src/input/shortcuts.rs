@@ -13,7 +13,7 @@ use crate::view_model::Shortcut;
 pub(crate) fn listen(
     on_shortcut: impl Fn(Shortcut) + 'static,
     on_gesture: fn(),
-) -> [EventListener; 2] {
+) -> [EventListener; 3] {
     let window = browser::window();
     let keydown = move |event: &Event| {
         on_gesture();
@@ -31,5 +31,7 @@ pub(crate) fn listen(
             keydown,
         ),
         EventListener::new(&window, "pointerup", move |_| on_gesture()),
+        // A screen reader may press a button without a key or a pointer.
+        EventListener::new(&window, "click", move |_| on_gesture()),
     ]
 }

@@ -5,7 +5,7 @@ use super::game_view::GameView;
 use super::lobby::doorbell::Doorbell;
 use super::round::news::news_of_view;
 use super::round::rhythm::{Feedback, Rhythm};
-use super::round::sounds::{DOORBELL, Note, beat, notes};
+use super::round::sounds::{DOORBELL, Note, abrupt_end, beat, notes};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Cue {
@@ -43,8 +43,9 @@ impl Cues {
         let old = last.as_ref().map(|last| &*last.snapshot);
         self.rhythm = self.rhythm.after(old, new);
         let news = news_of_view(last.as_ref(), view);
-        let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
-        let mut cues: Vec<_> = tunes.map(Cue::Play).collect();
+        let tunes = [abrupt_end(old, new), news.map(notes), beat(old, new)];
+        let mut cues: Vec<_> =
+            tunes.into_iter().flatten().filter(|it| !it.is_empty()).map(Cue::Play).collect();
         cues.extend(self.rhythm.feedback(old, new).map(Cue::PressFeedback));
         if let (Some(doorbell), Some(old)) = (&mut self.doorbell, old) {
             let rings = doorbell.follow(old, new);
@@ -86,6 +87,23 @@ mod tests {
         );
         assert_eq!(first_cues(won, true), []);
         assert_eq!(first_cues(Phase::Result { winners: Vec::new(), last: false }, false), []);
+    }
+
+    #[test]
+    fn the_end_of_a_round_sounds_once_with_or_without_a_tally() {
+        let tally = Phase::Tally { waiting_for: Vec::new() };
+        let lost = Phase::Result { winners: Vec::new(), last: false };
+        for phases in [vec![tally, lost.clone()], vec![lost], vec![Phase::Lobby]] {
+            let mut cues = Cues::default();
+            cues.follow(&playing(10, 1, 0).into());
+
+            let mut heard = Vec::new();
+            for phase in phases.clone() {
+                heard.extend(cues.follow(&Snapshot { phase, ..playing(0, 1, 0) }.into()));
+            }
+
+            assert_eq!(heard, [Cue::Play(notes(News::TimeUp))], "{phases:?}");
+        }
     }
 
     #[test]

@@ -60,6 +60,12 @@ const WARNING: &[Note] = &[note(740.0, 0.0, 0.1), note(740.0, 0.15, 0.1), note(7
 /// The light turns red: two low notes that clash.
 const STOP: &[Note] = &[note(196.0, 0.0, 0.6), note(207.7, 0.0, 0.6)];
 
+/// The others have started, and this player must wait: two low notes of one pitch.
+const LATE: &[Note] = &[note(293.7, 0.0, 0.25), note(293.7, 0.25, 0.25)];
+
+/// Presses on red are paid for: three half steps down.
+const PENALTY: &[Note] = &[note(370.0, 0.0, 0.15), note(349.2, 0.15, 0.15), note(329.6, 0.3, 0.4)];
+
 /// One second of drumbeat for each third of a round: two, three and four beats, each at a higher pitch.
 const BEATS: [&[Note]; 3] = [
     &[note(130.8, 0.0, 0.15), note(130.8, 0.5, 0.15)],
@@ -95,16 +101,25 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
         News::Light(Light::Amber) => WARNING,
         News::Light(Light::Red) => STOP,
         News::SidesSwapped => SWAP,
+        News::StartsLate => LATE,
+        News::HeldBack => PENALTY,
         News::TimeUp => END,
         News::RoundOver { won: true } => WIN,
         News::MatchOver { won: true } => FANFARE,
         News::RoundOver { won: false }
         | News::MatchOver { won: false }
-        | News::StartsLate
-        | News::HeldBack
         | News::MatchEnded
         | News::PauseEnds => &[],
     }
+}
+
+/// The sound of the end, if a round has ended between two snapshots without the tally that brings [`News::TimeUp`].
+/// The tally can be shorter than a frame, and a round that is cut short has none.
+#[must_use]
+pub(crate) fn abrupt_end(before: Option<&Snapshot>, after: &Snapshot) -> Option<&'static [Note]> {
+    let was_running = matches!(before?.phase, Phase::Playing { .. });
+    let is_past_tally = !matches!(after.phase, Phase::Playing { .. } | Phase::Tally { .. });
+    (was_running && is_past_tally).then_some(END)
 }
 
 /// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises.
@@ -125,6 +140,26 @@ mod tests {
 
     use super::*;
     use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn each_signal_on_which_a_score_depends_has_a_sound_of_its_own() {
+        let signals = [
+            News::Count(1),
+            News::Go,
+            News::StartsLate,
+            News::Light(Light::Amber),
+            News::Light(Light::Red),
+            News::HeldBack,
+            News::SidesSwapped,
+            News::TimeUp,
+        ];
+        for (index, signal) in signals.into_iter().enumerate() {
+            assert!(!notes(signal).is_empty(), "{signal:?} is silent");
+            for &earlier in &signals[..index] {
+                assert_ne!(notes(signal), notes(earlier), "{signal:?} sounds like {earlier:?}");
+            }
+        }
+    }
 
     #[test]
     fn the_pace_rises_through_a_round() {
