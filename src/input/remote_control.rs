@@ -6,7 +6,7 @@ use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use crate::browser::{self, focus};
 
 /// The elements that can be reached.
-const CONTROLS: &str = "a[href], button:not(.paddle), input";
+const CONTROLS: &str = "a[href]:not([tabindex]), button:not(.paddle), input";
 
 /// The factor by which a vertical offset outweighs a horizontal one in the distance between two controls.
 const ROW_WEIGHT: f64 = 10.0;

@@ -52,6 +52,7 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 } else {
                     <p class="tagline">{ keycaps(keys.choose(words.what_follows())) }</p>
                 }
+                <p class="said">{ words.sounds_mark_rounds() }</p>
             </div>
             <div class="actions">
                 <p class="hint" role="status">{ *hint }</p>

@@ -56,6 +56,10 @@ catalogue_with_groups! {
         leave_the_form: ["To race the bots, hit Esc, then ← and →.", "To race the bots, hit Esc, then Space twice."],
         /// On the landing page after a first press; 0 is the other arrow.
         now_hit: ["Now hit {0} to race the bots.", "Hit Space again for {0}, and race the bots."],
+        /// A link for screen readers, which keep the arrow keys of the landing page for themselves.
+        race_the_bots: "Race the bots",
+        /// For screen readers, which each key silences.
+        sounds_mark_rounds: "Sounds mark the start and the end of a round. You can turn them on in the menu.",
         /// After several presses on one side alone; 0 is the other arrow.
         score_stays_zero: "Score 0: the smaller side counts. Hit {0}",
         /// 0 is the best score that this person has made.
