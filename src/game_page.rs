@@ -16,6 +16,7 @@ mod failed;
 mod feedback;
 mod hosted_lobby;
 mod knock;
+mod last_copy;
 mod match_pages;
 mod notices;
 mod parking;

@@ -3,6 +3,7 @@
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
+use super::last_copy::LastCopy;
 use super::notices::TOAST_DURATION_MS;
 use crate::browser::clipboard::{self, Copied};
 use crate::browser::{self, game_server};
@@ -32,21 +33,27 @@ pub(super) fn page_says(status: &'static str) -> Callback<(), String> {
 pub(super) fn CopyDetails(CopyDetailsProps { summary }: &CopyDetailsProps) -> Html {
     let words = use_words();
     let shown_report = use_state(|| None::<AttrValue>);
-    let outcome = use_state(|| None);
+    let last_copy = use_state(|| None::<LastCopy>);
+    let copy_count = use_mut_ref(|| 0);
 
     // The field exists only after the click has been rendered. Each report has its time, so every click copies.
-    let set_outcome = outcome.setter();
+    let set_last_copy = last_copy.setter();
     use_effect_with((*shown_report).clone(), move |shown_report| {
         if shown_report.is_some() {
-            clipboard::copy_field(FIELD_ID, move |copied| set_outcome.set(Some(copied)));
+            *copy_count.borrow_mut() += 1;
+            let count = *copy_count.borrow();
+            clipboard::copy_field(FIELD_ID, move |outcome| {
+                set_last_copy.set(Some(LastCopy { outcome, count }));
+            });
         }
     });
 
-    // The confirmation goes away, so that the next click can be seen to work.
-    let set_outcome = outcome.setter();
-    use_effect_with(*outcome == Some(Copied::Yes), move |&is_copied| {
+    // A confirmation goes away, but the advice to copy by hand stays.
+    let set_last_copy = last_copy.setter();
+    use_effect_with(*last_copy, move |last_copy| {
+        let is_copied = last_copy.is_some_and(|copy| copy.outcome == Copied::Yes);
         let expiry =
-            is_copied.then(|| Timeout::new(TOAST_DURATION_MS, move || set_outcome.set(None)));
+            is_copied.then(|| Timeout::new(TOAST_DURATION_MS, move || set_last_copy.set(None)));
         || drop(expiry)
     });
 
@@ -56,10 +63,7 @@ pub(super) fn CopyDetails(CopyDetailsProps { summary }: &CopyDetailsProps) -> Ht
         let text = report::text(&summary.emit(()));
         set_report.set(Some(text.into()));
     };
-    let notice = outcome.map(|copied| match copied {
-        Copied::Yes => words.copied(),
-        Copied::OnlySelected => words.selected(),
-    });
+    let notice = last_copy.map(|copy| copy.notice(words, words.copied()));
     html! {
         <div class="copy-details">
             <button class="quiet" {onclick}>{ words.copy_details() }</button>

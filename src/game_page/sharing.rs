@@ -3,8 +3,8 @@
 use seesaw_protocol::invitation;
 use yew::prelude::*;
 
-use crate::browser::clipboard::{self, Copied};
-use crate::browser::{address, share_sheet};
+use super::last_copy::LastCopy;
+use crate::browser::{address, clipboard, share_sheet};
 use crate::components::{
     CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, SharedLink, Sheet, use_words,
 };
@@ -64,23 +64,24 @@ fn link_to(url: String) -> SharedLink {
 /// Adds two callbacks to a link: to copy the field with the id `field_id`, and to open the system's share sheet if
 /// available. Returns the link, and the message about its last copy.
 #[hook]
-fn use_sharing(field_id: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
+fn use_sharing(field_id: &'static str, link: SharedLink) -> (SharedLink, Option<String>) {
     let words = use_words();
-    let last_copy = use_state(|| None::<(String, Copied)>);
-    let notice = match &*last_copy {
-        Some((url, copied)) if *url == link.url => Some(match copied {
-            Copied::Yes => words.link_copied(),
-            Copied::OnlySelected => words.selected(),
-        }),
+    let last_copy = use_state(|| None::<(String, LastCopy)>);
+    let last_of_link = match &*last_copy {
+        Some((url, copy)) if *url == link.url => Some(*copy),
         // Nothing was copied, or the link has been replaced since.
         _ => None,
     };
+    let notice = last_of_link.map(|copy| copy.notice(words, words.link_copied()));
 
     let url = link.url.clone();
+    let count = last_of_link.map_or(1, |copy| copy.count + 1);
     let on_copy = Callback::from(move |_| {
         let last_copy = last_copy.clone();
         let url = url.clone();
-        clipboard::copy_field(field_id, move |copied| last_copy.set(Some((url, copied))));
+        clipboard::copy_field(field_id, move |outcome| {
+            last_copy.set(Some((url, LastCopy { outcome, count })));
+        });
     });
 
     let url = link.url.clone();

@@ -6,6 +6,7 @@ use game::Snapshot;
 use gloo::timers::callback::{Interval, Timeout};
 use yew::prelude::*;
 
+use super::last_copy::LastCopy;
 use super::notices::TOAST_DURATION_MS;
 use crate::browser::clipboard::{self, Copied};
 use crate::report;
@@ -38,7 +39,8 @@ pub(super) struct StatisticsPanel {
     last_measurement: Option<Statistics>,
     text: AttrValue,
     /// The outcome of the last copy, and the timer that removes it. It is shown in the panel, which would cover a toast.
-    copied: Option<(Copied, Timeout)>,
+    copied: Option<(LastCopy, Timeout)>,
+    copy_count: u64,
     _interval: Interval,
 }
 
@@ -51,7 +53,13 @@ impl Component for StatisticsPanel {
         // Take the first measurement at once.
         link.send_message(Msg::MeasurementDue);
         let _interval = Interval::new(INTERVAL_MS, move || link.send_message(Msg::MeasurementDue));
-        Self { last_measurement: None, text: AttrValue::default(), copied: None, _interval }
+        Self {
+            last_measurement: None,
+            text: AttrValue::default(),
+            copied: None,
+            copy_count: 0,
+            _interval,
+        }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -60,11 +68,12 @@ impl Component for StatisticsPanel {
                 let statistics = self.measure(ctx).unwrap_or_default();
                 self.text = report::text(&statistics).into();
             }
-            Msg::Copied(copied) => {
+            Msg::Copied(outcome) => {
+                self.copy_count += 1;
                 let link = ctx.link().clone();
                 let expiry =
                     Timeout::new(TOAST_DURATION_MS, move || link.send_message(Msg::NoticeExpired));
-                self.copied = Some((copied, expiry));
+                self.copied = Some((LastCopy { outcome, count: self.copy_count }, expiry));
             }
             Msg::NoticeExpired => self.copied = None,
         }
@@ -74,10 +83,7 @@ impl Component for StatisticsPanel {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let on_copied = ctx.link().callback(Msg::Copied);
-        let notice = self.copied.as_ref().map(|(copied, _)| match copied {
-            Copied::Yes => words.copied(),
-            Copied::OnlySelected => words.selected(),
-        });
+        let notice = self.copied.as_ref().map(|(copy, _)| copy.notice(words, words.copied()));
         let copy = move |_| {
             let on_copied = on_copied.clone();
             clipboard::copy_field(FIELD_ID, move |copied| on_copied.emit(copied));

@@ -53,7 +53,7 @@ pub(crate) struct InvitationProps {
     pub(crate) is_closed: bool,
     /// The message about the outcome of the last copy.
     #[prop_or_default]
-    pub(crate) notice: Option<&'static str>,
+    pub(crate) notice: Option<String>,
 }
 
 /// The ways to invite: the link as a QR code, and buttons that copy and share it or show the game on a big screen.
@@ -76,7 +76,7 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
                 <QrCode url={link.url.clone()} />
             }
             <p class="hint">{ sentence }</p>
-            <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={*notice}>
+            <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={notice.clone()}>
                 <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words.show_on_tv() }</a>
             </LinkButtons>
             <p class="hint reach">{ reach }</p>
@@ -95,7 +95,7 @@ pub(crate) struct LinkButtonsProps {
     #[prop_or_default]
     pub(crate) message: Option<&'static str>,
     /// The message about the outcome of the last copy.
-    pub(crate) notice: Option<&'static str>,
+    pub(crate) notice: Option<String>,
     /// Further buttons.
     #[prop_or_default]
     pub(crate) children: Html,
@@ -106,7 +106,7 @@ pub(crate) struct LinkButtonsProps {
 #[component]
 pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
     let words = use_words();
-    let &LinkButtonsProps { id, label, ref link, message, notice, ref children } = props;
+    let &LinkButtonsProps { id, label, ref link, message, ref notice, ref children } = props;
     let onfocus = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {
         <>
@@ -120,7 +120,7 @@ pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
                 { children.clone() }
             </div>
             <input {id} class="address" type="text" readonly=true value={link.url.clone()} {onfocus} aria-label={label} />
-            <p class="notice" role="status">{ notice }</p>
+            <p class="notice" role="status">{ notice.clone() }</p>
         </>
     }
 }
