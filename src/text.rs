@@ -45,7 +45,7 @@ use seesaw_room::Event;
 use self::pause::waiting_in_pause;
 use crate::view_model::{self, News};
 
-pub(crate) use attendance::{status, who_has_joined, without_host};
+pub(crate) use attendance::{status, who_has_joined, who_is_ready, without_host};
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
     unanswered_code, unreadable_challenge, wrong_link,

@@ -11,7 +11,7 @@ use crate::components::{
     confetti, match_chart, scorecard, steps, use_room, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
-use crate::view_model::{Page, Scorecard, can_start_match};
+use crate::view_model::{self, Page, Scorecard, can_start_match};
 
 /// The awards that the page has space for. The sheet of the scores has all.
 const AWARDS: usize = 3;
@@ -62,6 +62,9 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                         { party_offer(words, snapshot, on_control).unwrap_or_default() }
                     }
                     <Waiting {snapshot} />
+                    if view_model::guests(snapshot).count() > 1 {
+                        <div class="who-is-ready" role="status">{ text::who_is_ready(words, snapshot) }</div>
+                    }
                 }
                 <div class="links">
                     { numbers(words, snapshot, card) }

@@ -152,7 +152,12 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
         <>
             <div class={classes!("title", layout)}>{ winners_heading(words, snapshot) }</div>
             { steps(words, snapshot) }
-            <div class="verdict"><EarlyEnd /><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
+            <div class="verdict">
+                <EarlyEnd />
+                <Caveats />
+                <p class="why">{ text::matches_won(words, snapshot) }</p>
+                <div class="who-is-ready">{ text::who_is_ready(words, snapshot) }</div>
+            </div>
             <div class="honours">
                 { has_list.then(|| standing(words, snapshot, card)) }
                 { omitted(words, snapshot) }

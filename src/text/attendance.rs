@@ -61,6 +61,32 @@ pub(crate) fn who_has_joined(words: &Words, snapshot: &Snapshot) -> String {
     fill_in(words.who_has_joined(), &[&joined(&names, ", ")], &[names.len() as u64])
 }
 
+/// The podium's line about the guests: who is ready, or who is not if those are fewer. `None` until a guest is ready,
+/// and if the [`status`] already says that all are.
+#[must_use]
+pub(crate) fn who_is_ready(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if view_model::is_reconnecting_on_podium(snapshot) {
+        return None;
+    }
+    let (ready, missing): (Vec<_>, Vec<_>) =
+        view_model::guests(snapshot).partition(|guest| guest.ready);
+    if ready.is_empty() {
+        return None;
+    }
+    if missing.is_empty() {
+        let is_host = snapshot.player(snapshot.me).is_some_and(|me| me.host);
+        return (!is_host).then(|| words.all_are_ready().into());
+    }
+
+    let (template, named) = if missing.len() < ready.len() {
+        (words.these_are_not_ready(), missing)
+    } else {
+        (words.these_are_ready(), ready)
+    };
+    let names: Vec<_> = named.iter().map(|guest| name(words, snapshot, guest)).collect();
+    Some(fill(template, &[&listing(words, &names)]))
+}
+
 /// Tells the host who waits for the start, if anybody does.
 pub(super) fn who_waits(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let templates = [words.one_is_waiting(), words.several_are_waiting()];
@@ -131,6 +157,28 @@ mod tests {
             snapshot.me = PlayerId::from_random(reader);
             assert_eq!(status(&Words::english(), &snapshot, &away).unwrap(), expected);
         }
+    }
+
+    #[test]
+    fn the_podium_names_the_smaller_group_to_every_reader() {
+        const TV: u64 = 99;
+        let line = |ready_count, away_ids: &[u64], reader| {
+            let (mut snapshot, _) = group(PODIUM, away_ids);
+            snapshot.me = PlayerId::from_random(reader);
+            for (index, player) in snapshot.players.iter_mut().enumerate() {
+                player.ready = (1..=ready_count).contains(&index);
+            }
+            who_is_ready(&Words::english(), &snapshot)
+        };
+        for reader in [0, 1, 4, TV] {
+            assert_eq!(line(0, &[], reader), None);
+            assert_eq!(line(1, &[], reader).unwrap(), "Ready: Ben");
+            assert_eq!(line(2, &[], reader).unwrap(), "Ready: Ben and Cy");
+            assert_eq!(line(3, &[], reader).unwrap(), "Not ready yet: Eva");
+            assert_eq!(line(2, &[1], reader).unwrap(), "Ready: Cy", "Ben is away");
+        }
+        assert_eq!(line(4, &[], TV).unwrap(), "Everybody here is ready");
+        assert_eq!(line(4, &[], 0), None, "the host's status says so");
     }
 
     #[test]

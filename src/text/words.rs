@@ -668,6 +668,9 @@ catalogue_with_groups! {
         can_start: "{0} can start",
         /// For the host, whose other friends may still be on their way.
         all_are_ready: "Everybody here is ready",
+        /// On the podium; 0 are names.
+        these_are_ready: "Ready: {0}",
+        these_are_not_ready: "Not ready yet: {0}",
         one_is_away: "{0} is away",
         several_are_away: "{0} are away",
         one_is_waiting: "{0} is waiting",
