@@ -5,6 +5,7 @@
 //! The driver runs on events and on a timer. It does not depend on animation frames, which stop in a hidden tab, so a
 //! host who switches tabs does not stall the game. `screen` decides when the page gets a new view.
 
+mod awake;
 mod backend;
 mod reception;
 mod screen;
@@ -14,7 +15,7 @@ mod view;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Action, Config, Connection, Control, GameEvent, Session};
+use game::{Action, Config, Control, GameEvent, Session};
 use gloo::events::EventListener;
 use seesaw_protocol::name::Name;
 use seesaw_room::Input;
@@ -24,12 +25,12 @@ use seesaw_yew::shell::platform::{self, Platform};
 use seesaw_yew::shell::queue::InputQueue;
 use yew::Callback;
 
+use self::awake::Awake;
 use self::backend::Backend;
 use self::screen::Screen;
 use self::slow_connections::SlowConnections;
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
-use crate::browser::wake_lock::WakeLock;
 use crate::browser::{clock, online, page_lifecycle};
 use crate::input::presses::PressListeners;
 use crate::report;
@@ -62,7 +63,7 @@ pub(crate) struct Driver {
     is_duel: bool,
     press_listeners: PressListeners,
     screen: Rc<Screen>,
-    wake_lock: WakeLock,
+    awake: Awake,
     callbacks: Callbacks,
     /// The last view that the page got.
     last_view: RefCell<Option<Rc<GameView>>>,
@@ -99,7 +100,7 @@ impl Driver {
                     &weak_callback(this, Self::press).into(),
                 ),
                 screen: Screen::new(weak_closure(this, Self::publish)),
-                wake_lock: WakeLock::default(),
+                awake: Awake::new(),
                 callbacks,
                 last_view: RefCell::default(),
                 _lifecycle: page_lifecycle::listen(
@@ -119,7 +120,7 @@ impl Driver {
     /// Passes a player's control to the session.
     pub(crate) fn control(&self, control: Control) {
         // iPhones grant a wake lock only just after a touch.
-        self.wake_lock.renew();
+        self.awake.renew();
 
         let is_form_change = matches!(control, Control::Settings(_) | Control::Profile(_));
         self.act(Action::Control(control));
@@ -288,7 +289,7 @@ impl Driver {
 
     /// Resumes the session when the tab becomes visible, or the network comes back.
     fn handle_page_wake(&self) {
-        self.wake_lock.renew();
+        self.awake.renew();
         self.enqueue(Input::Resumed.into());
     }
 
@@ -316,11 +317,7 @@ impl Driver {
 
         // The listeners, the wake lock and the timer follow every snapshot, even one that is not published.
         self.press_listeners.follow(snapshot);
-        // The screen must stay on, because a phone that sleeps drops out of the game. That does not matter once the
-        // session has ended, and the page that waits for an absent host holds a time-limited wake lock of its own.
-        let may_sleep =
-            matches!(snapshot.connection, Connection::Ended(_) | Connection::HostAbsent);
-        self.wake_lock.set_wanted(!may_sleep);
+        self.awake.follow(view_model::Wakefulness::of(snapshot));
         self.screen.draw_at(view_model::next_change(snapshot).map(|wait| now + wait));
 
         let published = self.last_view.borrow().clone();

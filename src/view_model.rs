@@ -69,6 +69,7 @@ pub(crate) use shared::shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use shared::statistics::{Flow, Statistics, Traffic};
 pub(crate) use shared::text_width::text_width;
 pub(crate) use shared::waiting::{Away, guests, is_between_matches, waiting_guests};
+pub(crate) use shared::wakefulness::Wakefulness;
 
 /// Snapshots and statistics for the tests of other folders.
 #[cfg(test)]

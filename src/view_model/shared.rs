@@ -10,3 +10,4 @@ pub(super) mod shortcut;
 pub(super) mod statistics;
 pub(super) mod text_width;
 pub(super) mod waiting;
+pub(super) mod wakefulness;

@@ -226,3 +226,64 @@ fn a_friend_who_goes_to_a_chat_while_knocking_knocks_again_without_a_tap() -> Re
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }
+
+#[test]
+fn every_screen_of_the_podium_says_who_is_ready_or_who_is_not() -> Result<()> {
+    run_test(async |testbed| {
+        let players @ [ana, ben, cy] = &testbed.game(["Ana", "Ben", "Cy"]).await?;
+        let tv = testbed.player("TV", Device::Desktop).await?;
+        tv.browser().open(&format!("{}/tv", ana.lobby().await?.link().await?)).await?;
+        start_match(players, 1, 5).await?;
+        ana.result().await?.to_the_podium().await?;
+
+        for (guest, line) in [(ben, "Ready: Ben"), (cy, "Everybody here is ready")] {
+            guest.browser().click(Role::Button, "Ready to play again").await?;
+            for reader in [ana, ben, cy, &tv] {
+                reader.wait_for_text(line).await?;
+            }
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_hosts_screen_may_sleep_once_all_guests_have_waited_for_a_minute() -> Result<()> {
+    /// Counts the page's wake locks, and lets the test ring the timers of one minute. Other timers run as usual.
+    const MOCK: &str = "window.locks = 0;
+        Object.defineProperty(navigator, 'wakeLock', { value: {
+            request: async () => { locks += 1; return { release() { locks -= 1; } }; },
+        } });
+        window.minutes = new Map();
+        const [set, clear] = [setTimeout, clearTimeout];
+        let last = 0;
+        window.setTimeout = (ring, ms) => ms === 60000 ? (minutes.set(--last, ring), last) : set(ring, ms);
+        window.clearTimeout = id => minutes.delete(id) || clear(id);
+        window.passMinute = () => { const due = [...minutes.values()]; minutes.clear(); due.forEach(ring => ring()); };";
+    async fn locks_after_a_minute(player: &Player) -> Result<u8> {
+        player.browser().script("passMinute(); return locks", vec![]).await
+    }
+    run_test(async |testbed| {
+        let players @ [ana, ben, cy] = &testbed.players(["Ana", "Ben", "Cy"]).await?;
+        for player in [ana, ben] {
+            player.browser().add_preload_script(MOCK).await?;
+        }
+        e2e::gather_in_lobby(players).await?;
+
+        ben.lobby().await?.ready().await?;
+        ana.wait_for_text("1 of 2 ready").await?;
+        ensure!(locks_after_a_minute(ana).await? == 1, "Cy is not waiting yet");
+
+        cy.lobby().await?.ready().await?;
+        ana.wait_for_text("Everybody here is ready").await?;
+        ensure!(locks_after_a_minute(ana).await? == 0, "Ana's screen stays on");
+        ensure!(locks_after_a_minute(ben).await? == 1, "a guest's screen may sleep");
+
+        ana.browser().tap_at((5, 300), 1).await?;
+        until_page(ana, "locks === 1").await?;
+        ensure!(locks_after_a_minute(ana).await? == 0, "one touch keeps the screen on for ever");
+
+        ana.lobby().await?.toggle_watching().await?;
+        ben.wait_for_text("watching").await?;
+        until_page(ana, "locks === 1 && minutes.size === 0").await
+    })
+}
