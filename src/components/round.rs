@@ -1,6 +1,5 @@
 //! The components of a running round.
 
-pub(super) mod arrow_keys;
 pub(crate) mod canvas;
 pub(super) mod lost_focus;
 pub(super) mod paddles;

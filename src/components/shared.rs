@@ -1,6 +1,7 @@
 //! The components that all pages share.
 
 pub(super) mod alert;
+pub(super) mod arrow_keys;
 pub(super) mod delayed_warning;
 pub(super) mod device;
 pub(super) mod frame;

@@ -3,7 +3,9 @@
 use seesaw_protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_keys, use_words};
+use crate::components::{
+    ArrowKeys, Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_keys, use_words,
+};
 use crate::text;
 use crate::view_model::{
     DUEL_LINK, FirstPresses, LAB_LINK, Lesson, Mood, PRACTICE_LINK, Page, Press,
@@ -50,9 +52,13 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                     }
                     <span>{ keycaps(&keys.lesson(words, lesson)) }</span>
                 </p>
-                <p class="said">{ words.sounds_mark_rounds() }</p>
-                // The Tab key skips this link, because nobody could see that it has the focus.
-                <p class="said"><a href={PRACTICE_LINK} tabindex="-1">{ words.race_the_bots() }</a></p>
+                // The link comes first, where a screen reader stands after reading the line. The Tab key skips it,
+                // because nobody could see that it has the focus.
+                <p class="said">
+                    <a href={PRACTICE_LINK} tabindex="-1">{ words.race_the_bots() }</a>
+                    { " " }<span id="heading-note">{ words.sounds_mark_rounds() }</span>
+                </p>
+                <ArrowKeys />
                 <Paddles on_press={&props.on_press} />
             </div>
             <div class="actions" onfocusin={on_focus(true)} onfocusout={on_focus(false)}>

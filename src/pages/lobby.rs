@@ -51,7 +51,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let start = text::without_host(words, words.start_without(), snapshot, &room.away)
         .unwrap_or(words.start().into());
     let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
-    let sound_hint_id = props.sound_offer.is_some().then_some("sound-hint");
+    let sound_hint_id = props.sound_offer.is_some().then_some("heading-note");
     html! {
         <Frame page={Page::Lobby} described_by={sound_hint_id}>
             <div class="said">

@@ -30,7 +30,7 @@ pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html 
             }
             if announces && let Some((name, rule)) = text::special(words, snapshot) {
                 <div class="announcement">
-                    <h2 id="special">{ name }</h2>
+                    <h2 id="heading-note">{ name }</h2>
                     <p>{ rule }</p>
                     <p class="late">{ text::late_start(words, snapshot) }</p>
                 </div>
