@@ -15,6 +15,7 @@ mod entry;
 mod failed;
 mod feedback;
 mod hosted_lobby;
+mod hush;
 mod knock;
 mod last_copy;
 mod match_pages;
@@ -40,6 +41,7 @@ use yew::prelude::*;
 
 use self::confirmation::Confirmation;
 use self::entry::JoinFlow;
+use self::hush::Hush;
 use self::notices::{Audience, Notices};
 use self::playing::Playing;
 use self::reception::Reception;
@@ -95,8 +97,7 @@ pub(crate) enum Msg {
     View(Rc<GameView>),
     /// The DOM has lagged behind the canvas for [`MAX_RENDER_DELAY_MS`], and must be rendered now.
     DeferredRenderDue,
-    /// The player's hands may have rested by now.
-    RestDue,
+    HushTimeout,
     Event(GameEvent),
     /// The player has used a control.
     Control(Control),
@@ -117,6 +118,7 @@ pub(crate) struct GamePage {
     join_flow: JoinFlow,
     reception: Reception,
     notices: Notices,
+    hush: Hush,
     window_state: WindowState,
     /// This and `confirmation` are `None` on a display, which nobody touches.
     cooldown: Option<Cooldown>,
@@ -124,8 +126,6 @@ pub(crate) struct GamePage {
     page_focus: PageFocus,
     /// The timer for [`Msg::DeferredRenderDue`]. Set while the DOM lags behind the canvas.
     deferred_render: Option<Timeout>,
-    /// The timer for [`Msg::RestDue`]. Set from the end of a round until the player's hands have rested.
-    rest: Option<Timeout>,
     /// Whether a practice is drawn in place of the lobby, which stays open behind it.
     is_practising_in_lobby: bool,
 }
@@ -162,10 +162,10 @@ impl Component for GamePage {
             join_flow,
             reception: Reception::new(is_display, &scope.callback(Msg::Reception)),
             notices: Notices::new(scope.callback(Msg::Notices)),
+            hush: Hush::new(scope.callback(|()| Msg::HushTimeout)),
             confirmation,
             page_focus: PageFocus::default(),
             deferred_render: None,
-            rest: None,
             is_practising_in_lobby: false,
         };
         page.update_input_guards();
@@ -180,7 +180,7 @@ impl Component for GamePage {
         // buttons.
         if must_draw && !self.is_practising_in_lobby {
             self.update_input_guards();
-            self.follow_rest(ctx);
+            self.update_announcements();
         }
         must_draw
     }
@@ -244,7 +244,7 @@ impl GamePage {
                 return must_draw;
             }
             Msg::DeferredRenderDue => self.deferred_render = None,
-            Msg::RestDue => self.rest = None,
+            Msg::HushTimeout => self.hush.handle_timeout(),
             Msg::Event(event) => {
                 let Some(playing) = self.join_flow.playing() else { return false };
                 let Some(effect) = playing.shown().effect_of_event(&event) else { return false };
@@ -308,16 +308,13 @@ impl GamePage {
         cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());
     }
 
-    /// Releases the announcements, unless the player is still pressing after a round. Each key silences a screen
-    /// reader, so the result would be lost.
-    fn follow_rest(&mut self, ctx: &Context<Self>) {
-        let Some(left_ms) = self.cooldown.as_ref().and_then(Cooldown::quiet_left_ms) else {
-            self.rest = None;
+    /// Releases the announcements, unless a screen reader would cut them off.
+    fn update_announcements(&mut self) {
+        let rest_left_ms = self.cooldown.as_ref().and_then(Cooldown::quiet_left_ms);
+        self.hush.follow(self.join_flow.page(), rest_left_ms);
+        if self.hush.is_over() {
             self.notices.release_announcements();
-            return;
-        };
-        let scope = ctx.link().clone();
-        self.rest = Some(Timeout::new(left_ms, move || scope.send_message(Msg::RestDue)));
+        }
     }
 
     /// Whether the session has ended because it could not reach the server.

@@ -103,7 +103,9 @@ fn move_to(control: &HtmlElement) {
 /// The heading itself is no good target. When the focused element is removed, Orca silently moves to the first text of
 /// the page, which is the heading, and then ignores that the heading gets the focus.
 pub(crate) fn focus_page() {
-    let Some(target) = find("#arrow-keys").or_else(|| find("main")) else { return };
+    // An open sheet makes the page inert, so its first button stands in.
+    let target = ["dialog[open] button", "#arrow-keys", "main"].into_iter().find_map(find);
+    let Some(target) = target else { return };
     let options = FocusOptions::new();
     options.set_prevent_scroll(true);
     // It fails only for a hidden page, which needs no focus.

@@ -39,7 +39,8 @@ impl GamePage {
         let is_offline = view.is_some_and(|view| view.is_offline(self.window_state.is_online));
         let room = Rc::new(self.room_context(words));
         let shown = self.join_flow.playing().map(Playing::shown);
-        let takes_arrow_keys = self.rest.is_some() || shown.is_some_and(Shown::is_played_with_keys);
+        let takes_arrow_keys =
+            self.hush.is_resting() || shown.is_some_and(Shown::is_played_with_keys);
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
