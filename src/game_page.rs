@@ -312,8 +312,10 @@ impl GamePage {
     fn update_announcements(&mut self) {
         let rest_left_ms = self.cooldown.as_ref().and_then(Cooldown::quiet_left_ms);
         self.hush.follow(self.join_flow.page(), rest_left_ms);
-        if self.hush.is_over() {
-            self.notices.release_announcements();
+        if self.hush.is_over()
+            && let Some(snapshot) = self.join_flow.snapshot()
+        {
+            self.notices.release_announcements(snapshot);
         }
     }
 

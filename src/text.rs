@@ -194,7 +194,8 @@ fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<Strin
     Some(fill(template, &[&isolated(name)]))
 }
 
-/// The sentence that a screen reader says about news of the game. [`ended_by`] has the sentence about an early end.
+/// The sentence that a screen reader says about news of the game. [`ended_by`] has the sentence about an early end,
+/// and [`pause_end`] that about the end of a pause.
 #[must_use]
 pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
     match news {
@@ -208,13 +209,17 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot),
         News::StartsLate => words.you_start_late().into(),
         News::HeldBack => words.held_back().into(),
-        News::MatchEnded => String::new(),
-        News::PauseEnds => waiting_in_pause(words, snapshot).unwrap_or_default(),
+        News::MatchEnded | News::PauseEnds => String::new(),
     }
 }
 
-/// The sentences that name the winners, this player's score and the end of the pause; empty before there is a
-/// result.
+/// The sentence that says when a pause ends, if it ends by itself.
+#[must_use]
+pub(crate) fn pause_end(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    snapshot.next_in.and(waiting_in_pause(words, snapshot)).map(|sentence| sentence + ".")
+}
+
+/// The sentences that name the winners and this player's score; empty before there is a result.
 fn outcome(words: &Words, snapshot: &Snapshot) -> String {
     let (template, score): (_, fn(&Words, &PlayerSnapshot) -> String) = match &snapshot.phase {
         Phase::Result { .. } => (words.you_got(), |_, me| me.balanced.to_string()),
@@ -227,9 +232,7 @@ fn outcome(words: &Words, snapshot: &Snapshot) -> String {
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
     let own = me.map(|me| fill_in(template, &[&score(words, me)], &[me.rank.into()]));
-    let next =
-        snapshot.next_in.and(waiting_in_pause(words, snapshot)).map(|next| format!(" {next}."));
-    format!("{}. {}{}", who_won(words, snapshot), own.unwrap_or_default(), next.unwrap_or_default())
+    format!("{}. {}", who_won(words, snapshot), own.unwrap_or_default())
 }
 
 /// The maximum number of names in a list. A longer list names three and counts the rest, so that a heading stays short.
@@ -301,9 +304,10 @@ mod tests {
         snapshot.phase = Phase::Result { winners: winners.clone(), last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
         let round = news(words, News::RoundOver { won: true }, &snapshot);
-        let expected = "Ana wins round 1. Your score is 4, place 1. Next round in 8 s.";
-        assert_eq!(round, expected);
+        assert_eq!(round, "Ana wins round 1. Your score is 4, place 1.");
+        assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
+        assert_eq!(pause_end(words, &snapshot), None);
         snapshot.phase = Phase::Podium { winners };
         let over = news(words, News::MatchOver { won: true }, &snapshot);
         assert_eq!(over, "Ana wins the match. You have 7 points, place 1.");

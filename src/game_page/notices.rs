@@ -1,5 +1,6 @@
 //! The short-lived messages of a game page: toasts, and announcements for screen readers.
 
+use game::Snapshot;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -109,11 +110,14 @@ impl Notices {
         self.held_announcements.push(text);
     }
 
-    /// Lets a screen reader speak the announcements that are held, if any.
-    pub(super) fn release_announcements(&mut self) {
+    /// Lets a screen reader speak the announcements that are held, if any. The seconds that are left of a pause are
+    /// added only now, when they are right.
+    pub(super) fn release_announcements(&mut self, snapshot: &Snapshot) {
         if self.held_announcements.is_empty() {
             return;
         }
+        let words = text::current_language().words();
+        self.held_announcements.extend(text::pause_end(words, snapshot));
         self.announcement = self.held_announcements.join(" ").into();
         self.held_announcements.clear();
         self.announcement_count += 1;
