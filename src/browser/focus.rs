@@ -55,11 +55,17 @@ impl PageFocus {
             return;
         }
         let root = browser::root();
-        // A screen reader reads the first page anyway, and a field of it may have the focus.
-        let first = root.get_attribute(PAGE).is_none_or(|name| name == SHELL);
+        let is_first = root.get_attribute(PAGE).is_none_or(|name| name == SHELL);
         // `set_attribute` throws only for an invalid attribute name.
         let _ = root.set_attribute(PAGE, page.name());
-        if !first && before.map(Page::section) != Some(page.section()) {
+        if is_first {
+            // A screen reader reads the shell, which is the landing page. A game in a frame must not take the focus
+            // from the site around it.
+            let is_focus_free = browser::document().has_focus() == Ok(true) && focused().is_none();
+            if page != Page::Landing && is_focus_free {
+                focus_page();
+            }
+        } else if before.map(Page::section) != Some(page.section()) {
             browser::window().scroll_to_with_x_and_y(0.0, 0.0);
             focus_page();
         }

@@ -42,7 +42,7 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
         }
     };
     html! {
-        <Frame page={Page::Join}>
+        <Frame page={Page::Join} described_by="heading-note">
             <div class="hero">
                 <h1 id="heading">{ title }</h1>
                 <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
@@ -52,7 +52,7 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 } else {
                     <p class="tagline">{ keycaps(keys.choose(words.what_follows())) }</p>
                 }
-                <p class="said">{ words.sounds_mark_rounds() }</p>
+                <p id="heading-note" class="said">{ words.sounds_mark_rounds() }</p>
             </div>
             <div class="actions">
                 <p class="hint" role="status">{ *hint }</p>

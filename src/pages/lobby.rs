@@ -51,14 +51,16 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let start = text::without_host(words, words.start_without(), snapshot, &room.away)
         .unwrap_or(words.start().into());
     let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
-    let sound_hint_id = props.sound_offer.is_some().then_some("heading-note");
     html! {
-        <Frame page={Page::Lobby} described_by={sound_hint_id}>
+        <Frame page={Page::Lobby} described_by="heading-note">
             <div class="said">
                 <h1 id="heading">{ words.lobby() }</h1>
-                if let Some(id) = sound_hint_id {
-                    <p {id}>{ words.sounds_mark_rounds() }</p>
-                }
+                <p id="heading-note">
+                    if props.sound_offer.is_some() {
+                        { words.sounds_mark_rounds() }{ " " }
+                    }
+                    { words.use_focus_mode() }
+                </p>
             </div>
             <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />

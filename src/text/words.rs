@@ -208,6 +208,8 @@ catalogue_with_groups! {
         /// On the landing page, while a game that this browser has played in goes on.
         back_to_game: "Back to your game",
         lobby: "Lobby",
+        /// For screen readers. Orca does not switch by itself if its last key has read the page.
+        use_focus_mode: "If the arrow keys read text during a round, switch to focus mode.",
         invite: "Invite",
         invite_friends: "Invite friends",
         /// Above the code on a big screen; 0 is the site’s address.
