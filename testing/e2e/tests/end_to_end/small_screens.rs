@@ -15,7 +15,7 @@ const COVERED_BY_REST: &str = "const rest = document.querySelector('.rest')?.get
 /// Checks that the page needs no scrolling, and has at most this many controls and one primary action.
 async fn check(player: &Player, max_controls: usize) -> Result<()> {
     let script = "const shown = selector => [...document.querySelectorAll(selector)]
-            .filter(part => part.getClientRects().length > 0).length;
+            .filter(part => part.getClientRects().length > 0 && !part.closest('.said')).length;
         const page = document.documentElement;
         return [page.scrollHeight - page.clientHeight, shown('a, button, input'), shown('.primary')]";
     player.browser().wait_for_animations().await?;
@@ -190,5 +190,76 @@ fn a_lone_hosts_phone_has_one_invite_button_whose_sheet_has_the_code() -> Result
         }
         testbed.player("Ben", Device::Desktop).await?.join_game(&link).await?;
         browser.find(Role::Button, "Invite").await.map(drop)
+    })
+}
+
+#[test]
+fn no_texts_overlap_in_a_round_or_on_the_podium_at_any_zoom() -> Result<()> {
+    /// A laptop's window at 200 %, 300 % and 400 %, and a taller one at 400 %.
+    const ZOOMED: [(u32, u32); 4] = [(640, 360), (427, 240), (320, 180), (320, 256)];
+    /// The pairs of texts and canvas slots that overlap. Of a line of text only the middle counts, which has the ink.
+    const OVERLAPS: &str = "const parts = [];
+        const isSeen = it => it.checkVisibility({ visibilityProperty: true })
+            && !it.closest('.said, .lane:not([data-near])');
+        const texts = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
+        while (texts.nextNode()) {
+            const text = texts.currentNode, range = new Range();
+            if (!text.data.trim() || !isSeen(text.parentElement)) continue;
+            range.selectNode(text);
+            const end = text.parentElement.getBoundingClientRect().right;
+            for (const { left, right, top, bottom, height } of range.getClientRects())
+                parts.push({ name: text.data, left, right: Math.min(right, end), top: top + height / 4, bottom: bottom - height / 4 });
+        }
+        for (const slot of [...document.querySelectorAll('.lane-score, .own .score, .seesaw.large')].filter(isSeen))
+            parts.push({ name: slot.className, ...slot.getBoundingClientRect().toJSON() });
+        return parts.flatMap((one, at) => parts.slice(0, at)
+            .filter(other => one.left + 1 < other.right && other.left + 1 < one.right
+                && one.top + 1 < other.bottom && other.top + 1 < one.bottom)
+            .map(other => `${one.name} and ${other.name}`))";
+    async fn check_zooms(player: &Player) -> Result<()> {
+        let page = player.page().await?;
+        for (width, height) in ZOOMED {
+            player.browser().set_viewport(Viewport { width, height, touch: false }).await?;
+            let overlaps: Vec<String> = player.browser().script(OVERLAPS, vec![]).await?;
+            ensure!(overlaps.is_empty(), "{page} at {width} × {height}: {overlaps:?}");
+            player.check_fits_viewport(&page).await?;
+        }
+        Ok(())
+    }
+    run_test(async |testbed| {
+        let players @ [ana, ben, cy] = &testbed.game(["Ana", "Ben", "Cy"]).await?;
+        start_match(players, 1, round_length::INSPECTED).await?;
+        ana.press_alternately(2).await?;
+        ben.press_alternately(1).await?;
+        check_zooms(cy).await?;
+
+        ana.result().await?.to_the_podium().await?;
+        cy.podium().await?;
+        cy.browser().wait_for_animations().await?;
+        check_zooms(cy).await
+    })
+}
+
+#[test]
+fn the_warning_of_an_offline_phone_leaves_the_menu_free() -> Result<()> {
+    const IS_APART: &str = "const [warning, menu] = ['.offline', '.menu button']
+            .map(it => document.querySelector(it).getBoundingClientRect());
+        return warning.right <= menu.left";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let browser = ben.browser();
+        browser.enable_network_emulation().await?;
+        browser.ignore_console("net::ERR_INTERNET_DISCONNECTED");
+        let players = &[ana, ben.clone()];
+        e2e::gather_in_lobby(players).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+
+        browser.set_offline(true).await?;
+        ben.wait_for_text("You are offline").await?;
+
+        ensure!(browser.script::<bool>(IS_APART, vec![]).await?, "the warning covers the menu");
+        browser.open_menu().await?;
+        browser.find(Role::Heading, "Menu").await.map(drop)
     })
 }
