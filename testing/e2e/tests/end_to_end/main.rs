@@ -39,6 +39,7 @@ mod relay;
 mod released;
 mod reports;
 mod rest;
+mod screen_readers;
 mod service_worker;
 mod shared_counter;
 mod shared_device;
