@@ -22,7 +22,7 @@ async fn ask_to_end(host: &Player) -> Result<()> {
 #[test]
 fn ending_a_match_asks_the_host_first_and_tells_the_guests() -> Result<()> {
     /// Keeps the rest after a round from ending, until `release()`.
-    const HOLD_REST: &str = "const tap = () => (document.querySelector('.shield, .paddle'))
+    const HOLD_REST: &str = "const tap = () => (document.querySelector('.shield') ?? document.querySelector('.paddle'))
             .dispatchEvent(new PointerEvent('pointerup', { bubbles: true }));
         const timer = setInterval(tap, 100);
         window.release = () => clearInterval(timer);";
@@ -43,10 +43,10 @@ fn ending_a_match_asks_the_host_first_and_tells_the_guests() -> Result<()> {
         ana.browser().click(Role::Button, "End it").await?;
         ben.lobby().await?;
         ben.wait_for_text("Ana ended the match").await?;
-        ben.wait_for_announcement("Ana ended the match").await?;
         until_page(ben, &format!("{INSTRUCTIONS} === '01'")).await?;
         ben.browser().script::<()>("release()", vec![]).await?;
         until_page(ben, &format!("{INSTRUCTIONS} === '10'")).await?;
+        ben.wait_for_announcement("Ana ended the match").await?;
         ben.inspect("7-lobby-after-an-early-end").await?;
         ana.wait_for_text("You ended the match").await
     })
