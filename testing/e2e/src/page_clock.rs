@@ -36,31 +36,7 @@ const STOPPABLE: &str = r#"
         }
     };"#;
 
-/// The script of [`Player::hold_clock`].
-const HOLD: &str = "const now = performance.now.bind(performance);
-    let lost = 0;
-    let limit = now() + 1500;
-    performance.now = () => {
-        const time = now();
-        lost = Math.max(lost, time - limit);
-        return time - lost;
-    };
-    const allow = ms => { limit = Math.max(limit, performance.now() + ms); };
-    for (const kind of ['pointerdown', 'keydown']) addEventListener(kind, () => allow(1500), true);
-    window.releaseClock = () => allow(Infinity);";
-
 impl Player {
-    /// Holds the page's clock a second and a half after each tap or key, until [`release_clock`](Self::release_clock).
-    /// So the page sees no longer gap between two presses, however slow the machine is.
-    pub async fn hold_clock(&self) -> Result<()> {
-        self.browser().script(HOLD, Vec::new()).await
-    }
-
-    /// Lets a held clock run freely.
-    pub async fn release_clock(&self) -> Result<()> {
-        self.browser().script("releaseClock()", Vec::new()).await
-    }
-
     /// Makes the clock stoppable in each page opened from now on.
     pub async fn make_clock_stoppable(&self) -> Result<()> {
         self.browser().add_preload_script(STOPPABLE).await

@@ -22,7 +22,8 @@ async fn ask_to_end(host: &Player) -> Result<()> {
 #[test]
 fn ending_a_match_asks_the_host_first_and_tells_the_guests() -> Result<()> {
     /// Keeps the rest after a round from ending, until `release()`.
-    const HOLD_REST: &str = "const tap = () => (document.querySelector('.shield') ?? document.querySelector('.paddle'))
+    const HOLD_REST: &str =
+        "const tap = () => (document.querySelector('.shield') ?? document.querySelector('.paddle'))
             .dispatchEvent(new PointerEvent('pointerup', { bubbles: true }));
         const timer = setInterval(tap, 100);
         window.release = () => clearInterval(timer);";

@@ -65,7 +65,7 @@ fn f2_toggles_the_statistics_and_characters_do_nothing() -> Result<()> {
         // The button “Close” is gone after a click, so the focus moves to the page.
         ana.browser().press_statistics_key().await?;
         ana.browser().click(Role::Button, "Close").await?;
-        ana.browser().wait_for_focus(Role::Main, "Lobby").await
+        crate::screen_readers::wait_for_focus_on_page(&ana, "Lobby").await
     })
 }
 

@@ -6,6 +6,20 @@ use e2e::{Arrow::Left, Device, Player, run_test, wait::until_page};
 const IS_RESTING: &str =
     "document.querySelector('.rest').checkVisibility({ visibilityProperty: true })";
 
+/// Holds the page's clock a second and a half after each tap or key, until `release()`. So the page sees no longer gap
+/// between two presses, however slow the machine is.
+pub(crate) const HOLD_CLOCK: &str = "const now = performance.now.bind(performance);
+    let lost = 0;
+    let limit = now() + 1500;
+    performance.now = () => {
+        const time = now();
+        lost = Math.max(lost, time - limit);
+        return time - lost;
+    };
+    const allow = ms => { limit = Math.max(limit, performance.now() + ms); };
+    for (const kind of ['pointerdown', 'keydown']) addEventListener(kind, () => allow(1500), true);
+    window.release = () => allow(Infinity);";
+
 /// The middle of the first element that a selector finds.
 async fn middle_of(player: &Player, selector: &str) -> Result<(u32, u32)> {
     let script = "const { x, y, width, height } = document.querySelector(arguments[0]).getBoundingClientRect();
@@ -17,7 +31,7 @@ async fn middle_of(player: &Player, selector: &str) -> Result<(u32, u32)> {
 /// paddle. Returns the place.
 async fn tap_into_result(player: &Player, place: Option<(u32, u32)>) -> Result<(u32, u32)> {
     player.practise().await?;
-    player.hold_clock().await?;
+    player.browser().script::<()>(HOLD_CLOCK, vec![]).await?;
     let place = place.unwrap_or(middle_of(player, ".paddle").await?);
     while player.page().await? != "result" {
         player.browser().tap_at(place, 1).await?;
@@ -41,7 +55,7 @@ fn taps_and_clicks_where_they_counted_press_no_button_until_they_have_rested() -
             player.browser().script::<()>(COVER, vec![]).await?;
             player.browser().tap_at(place, 5).await?;
             ensure!(player.page().await? == "result", "{name} has skipped the result");
-            player.release_clock().await?;
+            player.browser().script::<()>("release()", vec![]).await?;
             until_page(&player, &format!("!{IS_RESTING}")).await?;
             let filled = "return document.querySelector('.rest progress').position";
             let filled: f64 = player.browser().script(filled, vec![]).await?;
@@ -61,7 +75,7 @@ fn play_again_works_on_a_phone_before_the_thumbs_have_rested() -> Result<()> {
         ana.inspect("5-rest").await?;
         ana.browser().tap_at(middle_of(&ana, ".primary").await?, 1).await?;
         until_page(&ana, "document.documentElement.dataset.page !== 'result'").await?;
-        ana.release_clock().await?;
+        ana.browser().script::<()>("release()", vec![]).await?;
         let round = ana.round().await?;
         ana.press(Left, 1).await?;
         round.wait_for_presses("Ana", 1).await

@@ -3,6 +3,8 @@
 use anyhow::{Result, ensure};
 use e2e::{Arrow::Left, Player, Role, round_length, run_test, start_match, wait::until_page};
 
+use crate::rest::HOLD_CLOCK;
+
 /// Whether the focus is on an element for which screen readers pass the arrow keys to the page.
 const HAS_ARROW_KEYS: &str = "document.activeElement.matches('[role=application]')";
 
@@ -23,6 +25,14 @@ const RECORD_ADDITIONS: &str = "window.additions = [];
             if (element.matches('[role=alert], [aria-live] > *')) additions.push(element.textContent);
     }).observe(document.body, { subtree: true, childList: true })";
 
+/// Waits until the focus is on the page, and the page has this name.
+pub(crate) async fn wait_for_focus_on_page(player: &Player, name: &str) -> Result<()> {
+    let label = "document.getElementById(document.activeElement.getAttribute('aria-labelledby'))";
+    let condition =
+        format!("document.activeElement.matches('main') && {label}?.textContent === '{name}'");
+    until_page(player, &condition).await
+}
+
 async fn wait_for_addition(player: &Player, text: &str) -> Result<()> {
     until_page(player, &format!("additions.some(it => it.includes('{text}'))")).await
 }
@@ -35,7 +45,7 @@ fn a_round_has_the_arrow_keys_and_its_result_waits_until_the_hands_are_still() -
         until_page(ana, HAS_ARROW_KEYS).await?;
         until_page(ana, &format!("{DESCRIPTION} === '15-second race'")).await?;
 
-        ana.hold_clock().await?;
+        ana.browser().script::<()>(HOLD_CLOCK, vec![]).await?;
         while ana.page().await? != "result" {
             ana.press_all([Left]).await?;
         }
@@ -47,9 +57,9 @@ fn a_round_has_the_arrow_keys_and_its_result_waits_until_the_hands_are_still() -
         ensure!(has_arrow_keys, "a screen reader would keep the keys that run on");
         ensure!(!is_announced, "the next key would silence the result");
 
-        ana.release_clock().await?;
+        ana.browser().script::<()>("release()", vec![]).await?;
         ana.wait_for_announcement("Your score is 0").await?;
-        ana.browser().wait_for_focus(Role::Main, "It takes both sides").await
+        wait_for_focus_on_page(ana, "It takes both sides").await
     })
 }
 
@@ -58,9 +68,9 @@ fn each_page_of_a_match_takes_the_focus_and_each_digit_is_announced() -> Result<
     run_test(async |testbed| {
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ben.browser().open(&ana.start_game().await?).await?;
-        ben.browser().wait_for_focus(Role::Main, "Join the game").await?;
+        wait_for_focus_on_page(ben, "Join the game").await?;
         ben.join_as("Ben").await?;
-        ben.browser().wait_for_focus(Role::Main, "Lobby").await?;
+        wait_for_focus_on_page(ben, "Lobby").await?;
         until_page(ben, &format!("{DESCRIPTION}?.startsWith('Sounds mark')")).await?;
         ben.browser().script::<()>(RECORD_ADDITIONS, vec![]).await?;
         ben.record_countdown().await?;
@@ -75,10 +85,10 @@ fn each_page_of_a_match_takes_the_focus_and_each_digit_is_announced() -> Result<
 
         // Ben presses nothing, so he has nothing to wait for.
         ana.press_alternately(1).await?;
-        ben.browser().wait_for_focus(Role::Main, "Ana wins round 1").await?;
+        wait_for_focus_on_page(ben, "Ana wins round 1").await?;
         wait_for_addition(ben, "Your score is 0").await?;
         ana.result().await?.to_the_podium().await?;
-        ana.browser().wait_for_focus(Role::Main, "Ana wins the match").await
+        wait_for_focus_on_page(ana, "Ana wins the match").await
     })
 }
 
