@@ -13,7 +13,8 @@
 //!
 //! A host that is [behind](limits::BEHIND) sends little and answers late, so it pings its successor unasked. And one new
 //! page with a hundred players can block a slow device for longer than the whole suspicion. So the successor of a crowd
-//! waits longer before it asks, by twice the longest recent [queueing delay](crate::throttle) of its own pings.
+//! waits longer before it asks, by twice the longest recent [queueing delay](crate::throttle) of its own pings. It
+//! also allows for the new page with which the application becomes urgent, because no earlier ping has measured that.
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
@@ -33,7 +34,6 @@
 //! host needs more evidence of its own before it takes over: `CONFIRMING_PINGS` of its pings must have had no answer.
 
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::{Claim, Term};
@@ -62,6 +62,8 @@ pub(super) struct Suspicion {
     last_beacon_at: Instant,
     /// When the last echo came.
     last_echo_at: Instant,
+    /// Since when the application has been urgent, if it is.
+    urgent_since: Option<Instant>,
     /// Whether this guest has told another one about the host's present silence.
     has_reported_silence: bool,
 }
@@ -128,6 +130,12 @@ impl Suspicion {
         context: &Context,
         out: &mut Outbox,
     ) -> Option<Event> {
+        if context.conditions.is_urgent {
+            self.urgent_since.get_or_insert(context.now);
+        } else {
+            self.urgent_since = None;
+        }
+
         let host = context.peers.get(host_link)?.liveness();
         let term = context.state.host_term()?;
         if host.silent_since().is_none() {
@@ -166,12 +174,7 @@ impl Suspicion {
         if !is_host_watched(host_link, context) {
             return None;
         }
-        let suspected_from =
-            if host.is_relayed() { self.long_silence_at(host) } else { host.pong_overdue_at() };
-        // On the relay, a long delay usually means a lost packet and not a slow host.
-        let may_be_slow = context.presence().is_crowd() && !host.is_relayed();
-        let excused = if may_be_slow { 2 * host.delays().longest() } else { Duration::ZERO };
-        let ask_at = suspected_from.map(|at| (at + excused).max(self.next_question_at));
+        let ask_at = self.suspected_from(host, context).map(|at| at.max(self.next_question_at));
         if !is_due_or_schedule(ask_at, context.now, out) {
             return None;
         }
@@ -192,6 +195,21 @@ impl Suspicion {
             }
         }
         None
+    }
+
+    /// As the successor: the time from which the host's silence is worth a question.
+    fn suspected_from(&self, host: &Liveness, context: &Context) -> Option<Instant> {
+        if host.is_relayed() {
+            // Here a long delay usually means a lost packet, and the wait for beacons allows for a long frame.
+            return self.long_silence_at(host);
+        }
+        let overdue_at = host.pong_overdue_at()?;
+        if !context.presence().is_crowd() {
+            return Some(overdue_at);
+        }
+        let excused_until = overdue_at + 2 * host.delays().longest();
+        let new_page_shown_at = self.urgent_since? + 2 * limits::LONGEST_DELAY;
+        Some(excused_until.max(new_page_shown_at))
     }
 
     /// As the successor: the time from which packet loss can hardly explain the host's silence.

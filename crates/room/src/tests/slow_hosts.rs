@@ -45,11 +45,13 @@ fn one_late_tick_does_not_put_a_host_behind() {
     assert_eq!(pings(&mut script), [0, 0]);
 }
 
-/// After a pong with this delay, the host falls silent. Returns when its successor asks a witness.
-fn time_until_question(players: u64, delay: Duration) -> Duration {
+/// After the application has been urgent for a while, and after a round trip with this delay, the host falls silent.
+/// Returns when its successor asks a witness.
+fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> Duration {
     let mut script = Script::guest(1, players).urgent();
     let host = script.link(0);
     let witness = script.connect_guest(2);
+    script.pass(urgent_for);
     let round_trip_ms = Some(u16::try_from(delay.as_millis()).unwrap());
     script.receive(host, Message::Ping { nonce: 0, round_trip_ms });
     script.silent.push(host);
@@ -64,11 +66,18 @@ fn time_until_question(players: u64, delay: Duration) -> Duration {
 #[test]
 fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay() {
     let delay = Duration::from_millis(400);
-    let usual = time_until_question(17, Duration::ZERO);
+    let usual = time_until_question(17, 2 * SECOND, Duration::ZERO);
     assert!(usual < SECOND / 2, "{usual:?}");
 
-    assert_eq!(time_until_question(17, delay + limits::JITTER), usual + 2 * delay);
-    assert_eq!(time_until_question(16, delay + limits::JITTER), usual);
+    assert_eq!(time_until_question(17, 2 * SECOND, delay + limits::JITTER), usual + 2 * delay);
+    assert_eq!(time_until_question(16, 2 * SECOND, delay + limits::JITTER), usual);
+}
+
+/// The game becomes urgent with its countdown, so nobody misses a press meanwhile.
+#[test]
+fn the_successor_of_a_crowd_lets_its_host_draw_the_first_urgent_page() {
+    assert!(time_until_question(17, Duration::ZERO, Duration::ZERO) > SECOND);
+    assert!(time_until_question(16, Duration::ZERO, Duration::ZERO) < SECOND / 2);
 }
 
 /// The timers of a hidden page may come that rarely, although it reads its messages at once.
