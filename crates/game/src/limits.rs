@@ -158,12 +158,12 @@ pub const DIGEST_INTERVAL: Duration = Duration::from_secs(1);
 pub const SETTLED_DIGEST_INTERVAL: Duration = Duration::from_secs(5);
 
 /// During a round, the shortest time between a host's comparisons with any two guests. The host of a large game sends
-/// each guest the players' commitments with its comparison, so this spreads them over the countdown: 0.5 MB over three
-/// seconds with 60 players.
+/// each guest the players' commitments with its comparison, so this spreads them: 0.5 MB over three seconds with 60
+/// players. A queueing delay spreads them further into the round, and those that are left go with the seals.
 pub(crate) const COMPARISON_TURN: Duration = Duration::from_millis(50);
 
-/// [`SETTLED_DIGEST_INTERVAL`] for each player, if that is longer in all. An idle host repeats its presence report with
-/// each comparison, so a lobby of 60 takes 30 kbit/s.
+/// A host's settled interval is this long for each player, if that is more than [`SETTLED_DIGEST_INTERVAL`] in all. An
+/// idle host repeats its presence report with each comparison, and a lobby of 60 then takes 30 kbit/s.
 pub(crate) const SETTLED_TURN: Duration = Duration::from_millis(250);
 
 /// How often a guest in a large game pulls the counts of the running round. These counts differ all the time, and the
@@ -175,7 +175,7 @@ pub const COUNTS_INTERVAL: Duration = Duration::from_secs(5);
 pub const ANSWER_PARTS: u32 = 64;
 
 /// A guest starts over if this many digests in a row show that its host lacks entries that only a host can write.
-/// Digests come each second, and one pull repairs whatever the guest lacks.
+/// Digests come a second apart at the least, and one pull repairs whatever the guest lacks.
 pub const DIGESTS_AHEAD: u32 = 6;
 
 // Numbers that only rise. A peer that could raise them at will could use them up.

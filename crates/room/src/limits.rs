@@ -137,7 +137,7 @@ pub const WAKING: Duration = Duration::from_secs(3);
 /// The part of a round trip's excess over its minimum that is not taken for a queue. Wi-Fi varies by this much.
 pub(crate) const JITTER: Duration = Duration::from_millis(25);
 
-/// A host is *behind* while its queueing delay is longer than this. Its messages then come so rarely and so late that
+/// A host is *behind* while it adds more than this to its intervals. Its messages then come so rarely and so late that
 /// its guests could take it or their paths for dead.
 pub(crate) const BEHIND: Duration = Duration::from_millis(100);
 

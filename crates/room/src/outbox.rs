@@ -66,8 +66,8 @@ impl Outbox {
         self.wake = None;
     }
 
-    /// The queueing delay, which the sender of a repeated message adds to its interval. It is zero unless the host's
-    /// thread or line is full.
+    /// The queueing delay, which the sender of a repeated message adds to its interval. It is zero while the
+    /// messages between the host and its guests are on time.
     #[doc(hidden)]
     #[must_use]
     #[inline]

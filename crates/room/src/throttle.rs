@@ -87,8 +87,7 @@ pub(crate) struct Throttle {
     delay: Duration,
     /// The part of the delay that follows the measurements.
     smoothed: Duration,
-    /// Whether this page hosts, and is [behind](limits::BEHIND).
-    is_behind: bool,
+    is_host: bool,
     updated_at: Instant,
     /// The time of the present input.
     now: Instant,
@@ -126,6 +125,7 @@ impl Throttle {
 
     /// Follows the queueing delay that more than half of the players have.
     pub(crate) fn update_as_host(&mut self, guests: &mut dyn Iterator<Item = &DelayMeter>) {
+        self.set_role(true);
         self.sorted.clear();
         // The host counts as a player without a delay, so a single guest is never the majority.
         self.sorted.push(Duration::ZERO);
@@ -135,16 +135,23 @@ impl Throttle {
         }
         let median = self.sorted[(self.sorted.len() - 1) / 2];
         self.update(median, self.tick_overdue);
-        self.is_behind = self.delay > limits::BEHIND;
     }
 
     /// Follows the queueing delay of the link to the host, if there is one.
     pub(crate) fn update_as_guest(&mut self, host: Option<&DelayMeter>) {
+        self.set_role(false);
         match host {
             Some(host) => self.update(host.sustained(), host.overdue(self.now)),
             None => self.update(Duration::ZERO, Duration::ZERO),
         }
-        self.is_behind = false;
+    }
+
+    /// The delay of a slow host says nothing about its successor's guests, nor the other way round.
+    fn set_role(&mut self, is_host: bool) {
+        if self.is_host != is_host {
+            self.is_host = is_host;
+            self.smoothed = Duration::ZERO;
+        }
     }
 
     fn update(&mut self, measured: Duration, overdue: Duration) {
@@ -169,13 +176,14 @@ impl Throttle {
         self.delay
     }
 
-    pub(crate) const fn is_behind(&self) -> bool {
-        self.is_behind
+    /// Whether this page hosts, and is [behind](limits::BEHIND).
+    pub(crate) fn is_behind(&self) -> bool {
+        self.is_host && self.delay > limits::BEHIND
     }
 
     /// Records that a control message was sent. However large it is, it holds others back for a bounded time.
     pub(crate) fn record_control_message(&mut self, bytes: usize) {
-        if self.is_behind {
+        if self.is_behind() {
             let share = limits::TIME_PER_BYTE * u32::try_from(bytes).unwrap_or(u32::MAX);
             let busy_until = self.busy_until.max(self.now) + share;
             self.busy_until = busy_until.min(self.now + limits::LONGEST_DELAY);

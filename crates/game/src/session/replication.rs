@@ -190,6 +190,7 @@ impl Replication {
     /// Sends the queued changes that are [due](DeltaQueue::take_due).
     pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
         let schedule = self.schedule(view, out.queueing_delay());
+        let was_spreading_seals = !out.queueing_delay().is_zero() && self.has_unsent_seals();
         let state = self.replicated.state();
 
         for (&link, remote) in self.remotes.iter_mut() {
@@ -205,6 +206,10 @@ impl Replication {
             }
         }
 
+        if was_spreading_seals && !self.has_unsent_seals() {
+            // The result may have waited for them.
+            out.wake_at(view.now + limits::LIVE_INTERVAL);
+        }
         if view.role.is_host() {
             self.broadcast_counts(view.now, schedule.interval, out);
         }

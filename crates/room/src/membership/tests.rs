@@ -120,8 +120,7 @@ fn a_host_waits_for_the_guests_that_it_lost_without_a_goodbye() {
 fn a_player_without_a_host_shows_no_round_trips() {
     let mut owners = Owners::new(0, 2);
     let link = owners.link(1);
-    let time = limits::FIRST_TIME;
-    owners.peers.answer_ping(owners.now, link, 0, Some(40), time, &mut Outbox::default());
+    owners.peers.receive_ping(owners.now, link, Some(40), Role::Host);
     for role in [Role::Host, Role::Neither] {
         let (membership, context) = owners.membership();
         let round_trip = membership.round_trip(player(1), role, context.peers);

@@ -9,7 +9,7 @@ use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Message;
-use seesaw_protocol::time::{Instant, RoomTime};
+use seesaw_protocol::time::Instant;
 
 use super::{Peers, PingPace};
 use crate::connections::{CloseCause, Connections};
@@ -65,20 +65,22 @@ impl Peers {
         out.wake_at(now + pace.min_interval());
     }
 
-    /// Answers a ping with the room's time, and records the round trip that the peer has reported in the ping.
-    pub(crate) fn answer_ping(
+    /// Records the round trip that a peer has reported in its ping.
+    pub(crate) fn receive_ping(
         &mut self,
         now: Instant,
         id: LinkId,
-        nonce: u32,
         round_trip_ms: Option<u16>,
-        room_time: RoomTime,
-        out: &mut Outbox,
+        role: Role,
     ) {
-        if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
-            peer.liveness.set_round_trip(now, Duration::from_millis(ms.into()));
+        let Some(peer) = self.get_mut(id) else { return };
+        let Some(ms) = round_trip_ms else { return };
+        let round_trip = Duration::from_millis(ms.into());
+        peer.liveness.set_round_trip(round_trip);
+        // A host mostly repeats what its guest has told it, so the guest would count one late pong twice.
+        if role != Role::Guest(id) {
+            peer.liveness.delays_mut().record(now, round_trip);
         }
-        out.send_live(id, &Message::Pong { nonce, now: room_time });
     }
 
     /// Records a pong. Returns when the matching ping was sent, but only for a pong from this player's host, because

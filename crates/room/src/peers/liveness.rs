@@ -128,7 +128,8 @@ impl Liveness {
         let position = self.unanswered_pings.iter().position(|&(pending, _)| pending == nonce)?;
         let (_, sent) = self.unanswered_pings.remove(position);
         let round_trip = now.saturating_since(sent);
-        self.set_round_trip(now, round_trip);
+        self.round_trip = Some(round_trip);
+        self.delays.record(now, round_trip);
         self.measured.record(round_trip.min(limits::PING_TIMEOUT));
         self.has_answered_since_wake = true;
         Some(sent)
@@ -269,10 +270,13 @@ impl Liveness {
         self.round_trip
     }
 
-    /// Records a round trip that this side has measured, or that the peer has reported.
-    pub(crate) fn set_round_trip(&mut self, now: Instant, round_trip: Duration) {
+    /// Records the round trip that the peer has measured and reported.
+    pub(crate) fn set_round_trip(&mut self, round_trip: Duration) {
         self.round_trip = Some(round_trip);
-        self.delays.record(now, round_trip);
+    }
+
+    pub(super) const fn delays_mut(&mut self) -> &mut DelayMeter {
+        &mut self.delays
     }
 
     pub(crate) const fn delays(&self) -> &DelayMeter {

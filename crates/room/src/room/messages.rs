@@ -171,8 +171,8 @@ impl Room {
             Message::Refused(refusal) => self.elect(app, Input::Refused(link, refusal)),
             Message::Bye => self.receive_goodbye(app, link),
             Message::Ping { nonce, round_trip_ms } => {
-                let room_time = self.clock.shared(self.now);
-                self.peers.answer_ping(self.now, link, nonce, round_trip_ms, room_time, out);
+                self.peers.receive_ping(self.now, link, round_trip_ms, self.election.role());
+                out.send_live(link, &Message::Pong { nonce, now: self.clock.shared(self.now) });
             }
             Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),

@@ -79,11 +79,11 @@ impl Room {
         self.page.is_waking(self.now)
     }
 
-    /// Whether this player hosts, and most of its guests get their messages late.
+    /// Whether this player hosts, and has [throttled](crate::Outbox::queueing_delay) its messages by much.
     #[doc(hidden)]
     #[inline]
     #[must_use]
-    pub const fn is_behind(&self) -> bool {
+    pub fn is_behind(&self) -> bool {
         self.outbox.throttle.is_behind()
     }
 

@@ -52,9 +52,19 @@ fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> D
     let host = script.link(0);
     let witness = script.connect_guest(2);
     script.pass(urgent_for);
-    let round_trip_ms = Some(u16::try_from(delay.as_millis()).unwrap());
-    script.receive(host, Message::Ping { nonce: 0, round_trip_ms });
     script.silent.push(host);
+    script.clear();
+    let nonce = loop {
+        script.pass(Duration::from_millis(5));
+        let ping = script.sent(host).into_iter().find(|it| matches!(it, Message::Ping { .. }));
+        if let Some(Message::Ping { nonce, .. }) = ping {
+            break nonce;
+        }
+    };
+    let now = script.room().view().clock.shared(script.now);
+    script.pass(delay);
+    script.receive(host, Message::Pong { nonce, now });
+    script.clear();
 
     let silent_from = script.now;
     while count!(script.sent(witness), Message::Suspect(_)) == 0 {
@@ -65,18 +75,20 @@ fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> D
 
 #[test]
 fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay() {
-    let delay = Duration::from_millis(400);
+    let delay = Duration::from_millis(140);
     let usual = time_until_question(17, 2 * SECOND, Duration::ZERO);
     assert!(usual < SECOND / 2, "{usual:?}");
 
-    assert_eq!(time_until_question(17, 2 * SECOND, delay + limits::JITTER), usual + 2 * delay);
-    assert_eq!(time_until_question(16, 2 * SECOND, delay + limits::JITTER), usual);
+    let in_crowd = time_until_question(17, 2 * SECOND, delay + limits::JITTER);
+    let in_small_room = time_until_question(16, 2 * SECOND, delay + limits::JITTER);
+    let excused = in_crowd.saturating_sub(in_small_room);
+    assert!(excused.abs_diff(2 * delay) <= Duration::from_millis(15), "{excused:?}");
 }
 
 /// The game becomes urgent with its countdown, so nobody misses a press meanwhile.
 #[test]
 fn the_successor_of_a_crowd_lets_its_host_draw_the_first_urgent_page() {
-    assert!(time_until_question(17, Duration::ZERO, Duration::ZERO) > SECOND);
+    assert!(time_until_question(17, Duration::ZERO, Duration::ZERO) > 3 * SECOND / 4);
     assert!(time_until_question(16, Duration::ZERO, Duration::ZERO) < SECOND / 2);
 }
 

@@ -131,6 +131,17 @@ fn one_late_pong_does_not_slow_a_guest_down_but_two_do() {
 }
 
 #[test]
+fn the_successor_of_a_slow_host_begins_at_the_full_pace() {
+    let mut page = Page::guest(20);
+    page.measure(3, &[700]);
+
+    page.is_host = true;
+    page.links.clear();
+
+    assert_eq!(page.measure(1, &[20; 5]), Duration::ZERO);
+}
+
+#[test]
 fn a_guest_slows_down_while_its_pong_is_overdue_and_no_longer() {
     let mut guest = Page::guest(20);
 

@@ -80,7 +80,9 @@ impl Replication {
             out.wake_at(due);
             return None;
         }
-        if !out.poll_capacity() {
+        // Guests that pull all the time could otherwise use up the capacity, and stop all comparisons.
+        let may_wait = self.compared_at.is_some_and(|at| view.now < at + limits::DIGEST_INTERVAL);
+        if may_wait && !out.poll_capacity() {
             return None;
         }
         self.compared_at = Some(view.now);
@@ -297,13 +299,16 @@ fn intervals(view: &View, is_in_round: bool, queueing_delay: Duration) -> Interv
     let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
     let all_turns = |turn: Duration| turn.saturating_mul(players);
 
-    let mut unsettled = limits::DIGEST_INTERVAL + queueing_delay;
-    if is_in_round && !view.role.is_host() && is_large_game(view.presence()) {
-        // A guest compares no more often than its host does with it.
-        unsettled = unsettled.max(all_turns(limits::COMPARISON_TURN + queueing_delay));
+    let mut unsettled = limits::DIGEST_INTERVAL;
+    let mut settled = limits::SETTLED_DIGEST_INTERVAL;
+    if view.role.is_host() {
+        settled = settled.max(all_turns(limits::SETTLED_TURN));
+    } else if is_in_round && is_large_game(view.presence()) {
+        // A guest keeps to the pace of its host's turns. It must not wait for longer than when it is settled, because the
+        // comparison also shows whether it follows a former host.
+        unsettled = all_turns(limits::COMPARISON_TURN + queueing_delay).clamp(unsettled, settled);
     }
-    let settled = all_turns(limits::SETTLED_TURN).max(limits::SETTLED_DIGEST_INTERVAL);
-    Intervals { unsettled, settled: unsettled.max(settled) }
+    Intervals { unsettled: unsettled + queueing_delay, settled: settled + queueing_delay }
 }
 
 /// An offset of up to one interval, derived from the guest's id. It spreads out the digests that follow a change in a
