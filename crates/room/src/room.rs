@@ -287,8 +287,8 @@ impl Room {
     /// Shows the [throttle](crate::throttle) an input, and from time to time the round trips of the links.
     fn advance_throttle(&mut self, input: Option<&Input>) {
         let role = self.election.role();
-        let hosts_crowd = role.is_host() && self.membership.presence().is_crowd();
-        let wake = if hosts_crowd { self.outbox.next_wake() } else { None };
+        let is_crowd = self.membership.presence().is_crowd();
+        let wake = if role.is_host() && is_crowd { self.outbox.next_wake() } else { None };
         let throttle = &mut self.outbox.throttle;
         throttle.record_input(self.now, wake, matches!(input, Some(Input::Tick)));
         if !throttle.is_update_due() {
@@ -300,7 +300,7 @@ impl Room {
                 .update_as_host(&mut self.peers.iter().map(|(_, peer)| peer.liveness().delays()));
         } else {
             let host = role.host_link().and_then(|link| self.peers.get(link));
-            throttle.update_as_guest(host.map(|host| host.liveness().delays()));
+            throttle.update_as_guest(host.map(|host| host.liveness().delays()), is_crowd);
         }
     }
 

@@ -8,8 +8,9 @@
 //! message adds that delay to its interval. A host that is [behind](limits::BEHIND) also sends the control messages that
 //! can wait at [a low rate](limits::TIME_PER_BYTE).
 //!
-//! A queue that grows quickly holds the measurements back too. So the delay is never less than the time by which a
-//! guest's next pong is overdue, or the tick for which the host of a crowd has asked.
+//! A crowd can fill a queue so quickly that the measurements are held back too. There the delay is never less than the
+//! time by which a guest's next pong is overdue, or the host's next tick. A smaller room keeps its pace if a pong is
+//! lost, or if a hidden page gets few ticks.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -102,8 +103,7 @@ pub(crate) struct Throttle {
 
 /// Measuring.
 impl Throttle {
-    /// Records an input. `wake` is the time for which the host of a crowd has asked, and `None` for any other page. A
-    /// smaller room does not fill a thread so quickly, and must keep its pace if a hidden page gets few ticks.
+    /// Records an input. `wake` is the time for which the host of a crowd has asked, and `None` for any other page.
     pub(crate) fn record_input(&mut self, now: Instant, wake: Option<Instant>, is_tick: bool) {
         // A tick can't have been due before the input that requested it.
         let tick_due_at = wake.map(|at| at.max(self.now));
@@ -138,12 +138,14 @@ impl Throttle {
     }
 
     /// Follows the queueing delay of the link to the host, if there is one.
-    pub(crate) fn update_as_guest(&mut self, host: Option<&DelayMeter>) {
+    pub(crate) fn update_as_guest(&mut self, host: Option<&DelayMeter>, is_crowd: bool) {
         self.set_role(false);
-        match host {
-            Some(host) => self.update(host.sustained(), host.overdue(self.now)),
-            None => self.update(Duration::ZERO, Duration::ZERO),
-        }
+        let measured = host.map_or(Duration::ZERO, DelayMeter::sustained);
+        let overdue = match host {
+            Some(host) if is_crowd => host.overdue(self.now),
+            _ => Duration::ZERO,
+        };
+        self.update(measured, overdue);
     }
 
     /// The delay of a slow host says nothing about its successor's guests, nor the other way round.

@@ -12,6 +12,7 @@ const fn ms(millis: u64) -> Duration {
 #[derive(Default)]
 struct Page {
     is_host: bool,
+    is_crowd: bool,
     now: Instant,
     links: Vec<DelayMeter>,
     throttle: Throttle,
@@ -51,7 +52,7 @@ impl Page {
         if self.is_host {
             self.throttle.update_as_host(&mut self.links.iter());
         } else {
-            self.throttle.update_as_guest(self.links.first());
+            self.throttle.update_as_guest(self.links.first(), self.is_crowd);
         }
         self.throttle.delay()
     }
@@ -142,8 +143,14 @@ fn the_successor_of_a_slow_host_begins_at_the_full_pace() {
 }
 
 #[test]
-fn a_guest_slows_down_while_its_pong_is_overdue_and_no_longer() {
+fn a_lost_pong_does_not_hold_the_presses_of_a_small_room_back() {
     let mut guest = Page::guest(20);
+    assert_eq!([(); 20].map(|()| guest.step()), [Duration::ZERO; 20]);
+}
+
+#[test]
+fn the_guest_of_a_crowd_slows_down_while_its_pong_is_overdue_and_no_longer() {
+    let mut guest = Page { is_crowd: true, ..Page::guest(20) };
 
     let delays = [(); 20].map(|()| guest.step());
 
