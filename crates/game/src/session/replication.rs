@@ -268,7 +268,14 @@ impl Replication {
         let mut changes = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
-            changes.extend(&counts.written_by(&|player| role.is_host() || player == self.me));
+            let own_counts = counts.clone().of(self.me);
+            if role.is_host() {
+                // A peer that has become a host too ignores a delta with the counts of other players.
+                out.send_delta(link, state.delta(&own_counts));
+                changes.extend(&counts);
+            } else {
+                changes.extend(&own_counts);
+            }
         }
         out.send_delta(link, remote.features.readable(state.delta(&changes)));
     }

@@ -172,9 +172,12 @@ impl AntiEntropy {
     /// this guest lacks, so a lasting difference means that the guest has entries which the host does not accept.
     /// Returns `true` if the guest must discard its state, after [`limits::DIGESTS_AHEAD`] such digests in a row.
     pub(crate) fn record_host_digest(&mut self, may_be_ahead: bool) -> bool {
+        if may_be_ahead && self.is_pulling {
+            // The answer may bring what this guest lacks. After a stall, many digests arrive before it.
+            return false;
+        }
         self.digests_ahead = if may_be_ahead { self.digests_ahead + 1 } else { 0 };
-        // The answer to a pull that is under way may bring what this guest lacks.
-        let must_start_over = self.digests_ahead >= limits::DIGESTS_AHEAD && !self.is_pulling;
+        let must_start_over = self.digests_ahead >= limits::DIGESTS_AHEAD;
         if must_start_over {
             self.digests_ahead = 0;
         }
@@ -285,6 +288,18 @@ mod tests {
         assert!(digests(1));
         assert!(!digests(limits::DIGESTS_AHEAD - 1), "it begins again");
         peer.record_host_digest(false);
+        assert!(!peer.record_host_digest(true));
+    }
+
+    #[test]
+    fn the_digests_that_a_stall_has_piled_up_do_not_make_a_guest_start_over() {
+        let mut peer = AntiEntropy::default();
+        peer.start_pull();
+        for _ in 0..2 * limits::DIGESTS_AHEAD {
+            assert!(!peer.record_host_digest(true));
+        }
+        peer.record_push(true, 1);
+
         assert!(!peer.record_host_digest(true));
     }
 

@@ -9,7 +9,7 @@ use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{Hello, Message};
 use seesaw_room::count;
 
-use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, term};
+use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
 use crate::session::rounds::Rounds;
 use crate::{Control, Direction, Event, Input, Opening, limits};
 
@@ -72,10 +72,29 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
 
     let sent = script.sent(script.link(2));
-    let [Message::Delta(delta), Message::Claim(_), ..] = sent.as_slice() else {
+    let [Message::Delta(delta), Message::Delta(_), Message::Claim(_), ..] = sent.as_slice() else {
         panic!("{sent:?}")
     };
     assert_eq!(delta.rounds[0].counts[0].positive, 2);
+}
+
+/// The peer may have become a host too, and would then ignore a delta with the presses of others.
+#[test]
+fn a_host_that_leaves_sends_its_own_last_presses_by_themselves() {
+    let mut script = Script::host(3).in_round();
+    let peer = script.link(1);
+    script.merge(&writer(replica(2), 1).entries());
+    script.input(Input::Press { direction: Direction::Right, at: script.now });
+    script.clear();
+
+    script.control(Control::Leave);
+
+    let sent = script.sent(peer);
+    let [Message::Delta(own), Message::Delta(_), Message::Bye] = sent.as_slice() else {
+        panic!("{sent:?}")
+    };
+    let [count] = own.rounds[0].counts[..] else { panic!("{own:?}") };
+    assert_eq!(count.replica, replica(0));
 }
 
 #[test]
