@@ -33,6 +33,7 @@ use crate::event::Delivery;
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
+use crate::workload::Workload;
 use clock::FalseClock;
 use lies::{
     alone, claim, contradiction, count, counts, encode, member, more_presses, next_number, profile,
@@ -195,6 +196,10 @@ impl ByzantinePlayers {
         if page.is_byzantine()
             || !scene.tabs.iter().any(|other| session.is_linked_with(other.replica()))
         {
+            return None;
+        }
+        if page.workload().is_some_and(Workload::is_slow) {
+            // A page without links rightly believes the server, and this one may have none left when it reads the lie.
             return None;
         }
         let sockets: Vec<SocketId> = scene.signalling.sockets(tab).collect();

@@ -260,7 +260,8 @@ impl Plan {
             let victim = victim(rng, self.players.len());
             let span = rng.millis(5_000, 25_000);
             let kind = if rng.percent(50) {
-                let kbit_per_second = players * rng.between(10, 50);
+                // A relayed host's beacons alone take half of the first 60 kbit/s.
+                let kbit_per_second = 60 + players * rng.between(5, 45);
                 let line = Line { kbit_per_second, queue: rng.millis(50, 1_000) };
                 FaultKind::NarrowLine { span, line }
             } else {

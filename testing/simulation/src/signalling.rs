@@ -27,6 +27,9 @@ use crate::uplink::Carrier;
 /// About the size of a signalling message with a description, in bytes.
 const PAYLOAD_BYTES: usize = 900;
 
+/// About the size of a signalling message with a candidate, in bytes.
+const CANDIDATE_BYTES: usize = 250;
+
 /// About the size of a signalling message without a payload, in bytes.
 const BARE_BYTES: usize = 64;
 
@@ -219,6 +222,7 @@ impl Signalling {
         let Some(&socket) = self.held[tab.index()].get(&id) else { return };
         let server = env.network.server();
         let bytes = match &message {
+            FromPage::Message(envelope) if envelope.kind == Kind::Candidate => CANDIDATE_BYTES,
             FromPage::Message(envelope) => approximate_bytes(envelope),
             FromPage::Frame(bytes) => bytes.len(),
         };

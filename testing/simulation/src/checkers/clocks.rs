@@ -79,7 +79,7 @@ impl ClockChecker {
             // A relayed message takes two ways, each with its jitter.
             let network = &scene.env.network;
             let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };
-            let backlog = self.backlog_in_samples(scene, page, host);
+            let Some(backlog) = self.backlog_in_samples(scene, page, host) else { continue };
             let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed + backlog) / 2;
             if by > allowed && !self.is_explained_by_relay(scene, (page, host), by, time) {
                 return Err(Violation::ClockOff { tab, by, allowed });
@@ -116,11 +116,12 @@ impl ClockChecker {
     /// backlog delays one direction only, so half of it becomes an error of the clock.
     ///
     /// The clock relies on its quickest samples. This takes the median, because a session ignores some of its pongs.
-    fn backlog_in_samples(&self, scene: &Scene, page: &Tab, host: TabId) -> Duration {
+    /// Returns `None` while the first pong still waits in the backlog, so that the clock can be off by any amount.
+    fn backlog_in_samples(&self, scene: &Scene, page: &Tab, host: TabId) -> Option<Duration> {
         let tab = page.id();
         let Some(limited_at) = self.limited_at[tab.index()].max(self.limited_at[host.index()])
         else {
-            return Duration::ZERO;
+            return Some(Duration::ZERO);
         };
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
@@ -128,12 +129,18 @@ impl ClockChecker {
         let shortest = network.min_delay(tab, host) + network.min_delay(host, tab);
 
         let to_host = self.round_trips[tab.index()].iter().filter(|(peer, ..)| *peer == host);
+        let steady_since = self.steady_since[tab.index()];
+        let is_unanswered =
+            to_host.clone().all(|&(_, sent_at, took)| sent_at + took < steady_since);
+        if is_unanswered && scene.env.now().since(limited_at) < CLOCK_SETTLES {
+            return None;
+        }
         let backlog = |&(_, sent_at, took): &(TabId, Moment, Duration)| {
             if sent_at <= limited_at { took.saturating_sub(shortest) } else { Duration::ZERO }
         };
         let mut backlogs: Vec<Duration> = to_host.rev().take(samples.max(1)).map(backlog).collect();
         backlogs.sort_unstable();
-        backlogs.get(backlogs.len() / 2).copied().unwrap_or_default()
+        Some(backlogs.get(backlogs.len() / 2).copied().unwrap_or_default())
     }
 
     fn note_bottlenecks(&mut self, scene: &Scene) {

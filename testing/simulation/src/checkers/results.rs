@@ -55,6 +55,19 @@ impl ResultChecker {
             return Ok(());
         }
         if !session.is_host() {
+            // A host may declare a result and begin the next match in one step, after which its state lacks the result.
+            let has_moved_on = |host: &Session| {
+                host.state().stage().is_some_and(|stage| stage.round.match_no > round.match_no)
+            };
+            if scene
+                .tabs
+                .iter()
+                .filter_map(Tab::session)
+                .filter(|it| it.is_host())
+                .any(has_moved_on)
+            {
+                return Ok(());
+            }
             return Err(Violation::Undeclared { tab, round });
         }
         self.declared.push(outcomes);
