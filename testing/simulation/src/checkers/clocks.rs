@@ -125,6 +125,8 @@ impl ClockChecker {
         };
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
+        // A clock that has forgotten its samples keeps the estimate that it had from them.
+        let samples = if samples == 0 { game::limits::CLOCK_BURST } else { samples };
         let network = &scene.env.network;
         let shortest = network.min_delay(tab, host) + network.min_delay(host, tab);
 
@@ -138,7 +140,7 @@ impl ClockChecker {
         let backlog = |&(_, sent_at, took): &(TabId, Moment, Duration)| {
             if sent_at <= limited_at { took.saturating_sub(shortest) } else { Duration::ZERO }
         };
-        let mut backlogs: Vec<Duration> = to_host.rev().take(samples.max(1)).map(backlog).collect();
+        let mut backlogs: Vec<Duration> = to_host.rev().take(samples).map(backlog).collect();
         backlogs.sort_unstable();
         Some(backlogs.get(backlogs.len() / 2).copied().unwrap_or_default())
     }

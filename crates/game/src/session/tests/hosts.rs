@@ -134,8 +134,8 @@ fn a_session_knows_which_replica_is_on_which_link() {
     let script = Script::host(2);
     let link = script.link(1);
     let session = &script.session;
-    assert_eq!(session.linked_replica(link), Some(super::replica(1)));
-    assert_eq!([1, 2].map(|it| session.is_linked_with(super::replica(it))), [true, false]);
+    assert_eq!(session.linked_replica(link), Some(replica(1)));
+    assert_eq!([1, 2].map(|it| session.is_linked_with(replica(it))), [true, false]);
     assert!(!session.met_other_application());
 }
 
