@@ -9,7 +9,7 @@ use seesaw_protocol::stage::StageTag;
 use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
 
 use super::game::Game;
-use super::replication::{Origin, StartedOver};
+use super::replication::{Origin, StartedOver, sender_relation};
 use crate::event::GameEvent;
 use crate::guard::Delivery;
 
@@ -171,7 +171,7 @@ impl Game {
         origin: Origin,
         delta: &mut Delta,
     ) -> RoutingResult {
-        let has_false_proof = match room.role().relation_to(origin.link) {
+        let has_false_proof = match sender_relation(origin.link, &room.view()) {
             Relation::Host => self.merge_from_host(room, origin.link, delta),
             Relation::Guest => self.merge_from_guest(room, origin, delta)?,
             // The peer is neither this player's host nor its guest: this is a standby link to or from the successor, or

@@ -9,10 +9,7 @@ use super::Replication;
 use crate::belief::HostDeltaFilter;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
-use seesaw_room::LinkId;
-use seesaw_room::Outbox;
-use seesaw_room::RefusalReason;
-use seesaw_room::View;
+use seesaw_room::{LinkId, Outbox, Peer, RefusalReason, Relation, View};
 
 /// The link on which a delta arrived, and the kind of its delivery.
 #[derive(Clone, Copy, Debug)]
@@ -30,6 +27,17 @@ impl Origin {
     }
 }
 
+/// The role of the peer whose delta arrived on `link`. A guest can have two links to its host for a moment. What the
+/// host has sent on the spare one still counts, because the host may leave before it can be asked again.
+pub(crate) fn sender_relation(link: LinkId, view: &View) -> Relation {
+    let replica_at = |link| view.peers.get(link).map(Peer::replica);
+    let host = view.role.host_link().and_then(replica_at);
+    if host.is_some() && host == replica_at(link) {
+        return Relation::Host;
+    }
+    view.role.relation_to(link)
+}
+
 impl Replication {
     /// Records a push, which is one part of the answer to a pull, and returns its origin. Returns an error if no pull
     /// is pending, or if a peer other than the host answers in too many parts. `is_incumbent` says whether this player
@@ -41,7 +49,7 @@ impl Replication {
         is_incumbent: bool,
         view: &View,
     ) -> Result<Origin, RefusalReason> {
-        let is_from_host = view.role.host_link() == Some(link);
+        let is_from_host = sender_relation(link, view) == Relation::Host;
         let max_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
         let remote = self.remotes.get_mut(&link).ok_or(RefusalReason::OutOfPlace)?;
         let delivery =

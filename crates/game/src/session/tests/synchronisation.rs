@@ -9,11 +9,12 @@ use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 
 use super::{
-    MICRO, Play, ROUND, SECOND, Script, calling, claim, player, record, removal, renaming, replica,
-    term, writer,
+    MICRO, Play, ROUND, SECOND, Script, calling, claim, hello, player, record, removal, renaming,
+    replica, term, writer,
 };
 use crate::session::replication::live_interval;
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
+use seesaw_protocol::handshake::Side;
 use seesaw_room::{View, count};
 
 fn press(script: &mut Script) {
@@ -112,6 +113,28 @@ fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
 
     script.merge(&removal(3));
     assert_eq!(script.snapshot().pot, 0);
+}
+
+/// If the host then leaves, nobody else has these presses.
+#[test]
+fn a_guest_that_moves_to_a_newer_link_to_its_host_keeps_the_answer_on_the_older_one() {
+    let mut script = Script::guest(1, 2).in_round();
+    let older = script.link(0);
+    let checksum = Checksum { counts: 7, ..script.replication().checksum() };
+    script.receive(older, Message::Checksum(checksum));
+    // A pong on the newer link would close the older one.
+    let newer = LinkId(older.0 + 1);
+    script.silent.push(newer);
+    script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
+    assert!(script.is_open(older));
+    assert_eq!(script.room().role().host_link(), Some(newer));
+
+    let mut host = writer(replica(0), 0);
+    host.press(Direction::Left);
+    host.press(Direction::Right);
+    script.receive(older, Message::Push { delta: host.entries(), last: true });
+
+    assert!(script.snapshot().pot > 0);
 }
 
 /// Whether the session asks a peer for the counts of the round, when only these differ.
