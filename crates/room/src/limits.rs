@@ -144,6 +144,11 @@ pub(crate) const BEHIND: Duration = Duration::from_millis(100);
 /// The longest queueing delay that counts. With rarer messages, a player could no longer follow a race.
 pub(crate) const LONGEST_DELAY: Duration = Duration::from_millis(700);
 
+/// The guest of a crowd adds its longest recent queueing delay this many times to [`PING_TIMEOUT`]. A full uplink drops
+/// packets, and a link then carries nothing until a retransmission gets through. With a queue of 0.3 s, the second one
+/// comes after about three seconds.
+pub(crate) const DELAYS_IN_TIMEOUT: u32 = 6;
+
 /// A link remembers its shortest round trip for one to two such windows. After that, a longer path or a queue that
 /// somebody else keeps full no longer counts as a delay. A queue of our own drains more often than that.
 pub(crate) const DELAY_WINDOW: Duration = Duration::from_secs(8);

@@ -385,6 +385,10 @@ impl Room {
 
     /// Sends the pings that are due, gives the application its turn on each link, and restarts ICE on silent links.
     fn advance_links(&mut self, app: &mut dyn Application, conditions: &Conditions) {
+        if let Some(host) = self.role().host_link() {
+            self.peers.set_hosts_crowd(host, self.membership.presence().is_crowd());
+        }
+
         // The loop uses an index, because it needs `&mut self` and must not allocate.
         let mut position = 0;
         while let Some(link) = self.peers.id_at(position) {

@@ -44,6 +44,13 @@ impl Peers {
         }
     }
 
+    /// Records whether this page's host has a crowd of guests, which can fill its uplink. That lengthens its timeout.
+    pub(crate) fn set_hosts_crowd(&mut self, host: LinkId, hosts_crowd: bool) {
+        if let Some(peer) = self.get_mut(host) {
+            peer.liveness.set_hosts_crowd(hosts_crowd);
+        }
+    }
+
     /// Pings the peer of a link if that is due at this pace, and schedules wake-ups for the next ping and the timeout.
     pub(crate) fn advance(&mut self, now: Instant, id: LinkId, pace: PingPace, out: &mut Outbox) {
         let Some(contact) = self.contacts.get_mut(&id) else { return };

@@ -40,6 +40,8 @@ pub(crate) struct Liveness {
     measured: RoundTrips,
     /// The round trips that either side has measured.
     delays: DelayMeter,
+    /// Whether this page follows the peer as the host of a crowd.
+    hosts_crowd: bool,
     is_relayed: bool,
 }
 
@@ -88,6 +90,7 @@ impl Liveness {
             round_trip: None,
             measured: RoundTrips::default(),
             delays: DelayMeter::default(),
+            hosts_crowd: false,
             is_relayed: false,
         }
     }
@@ -229,7 +232,13 @@ impl Liveness {
         // A relayed link gets a longer timeout, because the relay may stall. That does not apply to a peer that has not
         // answered since this page woke up: such a link has most likely died during the sleep.
         let may_stall = self.is_relayed && self.has_answered_since_wake;
-        let timeout = if may_stall { limits::RELAYED_TIMEOUT } else { limits::PING_TIMEOUT };
+        let timeout = if may_stall {
+            limits::RELAYED_TIMEOUT
+        } else if self.hosts_crowd {
+            limits::PING_TIMEOUT + limits::DELAYS_IN_TIMEOUT * self.delays.longest()
+        } else {
+            limits::PING_TIMEOUT
+        };
         Some(self.silent_since? + timeout)
     }
 
@@ -273,6 +282,10 @@ impl Liveness {
     /// Records the round trip that the peer has measured and reported.
     pub(crate) fn set_round_trip(&mut self, round_trip: Duration) {
         self.round_trip = Some(round_trip);
+    }
+
+    pub(super) const fn set_hosts_crowd(&mut self, hosts_crowd: bool) {
+        self.hosts_crowd = hosts_crowd;
     }
 
     pub(super) const fn delays_mut(&mut self) -> &mut DelayMeter {

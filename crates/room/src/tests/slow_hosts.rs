@@ -45,13 +45,9 @@ fn one_late_tick_does_not_put_a_host_behind() {
     assert_eq!(pings(&mut script), [0, 0]);
 }
 
-/// After the application has been urgent for a while, and after a round trip with this delay, the host falls silent.
-/// Returns when its successor asks a witness.
-fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> Duration {
-    let mut script = Script::guest(1, players).urgent();
+/// The host answers its guest's next ping with this delay, and then falls silent.
+fn fall_silent_after_late_pong(script: &mut Script, delay: Duration) {
     let host = script.link(0);
-    let witness = script.connect_guest(2);
-    script.pass(urgent_for);
     script.silent.push(host);
     script.clear();
     let nonce = loop {
@@ -65,12 +61,52 @@ fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> D
     script.pass(delay);
     script.receive(host, Message::Pong { nonce, now });
     script.clear();
+}
+
+/// After the application has been urgent for a while, and after a round trip with this delay, the host falls silent.
+/// Returns when its successor asks a witness.
+fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> Duration {
+    let mut script = Script::guest(1, players).urgent();
+    let witness = script.connect_guest(2);
+    script.pass(urgent_for);
+    fall_silent_after_late_pong(&mut script, delay);
 
     let silent_from = script.now;
     while count!(script.sent(witness), Message::Suspect(_)) == 0 {
         script.pass(Duration::from_millis(5));
     }
     script.now.saturating_since(silent_from)
+}
+
+/// After a round trip with this delay, the host falls silent. Returns when a guest closes the link.
+fn time_until_timeout(players: u64, delay: Duration) -> Duration {
+    let mut script = Script::guest(5, players);
+    let host = script.link(0);
+    script.pass(2 * SECOND);
+    fall_silent_after_late_pong(&mut script, delay);
+
+    let silent_from = script.now;
+    while script.is_open(host) {
+        script.pass(Duration::from_millis(5));
+    }
+    script.now.saturating_since(silent_from)
+}
+
+/// A full uplink drops packets, and two lost retransmissions hold a link back for three seconds.
+#[test]
+fn the_guest_of_a_crowd_keeps_its_link_through_the_losses_of_a_full_uplink() {
+    let full_queue = Duration::from_millis(300);
+
+    assert!(time_until_timeout(17, full_queue) > 7 * SECOND / 2);
+    assert!(time_until_timeout(17, 3 * SECOND / 2) < 8 * SECOND);
+}
+
+#[test]
+fn a_guest_gives_up_as_usual_on_a_punctual_host_or_in_a_small_room() {
+    let usual = limits::PING_RETRY + limits::CLOCK_INTERVAL + limits::PING_TIMEOUT;
+
+    assert!(time_until_timeout(17, Duration::ZERO) < usual);
+    assert!(time_until_timeout(16, Duration::from_millis(300)) < usual);
 }
 
 #[test]

@@ -5,7 +5,8 @@ use core::time::Duration;
 
 use seesaw_proof::key::Secret;
 use seesaw_protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
-use seesaw_protocol::peer::Message;
+use seesaw_protocol::handshake::Side;
+use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 
 use super::{
@@ -14,7 +15,6 @@ use super::{
 };
 use crate::session::replication::live_interval;
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
-use seesaw_protocol::handshake::Side;
 use seesaw_room::{View, count};
 
 fn press(script: &mut Script) {
@@ -315,4 +315,31 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
     let sent = script.sent(link);
     let [Message::Push { delta, .. }, ..] = &sent[..] else { panic!("{sent:?}") };
     assert_eq!(delta.rounds[0].counts[0].negative, 1);
+}
+
+/// Guests that pull all the time could use up the capacity of a host that is behind.
+#[test]
+fn a_host_without_spare_capacity_still_compares_its_state() {
+    let mut script = Script::host(4);
+    let guests = [1, 2, 3].map(|guest| script.link(guest));
+    let load_line = |script: &mut Script, round_trip_ms| {
+        for guest in guests {
+            script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: Some(round_trip_ms) });
+        }
+        for _ in 0..50 {
+            script.session.room.outbox().send_data(guests[0], Channel::Control, &[0; 1_000]);
+        }
+        script.pass(SECOND / 4);
+    };
+    for round_trip_ms in [20, 500, 500, 500] {
+        load_line(&mut script, round_trip_ms);
+    }
+    script.clear();
+
+    for _ in 0..20 {
+        load_line(&mut script, 500);
+        assert!(!script.session.room.outbox().poll_capacity());
+    }
+
+    assert!(count!(script.sent(guests[2]), Message::Digest(_) | Message::Checksum(_)) > 0);
 }
