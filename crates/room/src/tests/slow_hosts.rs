@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use super::*;
-use crate::testing::SECOND;
+use crate::testing::{SECOND, Subject as _};
 use crate::{count, limits};
 
 fn report_round_trip(script: &mut Script, guests: u64, round_trip_ms: u16) {
@@ -126,6 +126,20 @@ fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay(
 fn the_successor_of_a_crowd_lets_its_host_draw_the_first_urgent_page() {
     assert!(time_until_question(17, Duration::ZERO, Duration::ZERO) > 3 * SECOND / 4);
     assert!(time_until_question(16, Duration::ZERO, Duration::ZERO) < SECOND / 2);
+}
+
+#[test]
+fn a_late_pong_that_the_host_reports_back_does_not_slow_its_guest_down() {
+    let mut script = Script::guest(2, 3);
+    script.pass(2 * SECOND);
+    fall_silent_after_late_pong(&mut script, Duration::from_millis(300));
+
+    script.receive(script.link(0), Message::Ping { nonce: 0, round_trip_ms: Some(300) });
+    script.pass(limits::THROTTLE_STEP);
+    script.input(Input::Tick);
+
+    let (_, room) = script.session.parts();
+    assert_eq!(room.outbox().queueing_delay(), Duration::ZERO);
 }
 
 /// The timers of a hidden page may come that rarely, although it reads its messages at once.

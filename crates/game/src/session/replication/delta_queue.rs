@@ -205,6 +205,20 @@ mod tests {
     }
 
     #[test]
+    fn a_seal_that_waits_for_capacity_keeps_its_count_off_the_live_channel() {
+        let schedule = Schedule { batches: true, ..SCHEDULE };
+        let mut sealed_count = count(1);
+        sealed_count.sealed.insert(key(1));
+        let mut queue = DeltaQueue::new(at(0));
+        queue.extend(&sealed_count);
+
+        assert!(queue.take_due(at(0), schedule, &mut || false).live.is_none());
+
+        let control = queue.take_due(at(1), schedule, &mut || true).control;
+        assert_eq!(control.map(|changes| changes.counts.len()), Some(1));
+    }
+
+    #[test]
     fn counts_are_sent_once_in_an_interval() {
         let mut queue = DeltaQueue::new(at(0));
         queue.extend(&count(1));

@@ -343,3 +343,14 @@ fn a_host_without_spare_capacity_still_compares_its_state() {
 
     assert!(count!(script.sent(guests[2]), Message::Digest(_) | Message::Checksum(_)) > 0);
 }
+
+/// The host answers each of them, so more would undo its turns.
+#[test]
+fn during_a_round_a_guest_of_sixty_compares_its_state_only_every_three_seconds() {
+    let mut script = Script::guest(2, 60).in_round();
+
+    script.pass(6 * SECOND);
+
+    let sent = script.sent(script.link(0));
+    assert_eq!(count!(sent, Message::Digest(_) | Message::Checksum(_)), 2);
+}
