@@ -9,7 +9,7 @@ use seesaw_protocol::stage::StageTag;
 use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
 
 use super::game::Game;
-use super::replication::{Origin, StartedOver, sender_relation};
+use super::replication::{Origin, StartedOver, leads_to_host};
 use crate::event::GameEvent;
 use crate::guard::Delivery;
 
@@ -171,9 +171,16 @@ impl Game {
         origin: Origin,
         delta: &mut Delta,
     ) -> RoutingResult {
-        let has_false_proof = match sender_relation(origin.link, &room.view()) {
+        let has_false_proof = match room.role().relation_to(origin.link) {
             Relation::Host => self.merge_from_host(room, origin.link, delta),
             Relation::Guest => self.merge_from_guest(room, origin, delta)?,
+            Relation::Other if leads_to_host(origin.link, &room.view()) => {
+                // The host may leave before it can be asked again, so its presses count on a spare link too. Nothing
+                // else does, because the room acts on a new term or a removal only if it comes on the followed link.
+                let rounds = core::mem::take(&mut delta.rounds);
+                *delta = Delta { rounds, ..Delta::default() };
+                self.merge_from_host(room, origin.link, delta)
+            }
             // The peer is neither this player's host nor its guest: this is a standby link to or from the successor, or
             // the host is changing. The delta is ignored, and anti-entropy repairs the loss.
             Relation::Other => false,

@@ -30,7 +30,7 @@ use crate::match_numbers::MatchRateLimit;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
 use absences::Absences;
-pub(super) use admission::{Origin, sender_relation};
+pub(super) use admission::{Origin, leads_to_host};
 use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
 use buffers::Buffers;

@@ -9,7 +9,7 @@ use super::Replication;
 use crate::belief::HostDeltaFilter;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
-use seesaw_room::{LinkId, Outbox, Peer, RefusalReason, Relation, View};
+use seesaw_room::{LinkId, Outbox, Peer, RefusalReason, View};
 
 /// The link on which a delta arrived, and the kind of its delivery.
 #[derive(Clone, Copy, Debug)]
@@ -27,15 +27,11 @@ impl Origin {
     }
 }
 
-/// The role of the peer whose delta arrived on `link`. A guest can have two links to its host for a moment. What the
-/// host has sent on the spare one still counts, because the host may leave before it can be asked again.
-pub(crate) fn sender_relation(link: LinkId, view: &View) -> Relation {
+/// Whether `link` leads to this guest's host. For a moment, a guest can have a spare link besides the one that it follows.
+pub(crate) fn leads_to_host(link: LinkId, view: &View) -> bool {
     let replica_at = |link| view.peers.get(link).map(Peer::replica);
     let host = view.role.host_link().and_then(replica_at);
-    if host.is_some() && host == replica_at(link) {
-        return Relation::Host;
-    }
-    view.role.relation_to(link)
+    host.is_some() && host == replica_at(link)
 }
 
 impl Replication {
@@ -49,7 +45,7 @@ impl Replication {
         is_incumbent: bool,
         view: &View,
     ) -> Result<Origin, RefusalReason> {
-        let is_from_host = sender_relation(link, view) == Relation::Host;
+        let is_from_host = leads_to_host(link, view);
         let max_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
         let remote = self.remotes.get_mut(&link).ok_or(RefusalReason::OutOfPlace)?;
         let delivery =

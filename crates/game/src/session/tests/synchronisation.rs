@@ -115,10 +115,9 @@ fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
     assert_eq!(script.snapshot().pot, 0);
 }
 
-/// If the host then leaves, nobody else has these presses.
-#[test]
-fn a_guest_that_moves_to_a_newer_link_to_its_host_keeps_the_answer_on_the_older_one() {
-    let mut script = Script::guest(1, 2).in_round();
+/// A guest that has pulled from its host, and has then moved to a newer link. Also returns the older link.
+fn guest_with_spare_link() -> (Script, LinkId) {
+    let mut script = Script::guest(1, 3).in_round();
     let older = script.link(0);
     let checksum = Checksum { counts: 7, ..script.replication().checksum() };
     script.receive(older, Message::Checksum(checksum));
@@ -128,6 +127,26 @@ fn a_guest_that_moves_to_a_newer_link_to_its_host_keeps_the_answer_on_the_older_
     script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
     assert!(script.is_open(older));
     assert_eq!(script.room().role().host_link(), Some(newer));
+    (script, older)
+}
+
+#[test]
+fn a_guest_stops_following_a_host_that_has_stepped_down_on_a_spare_link_first() {
+    let (mut script, older) = guest_with_spare_link();
+    let newer = script.room().role().host_link().unwrap();
+    let claim = claim(term(2, 2));
+
+    script.receive(older, Message::Claim(claim));
+    script.receive(older, Message::Delta(Delta { claim: Some(claim), ..Delta::default() }));
+    script.receive(newer, Message::Claim(claim));
+
+    assert_ne!(script.room().role().host_link(), Some(newer));
+}
+
+/// If the host then leaves, nobody else has these presses.
+#[test]
+fn a_guest_that_moves_to_a_newer_link_to_its_host_keeps_the_answer_on_the_older_one() {
+    let (mut script, older) = guest_with_spare_link();
 
     let mut host = writer(replica(0), 0);
     host.press(Direction::Left);
