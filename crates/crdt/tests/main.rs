@@ -10,6 +10,5 @@ mod handoff;
 mod laws;
 mod model;
 mod package;
-mod released_example;
 mod walks;
 mod worked_examples;

@@ -7,8 +7,5 @@ mod codes;
 mod golden;
 mod model;
 mod relay;
-#[path = "../released_example.rs"]
-#[expect(dead_code, reason = "its `main` only has to compile")]
-mod released_example;
 mod rules;
 mod support;

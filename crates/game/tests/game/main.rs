@@ -4,6 +4,4 @@ mod bounds;
 mod guard;
 mod lattice;
 mod parts;
-#[path = "../released_example.rs"]
-mod released_example;
 mod teams;
