@@ -20,7 +20,7 @@ const FOLDERS: &[&str] = &[
     "crates/counter-store/src",
     "crates/crdt/src",
     "crates/game/src",
-    "crates/seesaw-protocol/src",
+    "crates/protocol/src",
     "crates/room/src",
     "crates/server/src",
     "crates/yew/src",

@@ -6,7 +6,7 @@
 // 1. Add the message as a variant of `Notice`. Add a `Feature` too. Return the feature from `Notice::needs`, and list
 //    the feature in `Feature::ANNOUNCED` and `Feature::READ`.
 // 2. In `wire.rs`, give the notice the next free kind number, and decode it. Add the notice's expected bytes to the
-//    test `crates/seesaw-protocol/tests/wire/extensions.rs`.
+//    test `crates/protocol/tests/wire/extensions.rs`.
 // 3. Send the notice with `Peers::notify` (`crates/room/src/peers.rs`), and handle it in `Game::route_notice`
 //    (`crates/game/src/session/messages.rs`). Set a limit on anything that the notice makes its receiver store or send.
 // 4. Test what happens when a player sends the notice without the right to do so, and when a peer lacks the feature.

@@ -5,7 +5,7 @@
 //
 // 1. Add a field to `Settings`. Add a `Feature` for the setting, as in step 1 of the recipe in `extension.rs`.
 // 2. Encode the field in `compatibility.rs`, so that settings with the default value have the same bytes as before. Add
-//    the expected bytes to the test `crates/seesaw-protocol/tests/wire/peer_wire.rs`.
+//    the expected bytes to the test `crates/protocol/tests/wire/peer_wire.rs`.
 // 3. In `Features::readable`, reset the new field to its default if the receiving peer has not announced the setting's
 //    feature.
 // 4. Choose the field's type so that the default sorts before every other value. A peer can receive the setting first

@@ -3,7 +3,7 @@
 // To sign something new:
 //
 // 1. Add a variant to `Purpose`, and give it a label. All labels must have the same length.
-// 2. In `crates/seesaw-protocol`, build the `Statement` that is signed. The statement must include the game's id and
+// 2. In `crates/protocol`, build the `Statement` that is signed. The statement must include the game's id and
 //    everything that the signature vouches for.
 // 3. Make the sender sign the statement, and the receiver verify the signature. Both functions named here are in
 //    `crates/game/src/session/application.rs`.
