@@ -135,9 +135,9 @@ impl E2eTests {
     /// A test fails.
     pub(crate) fn run(mut self, list: &Path) -> Result<()> {
         for (test, reason) in &self.skipped {
-            skip::append(list, test, reason)?;
+            harness::skip::append(list, test, reason)?;
         }
-        self.command.env(skip::LIST, list);
+        self.command.env(harness::skip::LIST, list);
         run_openly(self.command)
     }
 }

@@ -85,7 +85,7 @@ impl<'a> Suite<'a> {
             listed = fs_err::read_to_string(list.path())?;
             result
         });
-        for (name, reason) in skip::entries(&listed).collect::<BTreeSet<_>>() {
+        for (name, reason) in harness::skip::entries(&listed).collect::<BTreeSet<_>>() {
             let outcome = Outcome::Skipped(Skip(reason.to_owned()));
             self.rows.push(Row { name: name.to_owned(), outcome });
         }
@@ -203,8 +203,8 @@ mod tests {
         let workspace = Workspace::load().unwrap();
         let mut suite = Suite::new(&workspace);
         suite.tests("unit", |list| {
-            skip::append(list, "nodes::join", "no\nNATS")?;
-            Ok(skip::append(list, "nodes::join", "no NATS")?)
+            harness::skip::append(list, "nodes::join", "no\nNATS")?;
+            Ok(harness::skip::append(list, "nodes::join", "no NATS")?)
         });
         let summary = suite.summary();
         assert_eq!(summary.split_once('\n').unwrap().1, "- nodes::join  skipped: no NATS");

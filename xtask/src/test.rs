@@ -123,9 +123,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     }
 
     // A run in the background reports what it has skipped to the run that started it.
-    if let Some(list) = env::var_os(skip::LIST) {
+    if let Some(list) = env::var_os(harness::skip::LIST) {
         for (name, reason) in suite.skipped() {
-            skip::append(list.as_ref(), name, reason)?;
+            harness::skip::append(list.as_ref(), name, reason)?;
         }
     }
     if options.strict {
@@ -195,7 +195,7 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
         if !all {
             tests.args(["--", "--skip", SLOW]);
         }
-        tests.env("PATH", counterparts::path()?).env(skip::LIST, list);
+        tests.env("PATH", counterparts::path()?).env(harness::skip::LIST, list);
         run_openly(tests)
     });
     if let Some(background) = background {

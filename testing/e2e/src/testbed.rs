@@ -85,7 +85,7 @@ pub fn run_test_on_internet(
         return run_test(async |testbed| run(testbed, &internet).await);
     }
     if let Some(reason) = Internet::obstacle() {
-        skip::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
+        harness::skip::because(&format!("it needs iproute2, nftables and namespaces ({reason})"));
         return Ok(());
     }
 

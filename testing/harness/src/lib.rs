@@ -1,4 +1,4 @@
-//! What tests, measurements and xtask share: running programs, an HTTP client, and percentiles.
+//! What tests, measurements and xtask share: running programs, an HTTP client, percentiles, and skipped tests.
 
 #![expect(clippy::missing_errors_doc, reason = "every error ends a check, and says why")]
 
@@ -8,6 +8,7 @@ mod name_server;
 mod nats;
 mod ports;
 mod process;
+pub mod skip;
 mod statistics;
 
 pub use name_server::NameServer;

@@ -118,7 +118,7 @@ mod tests {
         for pair in versions.windows(2) {
             let comparison = format!("--compare-versions {} lt {}", pair[0], pair[1]);
             let Ok(status) = command("dpkg", &comparison).status() else {
-                return skip::because("there is no dpkg on PATH");
+                return harness::skip::because("there is no dpkg on PATH");
             };
             assert!(status.success(), "{comparison}");
         }

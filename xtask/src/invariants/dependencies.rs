@@ -12,7 +12,6 @@ use super::SANS_IO;
 const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
     ("harness", &[]),
-    ("left-out", &[]),
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
@@ -26,12 +25,9 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("tutorial", &["seesaw-yew"]),
-    (
-        "game",
-        &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"],
-    ),
+    ("game", &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("broker", &["seesaw-protocol"]),
-    ("counter", &["left-out", "delta-crdt", "seesaw-protocol"]),
+    ("counter", &["harness", "delta-crdt", "seesaw-protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["seesaw-proof", "seesaw-protocol", "game"]),
     (
@@ -54,7 +50,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ),
     ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
     ("sim", &["harness", "simulation", "counter-simulation"]),
-    ("server", &["harness", "left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
+    ("server", &["harness", "seesaw-protocol", "broker", "counter", "counter-store"]),
     ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "server"]),
     (
         "seesaw",
@@ -71,7 +67,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "seesaw-lab",
         ],
     ),
-    ("e2e", &["harness", "left-out"]),
+    ("e2e", &["harness"]),
     (
         "fuzz",
         &[
@@ -86,7 +82,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         ],
     ),
     ("xtask-play", &[]),
-    ("xtask", &["harness", "left-out", "xtask-play"]),
+    ("xtask", &["harness", "xtask-play"]),
 ];
 
 /// Crates that bring a clock, the system's randomness, a socket, a thread or the browser with them.

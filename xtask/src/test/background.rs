@@ -50,7 +50,7 @@ impl Background {
             test.arg("--all");
         }
         let skipped = NamedTempFile::new()?;
-        test.env(skip::LIST, skipped.path());
+        test.env(harness::skip::LIST, skipped.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
 
         println!("Meanwhile: {}, with the output in {}", TestPart::names(parts), log.display());

@@ -67,7 +67,7 @@ fn compare(script: &str) {
     assert!(expected.concat().iter().any(|view| view.tokens.len() == limits::TOKENS));
     let Ok(mut node) = Command::new("node").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()
     else {
-        return skip::because("there is no Node.js");
+        return harness::skip::because("there is no Node.js");
     };
     let data = format!("const TRANSCRIPTS = {}, CLIENT = '{CLIENT}';", json!(steps));
     let program = [BROWSER, script, &data, REPLAY].join("\n");

@@ -175,7 +175,7 @@ async fn a_dry_run_accounts_for_each_row_as_the_import_does_and_changes_nothing(
 #[tokio::test]
 async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
     if Command::new("prlimit").arg("--version").output().await.is_err() {
-        return skip::because("there is no prlimit");
+        return harness::skip::because("there is no prlimit");
     }
     let folder = tempfile::tempdir().expect("a temporary folder");
     let mut command = Command::new("prlimit");

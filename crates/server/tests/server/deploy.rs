@@ -179,7 +179,7 @@ const UNTRIED_SYSTEMD: u32 = 263;
 #[test]
 fn systemd_accepts_the_unit() {
     let Ok(found) = Command::new("systemd-analyze").arg("--version").output() else {
-        skip::because("there is no systemd-analyze");
+        harness::skip::because("there is no systemd-analyze");
         return;
     };
     assert!(found.status.success());
@@ -201,7 +201,9 @@ fn systemd_accepts_the_unit() {
     let is_accepted = about_us.is_empty() && checked.status.success();
     if !is_accepted && version_of("systemd-analyze") >= vec![UNTRIED_SYSTEMD] {
         let overall = rating.lines().last().unwrap_or_default();
-        return skip::because(&format!("this systemd may have new rules: {about_us:?} {overall}"));
+        return harness::skip::because(&format!(
+            "this systemd may have new rules: {about_us:?} {overall}"
+        ));
     }
     assert!(about_us.is_empty(), "{text}");
     assert!(checked.status.success(), "the exposure is above 2.5 of 10: {rating}");
@@ -218,7 +220,7 @@ struct Nginx {
 /// Starts nginx in front of a server; `None`, with a message, if there is no nginx.
 async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<Nginx> {
     let Some((program, _)) = find("nginx", "-v").filter(|_| cfg!(unix)) else {
-        skip::because("there is no nginx for Unix on PATH");
+        harness::skip::because("there is no nginx for Unix on PATH");
         return None;
     };
     let folder = tempfile::tempdir().expect("a temporary folder");

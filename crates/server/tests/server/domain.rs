@@ -55,11 +55,11 @@ impl World {
     /// `None`, with a message, if there is no pebble that the tests can use.
     fn new() -> Option<Self> {
         if !cfg!(unix) || Command::new("pebble").arg("-h").output().is_err() {
-            skip::because("there is no pebble for Unix on PATH");
+            harness::skip::because("there is no pebble for Unix on PATH");
             return None;
         }
         if let Err(error) = NameServer::find(NAME_SERVER) {
-            skip::because(&format!("{error:#}"));
+            harness::skip::because(&format!("{error:#}"));
             return None;
         }
         Some(Self::without_pebble())

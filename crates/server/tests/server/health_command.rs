@@ -18,7 +18,7 @@ async fn lacks_namespaces() -> bool {
     let probe = piped("unshare", &[NEW_NETWORK, "true"]).status().await;
     let is_possible = probe.is_ok_and(|status| status.success());
     if !is_possible {
-        skip::because("this user can't make a network namespace");
+        harness::skip::because("this user can't make a network namespace");
     }
     !is_possible
 }

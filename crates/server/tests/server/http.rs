@@ -98,7 +98,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     let mut promtool = Command::new("promtool");
     promtool.args(["check", "metrics"]).stdin(Stdio::piped()).stderr(Stdio::piped());
     let Ok(mut promtool) = promtool.spawn() else {
-        return skip::because("there is no promtool on PATH");
+        return harness::skip::because("there is no promtool on PATH");
     };
     promtool.stdin.take().expect("it is piped").write_all(&response.body).await.expect("it reads");
     let output = within(promtool.wait_with_output()).await.expect("it can be waited for");
@@ -106,7 +106,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     // For metrics that it can't parse, promtool has another exit code.
     let has_only_lints = output.status.code() == Some(3);
     if has_only_lints && version_of("promtool") >= UNTRIED_PROMTOOL.to_vec() {
-        return skip::because(&format!("this promtool may have new lints: {objections}"));
+        return harness::skip::because(&format!("this promtool may have new lints: {objections}"));
     }
     let released = ["entries", "ignored_total", "keys", "nodes", "ready", "slots"];
     let old = released.map(|name| format!("seesaw_counter_{name} {OLD_OBJECTION}\n")).concat();

@@ -40,7 +40,7 @@ pub(crate) fn version_of(program: &str) -> Vec<u32> {
 /// Starts a NATS server; `None`, with a message, if the program is missing.
 pub(crate) fn start_nats(program: &str, options: &[String]) -> Option<Nats> {
     let Some((program, _)) = find(program, "--version") else {
-        skip::because("there is no nats-server on PATH");
+        harness::skip::because("there is no nats-server on PATH");
         return None;
     };
     Some(Nats::start(program, options).expect("NATS starts"))

@@ -187,7 +187,7 @@ async fn a_stun_answer_comes_from_the_address_that_was_asked() {
     if succeeds("true").await {
         assert!(succeeds(r#""$0" a_stun_answer_comes_from | grep "ok. 1 passed""#).await);
     } else {
-        skip::because("there are no network namespaces with IPv6");
+        harness::skip::because("there are no network namespaces with IPv6");
     }
 }
 

@@ -78,7 +78,7 @@ fn no_line_of_the_manual_assigns_a_secret() {
 #[tokio::test]
 async fn the_hub_does_not_start_with_the_password_of_the_example() {
     let Some((nats, _)) = find(NATS, "--version") else {
-        return skip::because("there is no nats-server on PATH");
+        return harness::skip::because("there is no nats-server on PATH");
     };
     let hub = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/nats/hub.conf");
 

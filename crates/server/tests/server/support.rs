@@ -34,7 +34,7 @@ pub(crate) fn lacks_loopback_addresses() -> bool {
     let lacks = (2..=9)
         .any(|host| std::net::TcpListener::bind((Ipv4Addr::new(127, 0, 0, host), 0)).is_err());
     if lacks {
-        skip::because(
+        harness::skip::because(
             "there are no addresses 127.0.0.2 to 127.0.0.9; `sudo ifconfig lo0 alias ADDRESS` adds one",
         );
     }
@@ -46,7 +46,7 @@ pub(crate) fn lacks_network() -> bool {
     let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
     let lacks = if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local);
     if lacks {
-        skip::because("this machine is in no network");
+        harness::skip::because("this machine is in no network");
     }
     lacks
 }

@@ -79,7 +79,9 @@ fn webkit_lays_the_pages_out_on_phones_and_a_laptop() -> Result<()> {
             check_sizes(&ana, "countdown").await?;
             ana.start_clock().await?;
         } else {
-            skip::because("the countdown's layout was not checked: the page never showed it");
+            harness::skip::because(
+                "the countdown's layout was not checked: the page never showed it",
+            );
         }
         check_sizes(&ana, "playing").await?;
 

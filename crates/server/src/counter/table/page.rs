@@ -136,7 +136,7 @@ mod tests {
             json!(cases)
         );
         let Ok(output) = Command::new("node").args(["-e", &script]).output() else {
-            return skip::because("there is no Node.js on PATH");
+            return harness::skip::because("there is no Node.js on PATH");
         };
         let names = String::from_utf8_lossy(&output.stdout);
         assert_eq!(names.lines().collect::<Vec<_>>(), cases.map(|(_, _, name)| name));

@@ -16,7 +16,7 @@ async fn with_node(test: impl AsyncFnOnce(&Node)) {
     let options = ["--jetstream".to_owned(), format!("--store_dir={}", folder.path().display())];
     let nats = match Nats::start("nats-server", &options) {
         Err(error) if error.is::<std::io::Error>() => {
-            return skip::because(&format!("{error:#}"));
+            return harness::skip::because(&format!("{error:#}"));
         }
         started => started.unwrap(),
     };

@@ -117,7 +117,7 @@ mod slow {
             command
         };
         if !on_small_disk("true").output().await.is_ok_and(|it| it.status.success()) {
-            skip::because("there are no mount namespaces");
+            harness::skip::because("there are no mount namespaces");
             return None;
         }
         let program = on_small_disk(env!("CARGO_BIN_EXE_seesaw-server"));

@@ -139,7 +139,7 @@ mod slow {
     async fn no_confirmed_change_is_lost_when_leaders_are_killed() {
         let program = newest_nats();
         if version_of(program) < vec![2, 10, 27] {
-            return skip::because("there is no nats-server 2.10.27 or newer on PATH");
+            return harness::skip::because("there is no nats-server 2.10.27 or newer on PATH");
         }
         let mut cluster = Bus::cluster(program).expect("the program exists");
         // The timeout for a node's start does not allow for the first election among the NATS servers.

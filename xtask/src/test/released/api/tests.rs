@@ -85,7 +85,7 @@ impl Trial {
         match description {
             Ok(library) => fs::write(path.join("user.rs"), program::write(&[&library])).unwrap(),
             Err(error) => {
-                skip::because(&error.downcast::<Skip>().unwrap().0);
+                harness::skip::because(&error.downcast::<Skip>().unwrap().0);
                 return None;
             }
         }

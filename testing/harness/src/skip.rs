@@ -2,8 +2,6 @@
 //!
 //! Rust's test harness can't skip a test at run time, and counts one that returns early as passed. So such a test adds
 //! itself to a list, which `cargo xtask test` shows in its closing table, and which must stay empty with `--strict`.
-//!
-//! The workspace imports this package as `skip`, so a test calls `skip::because("…")`.
 
 use std::fs::OpenOptions;
 use std::io::{self, Write};
@@ -11,7 +9,7 @@ use std::path::Path;
 use std::{env, thread};
 
 /// The environment variable that names the file of the list.
-pub const LIST: &str = "LEFT_OUT_LIST";
+pub const LIST: &str = "SKIPPED_TESTS_LIST";
 
 /// Reports that the current test is skipped. Call it on the test's own thread, which has the test's name.
 ///
