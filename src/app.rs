@@ -17,7 +17,7 @@ use game::Opening;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::{self, JoinCode};
 use yew::prelude::*;
@@ -328,7 +328,7 @@ fn create_game(profile: Profile) -> Route {
 }
 
 /// Stores this tab's identity for a game. The game page loads it from there, as it does after a reload.
-fn enter_game(game: GameId, identity: &Identity) {
+fn enter_game(game: RoomId, identity: &Identity) {
     person::remember(&identity.profile);
     identity.save(game);
 }

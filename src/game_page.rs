@@ -36,7 +36,7 @@ use std::rc::Rc;
 use game::{Connection, Control, Ending, GameEvent};
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use yew::prelude::*;
 
 use self::confirmation::Confirmation;
@@ -73,7 +73,7 @@ pub(crate) enum WaitingLobby {
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct GamePageProps {
     /// The game; `None` for a practice and for a duel.
-    pub(crate) game: Option<GameId>,
+    pub(crate) game: Option<RoomId>,
     /// For a practice that a host plays while it waits in its lobby: the state of that lobby.
     pub(crate) lobby: Option<WaitingLobby>,
     /// Whether this is a big screen that shows the game to everybody in the room. It joins by itself, has no

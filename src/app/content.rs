@@ -1,6 +1,6 @@
 //! Chooses what the window shows, from the page's address and the tab's storage.
 
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 
@@ -13,10 +13,10 @@ use crate::view_model::Route;
 pub(super) enum Content {
     Landing,
     /// The form that asks for a new player's name before joining this game.
-    Join(GameId),
+    Join(RoomId),
     /// A game in which this tab is a player or a display. `game` is `None` for a practice and a duel.
     Game {
-        game: Option<GameId>,
+        game: Option<RoomId>,
         is_display: bool,
     },
     /// The form that asks for a name before knocking with this code.
@@ -75,6 +75,6 @@ impl Content {
 }
 
 /// Whether this tab has an identity in the game that is not a display.
-fn is_player(game: GameId) -> bool {
+fn is_player(game: RoomId) -> bool {
     Identity::load(game).is_some_and(|identity| !identity.profile.is_display())
 }

@@ -4,7 +4,7 @@
 use game::Opening;
 use gloo::events::EventListener;
 use seesaw_protocol::delta::{Colour, Profile};
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
 use yew::Callback;
 
@@ -44,7 +44,7 @@ pub(super) enum Msg {
 }
 
 pub(super) struct Newcomer {
-    game: GameId,
+    game: RoomId,
     send: Callback<Msg>,
     on_arrival: Callback<()>,
     players: OwnPlayers,
@@ -61,7 +61,7 @@ pub(super) struct Newcomer {
 impl Newcomer {
     /// `send` must forward its messages to [`Self::update`]. `on_arrival` is called once this tab has stored the player of
     /// another tab.
-    pub(super) fn new(game: GameId, send: Callback<Msg>, on_arrival: Callback<()>) -> Self {
+    pub(super) fn new(game: RoomId, send: Callback<Msg>, on_arrival: Callback<()>) -> Self {
         let token = random::token();
         let on_storage = send.clone();
         warm_up(&token);
@@ -157,12 +157,12 @@ impl Newcomer {
 }
 
 /// The host's name, if a tab of this browser has noted that it hosts the game's lobby.
-pub(super) fn host_of_lobby(game: GameId) -> Option<String> {
+pub(super) fn host_of_lobby(game: RoomId) -> Option<String> {
     HOSTED_LOBBIES.about(&game.to_string())
 }
 
 /// Whether a person who has already given a name must still choose between this browser's player and a new one.
-pub(super) fn must_choose(game: GameId, name: &Name) -> bool {
+pub(super) fn must_choose(game: RoomId, name: &Name) -> bool {
     identity::all_parked(game).any(|player| player.identity.profile.name == *name)
         || host_of_lobby(game)
             .map_or_else(|| identity::has_unseen_player(game), |host| host == name.as_str())

@@ -1,7 +1,7 @@
 //! The players that this browser has in a game, in open tabs and in closed ones.
 
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use yew::Callback;
 
 use crate::storage::identity::{self, TabState};
@@ -26,7 +26,7 @@ pub(super) struct OwnPlayer {
 
 /// Reads the parked players, and asks the other tabs which of them are open.
 pub(super) struct OwnPlayers {
-    game: GameId,
+    game: RoomId,
     on_answer: Callback<String>,
     /// The players, beginning with the one that was parked last.
     players: Vec<OwnPlayer>,
@@ -35,7 +35,7 @@ pub(super) struct OwnPlayers {
 
 impl OwnPlayers {
     /// `on_answer` must forward its token to [`Self::hear`].
-    pub(super) fn find(game: GameId, on_answer: Callback<String>) -> Self {
+    pub(super) fn find(game: RoomId, on_answer: Callback<String>) -> Self {
         let mut found = Self { game, on_answer, players: Vec::new(), _probes: Vec::new() };
         found.refresh();
         found

@@ -7,7 +7,7 @@
 #[cfg(not(feature = "split"))]
 use core::convert::Infallible as LoadError;
 
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 #[cfg(feature = "split")]
 use wasm_split_helpers::SplitLoaderError as LoadError;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ pub(super) struct GameCode {
     /// Installs the service worker, and offers a newer version.
     pub(super) update_notice: fn(UpdateNoticeProps) -> Html,
     /// Prepares the connection of a new player with this token to a game.
-    pub(super) prepare: fn(GameId, String),
+    pub(super) prepare: fn(RoomId, String),
 }
 
 /// The download state of the second part.

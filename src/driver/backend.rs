@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use game::{Config, Direction, GameEvent, Opening};
 use practice::Practice;
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::Task;
@@ -25,7 +25,7 @@ pub(crate) fn warm_up(token: &str) {
 
 /// Prepares the WebRTC offer and the signalling socket of a new player while the person types a name. `token` is the
 /// token that the player will have in the game.
-pub(crate) fn prepare(game: GameId, token: String) {
+pub(crate) fn prepare(game: RoomId, token: String) {
     net::prepare_offer();
     browser::open_keys(&token.clone(), move |keys| {
         // The person may have joined while the keys were loading, which stores an identity. The session then has its

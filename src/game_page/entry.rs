@@ -7,7 +7,7 @@ use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use seesaw_proof::ideal;
 use seesaw_protocol::delta::{Colour, Participation, Profile};
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
 use yew::Callback;
 
@@ -30,9 +30,9 @@ const HOST_TIMEOUT_MS: u32 = 60_000;
 
 pub(crate) enum Msg {
     /// The other tabs have said whether one of them uses the identity that this tab stored.
-    TabChecked { game: GameId, identity: Identity, in_use: bool },
+    TabChecked { game: RoomId, identity: Identity, in_use: bool },
     /// The player's key pair has been opened. `keys` is `None` if the key script could not be loaded.
-    KeyOpened { game: GameId, identity: Identity, keys: Option<KeyPair> },
+    KeyOpened { game: RoomId, identity: Identity, keys: Option<KeyPair> },
     /// Another tab wants to continue as this tab's player.
     PlayerRequested,
     /// The person starts the round of a challenge with this profile.
@@ -85,7 +85,7 @@ pub(super) struct JoinFlow {
 
 impl JoinFlow {
     /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
-    pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
+    pub(super) fn new(game: Option<RoomId>, is_display: bool, callbacks: Callbacks) -> Self {
         let state = match game {
             None => start_local_game(&callbacks),
             Some(game) if is_display => enter_as_display(game, &callbacks),
@@ -221,7 +221,7 @@ impl JoinFlow {
 
 /// Enters a game with the identity that this tab stored, or has the person asked for a name if there is none. If
 /// another tab may be using the identity, asks the other tabs first.
-fn enter_as_player(game: GameId, callbacks: &Callbacks) -> State {
+fn enter_as_player(game: RoomId, callbacks: &Callbacks) -> State {
     // If this tab was the game's display before, the stored identity is the display's, which a player can't use.
     let stored = Identity::load(game).filter(|identity| !identity.profile.is_display());
     let Some(identity) = stored else { return discard_identity(game, callbacks) };
@@ -248,7 +248,7 @@ fn enter_as_player(game: GameId, callbacks: &Callbacks) -> State {
 }
 
 /// Enters the game as the same player in its next incarnation. Discards the identity if the incarnation would overflow.
-fn resume_identity(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
+fn resume_identity(game: RoomId, identity: Identity, callbacks: &Callbacks) -> State {
     match identity.next_incarnation() {
         Some(identity) => open_key(game, identity, callbacks),
         None => discard_identity(game, callbacks),
@@ -256,14 +256,14 @@ fn resume_identity(game: GameId, identity: Identity, callbacks: &Callbacks) -> S
 }
 
 /// Forgets this tab's identity in the game, so that the person can join as a new player.
-fn discard_identity(game: GameId, callbacks: &Callbacks) -> State {
+fn discard_identity(game: RoomId, callbacks: &Callbacks) -> State {
     identity::forget(game);
     callbacks.on_identity_lost.emit(());
     State::NoIdentity
 }
 
 /// Enters a game as a display. Reuses the display identity from before a reload if possible.
-fn enter_as_display(game: GameId, callbacks: &Callbacks) -> State {
+fn enter_as_display(game: RoomId, callbacks: &Callbacks) -> State {
     let words = text::current_language().words();
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A held identity is in use by the tab that this one duplicates, so this tab becomes another display.
@@ -283,7 +283,7 @@ fn enter_as_display(game: GameId, callbacks: &Callbacks) -> State {
 }
 
 /// Stores an identity for a reload and for other tabs, and starts to load or create its key pair.
-fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
+fn open_key(game: RoomId, identity: Identity, callbacks: &Callbacks) -> State {
     identity.save(game);
     if !identity.profile.is_display() {
         identity::park(game);
@@ -312,7 +312,7 @@ fn start_local_game(callbacks: &Callbacks) -> State {
 /// Makes a game with the ghost of a challenge, or else with bots. It exists in this tab only.
 fn start_practice(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     solo_result::forget();
-    let game = GameId::from_random(random::bits());
+    let game = RoomId::from_random(random::bits());
     let profile = person::suggestion();
     let seed = random::bits();
     let Opposition { opponents, settings } = match ghost {
@@ -339,7 +339,7 @@ fn start_duel(callbacks: &Callbacks) -> State {
         Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
     });
 
-    let game = GameId::from_random(random::bits());
+    let game = RoomId::from_random(random::bits());
     let seed = random::bits();
     // Nothing leaves this tab, so a stand-in replaces the browser's key pair.
     let key = ideal::key(seed);

@@ -2,7 +2,7 @@
 //! join as a second player.
 
 use gloo::events::EventListener;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
 
 use crate::browser::page_lifecycle;
@@ -11,7 +11,7 @@ use crate::storage::shared_notes::HOSTED_LOBBIES;
 /// The lobby's entry in the storage that all tabs share. It is removed when this is dropped, and when the page is
 /// closed.
 pub(super) struct HostedLobby {
-    game: GameId,
+    game: RoomId,
     host_name: Name,
     _listeners: [EventListener; 4],
 }
@@ -19,7 +19,7 @@ pub(super) struct HostedLobby {
 impl HostedLobby {
     /// Writes the entry. It is removed on `pagehide`, and written again if the page returns from the back/forward
     /// cache.
-    pub(super) fn register(game: GameId, host_name: &Name) -> Self {
+    pub(super) fn register(game: RoomId, host_name: &Name) -> Self {
         let name = host_name.clone();
         let write = move || store_host_name(game, Some(&name));
         let remove = move || store_host_name(game, None);
@@ -40,6 +40,6 @@ impl Drop for HostedLobby {
 }
 
 /// Stores the host's name for the other tabs, or removes it if `host_name` is `None`.
-fn store_host_name(game: GameId, host_name: Option<&Name>) {
+fn store_host_name(game: RoomId, host_name: Option<&Name>) {
     HOSTED_LOBBIES.set(&game.to_string(), host_name.map(Name::as_str));
 }

@@ -2,21 +2,21 @@
 //! is in the game, and can continue as the player when this tab is gone.
 
 use gloo::events::EventListener;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 
 use crate::browser::{self, address, page_lifecycle};
 use crate::storage::{identity, last_game};
 
 /// Parks the player whenever the tab is shown, hidden or closed, and when this is dropped.
 pub(super) struct Parking {
-    game: GameId,
+    game: RoomId,
     _listeners: ([EventListener; 2], EventListener),
 }
 
 impl Parking {
     /// Starts to store a copy of the player for the other tabs. Create and drop this after the driver, which saves the
     /// session on the same events, so that the copy is made after each save.
-    pub(super) fn begin(game: GameId) -> Self {
+    pub(super) fn begin(game: RoomId) -> Self {
         identity::park(game);
         let on_visibility = move |is_visible: bool| {
             identity::park(game);

@@ -7,7 +7,7 @@ use gloo::events::EventListener;
 use practice::Ghost;
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::{Colour, Profile};
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use yew::Callback;
 
@@ -30,7 +30,7 @@ pub(super) struct Callbacks {
 }
 
 pub(super) struct Playing {
-    game: GameId,
+    game: RoomId,
     identity: Identity,
     driver: Rc<Driver>,
     shown: Shown,
@@ -44,7 +44,7 @@ pub(super) struct Playing {
 impl Playing {
     /// Starts the session. An online player is also made known to the browser's other tabs.
     pub(super) fn start(
-        game: GameId,
+        game: RoomId,
         key: PublicKey,
         identity: Identity,
         backend: BackendChoice,

@@ -1,6 +1,6 @@
 //! The [identity of this tab](seesaw_yew::shell::identity) in a game, and the join code that the tab shows.
 
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::join_code::JoinCode;
 pub(crate) use seesaw_yew::shell::identity::*;
 
@@ -10,7 +10,7 @@ use crate::browser::storage::Memory;
 const CODE: &str = "seesaw.code";
 
 /// Whether this browser has a player in a game whose tab is hidden or closed.
-pub(crate) fn has_unseen_player(game: GameId) -> bool {
+pub(crate) fn has_unseen_player(game: RoomId) -> bool {
     all_parked(game).any(|player| player.tab != TabState::Shown)
 }
 

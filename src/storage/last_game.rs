@@ -1,6 +1,6 @@
 //! The game in which this browser has played last, so that the landing page can lead back into it.
 
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 
 use super::identity;
@@ -41,7 +41,7 @@ pub(crate) fn set_hosting(token: &str, is_hosting: bool) {
 }
 
 /// Whether a parked player of a game was its host.
-pub(crate) fn was_hosted_here(game: GameId) -> bool {
+pub(crate) fn was_hosted_here(game: RoomId) -> bool {
     identity::all_parked(game).any(|player| has_hosted(&player.identity.token))
 }
 

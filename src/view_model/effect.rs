@@ -6,7 +6,7 @@ use std::rc::Rc;
 use game::{Connection, Ending, GameEvent, RefusalReason, Snapshot, StartGate};
 use seesaw_protocol::delta::Colour;
 use seesaw_protocol::gesture::Reaction;
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::settings::Settings;
@@ -48,7 +48,7 @@ pub(crate) enum Effect<'event> {
     /// The game has a new invitation: put it into the page's address, and show a toast.
     ReplaceInvitation(Invitation),
     /// The player has left the game: keep its identity for a return by the link, and show the landing page.
-    Leave(GameId),
+    Leave(RoomId),
     /// Log that a message of another player was refused, for developers.
     LogRefusal(RefusalReason),
 }
@@ -481,7 +481,7 @@ mod tests {
     #[test]
     fn the_game_page_is_left_by_a_player_who_left_and_not_by_one_who_was_removed() {
         let ended = |ending| effects(&[connected(Connection::Ended(ending))]);
-        assert_eq!(ended(Ending::Left), [Effect::Leave(GameId::from_random(1))]);
+        assert_eq!(ended(Ending::Left), [Effect::Leave(RoomId::from_random(1))]);
         assert_eq!(ended(Ending::Removed), []);
     }
 

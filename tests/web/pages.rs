@@ -9,7 +9,7 @@ use gloo::timers::future::TimeoutFuture;
 use seesaw::browser::reactions;
 use seesaw::pages::{self, Best, Knocking, KnockingProps, Recording, SharedLink};
 use seesaw_protocol::delta::{Colour, Participation, Profile, Team};
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
@@ -98,7 +98,7 @@ fn player(bits: u64, name: &str, positive: u64, negative: u64) -> PlayerSnapshot
 /// The worked example of the rules, as Ana sees it.
 fn snapshot(phase: Phase) -> Snapshot {
     Snapshot {
-        invitation: Invitation::public(GameId::from_random(5)),
+        invitation: Invitation::public(RoomId::from_random(5)),
         me: PlayerId::from_random(0),
         connection: Connection::Connected { server: true },
         host: Some(PlayerId::from_random(0)),
@@ -432,7 +432,7 @@ async fn the_screen_stays_on_while_a_person_waits_to_be_let_in() {
         } });",
     );
     let root = web_sys::window().unwrap().document().unwrap().create_element("div").unwrap();
-    let code = JoinCode::of(Invitation::public(GameId::from_random(5)), 0);
+    let code = JoinCode::of(Invitation::public(RoomId::from_random(5)), 0);
     let props = KnockingProps {
         code,
         colour: Colour::from(0),

@@ -115,7 +115,7 @@ fn page(text: &str) -> Result<Url, AddressError> {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::id::RoomId;
 
     use super::*;
 
@@ -132,7 +132,7 @@ mod tests {
             ),
         ] {
             let address = GameAddress::of_link(link).unwrap();
-            let game = GameId::from_random(1);
+            let game = RoomId::from_random(1);
             assert_eq!(address.invitation, Invitation::public(game));
             let socket = address.socket(Address::Host { game, index: 0 }, "a b");
             let expected = format!("{server}&id=000000000001-0&token=a+b&lease=15&relay=1");
@@ -142,7 +142,7 @@ mod tests {
 
     #[test]
     fn the_link_of_a_new_game_leads_to_it() {
-        let invitation = Invitation::public(GameId::from_random(7));
+        let invitation = Invitation::public(RoomId::from_random(7));
         let new = GameAddress::of_new_game("http://localhost:8080", invitation).unwrap();
         assert_eq!(GameAddress::of_link(new.link()), Ok(new));
     }

@@ -5,7 +5,7 @@ use core::time::Duration;
 use game::{Config, Opening};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 
 use crate::keys::KeyPair;
@@ -44,7 +44,7 @@ impl Identity {
     }
 
     /// The player's id in a game.
-    pub(crate) fn player(&self, game: GameId) -> PlayerId {
+    pub(crate) fn player(&self, game: RoomId) -> PlayerId {
         PlayerId::of(game, self.keys.public())
     }
 

@@ -12,7 +12,7 @@ use bot::GameAddress;
 use bot::crowd::{self, Hosting, News, Options};
 use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use seesaw_protocol::settings::Settings;
 use tokio::task::LocalSet;
@@ -143,7 +143,7 @@ async fn run(cli: &Cli) -> Result<()> {
 fn address(cli: &Cli) -> Result<GameAddress> {
     let address = if cli.host.host {
         let invitation = Invitation {
-            game: GameId::from_random(getrandom::u64()?),
+            game: RoomId::from_random(getrandom::u64()?),
             code: InviteCode::from_random(getrandom::u64()?),
         };
         GameAddress::of_new_game(&cli.link, invitation)?

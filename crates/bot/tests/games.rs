@@ -8,7 +8,7 @@ use std::time::Duration;
 use bot::crowd::{CrowdError, Hosting, News, Options, play};
 use bot::{GameAddress, RoundReport};
 use game::Ending;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::settings::Settings;
 use server::{Config, Server};
@@ -19,7 +19,7 @@ use tokio::time::timeout;
 /// Far longer than a game of a test takes.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-const GAME: Invitation = Invitation::public(GameId::from_random(1));
+const GAME: Invitation = Invitation::public(RoomId::from_random(1));
 
 fn joining(players: usize) -> Options {
     Options {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use core::time::Duration;
 
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::Frame;
 use seesaw_protocol::time::Instant;
@@ -53,7 +53,7 @@ impl Default for RelayConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Parcel {
     /// The game of both players.
-    pub game: GameId,
+    pub game: RoomId,
     /// The destination.
     pub to: PlayerId,
     /// The sender's source.
@@ -107,19 +107,19 @@ pub enum Verdict {
 pub struct Relay {
     /// The sockets that have asked for the relay.
     clients: BTreeMap<SocketId, Client>,
-    players: BTreeMap<(GameId, PlayerId), SocketId>,
-    client_budgets: Budgets<(GameId, PlayerId)>,
-    game_budgets: Budgets<GameId>,
+    players: BTreeMap<(RoomId, PlayerId), SocketId>,
+    client_budgets: Budgets<(RoomId, PlayerId)>,
+    game_budgets: Budgets<RoomId>,
     source_budgets: Budgets<Source>,
     /// When each link last carried a frame. Only frames to the player with the higher id are recorded, so that exactly
     /// one node counts the link.
-    links: BTreeMap<(GameId, PlayerId, PlayerId), Instant>,
+    links: BTreeMap<(RoomId, PlayerId, PlayerId), Instant>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Client {
     source: Source,
-    player: Option<(GameId, PlayerId)>,
+    player: Option<(RoomId, PlayerId)>,
 }
 
 impl Relay {

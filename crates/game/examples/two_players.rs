@@ -9,7 +9,7 @@ use std::time::Duration;
 use game::{Action, Connection, Control, Direction, Phase, Session, Snapshot};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::key::{PublicKey, Secret};
-use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::signalling::{Description, Envelope, Kind};
 use seesaw_protocol::time::Instant;
@@ -84,7 +84,7 @@ impl Relay {
     fn open(&mut self, name: &str, opening: Opening) {
         let index = self.engines.len();
         let config = Config {
-            invitation: Invitation::public(GameId::from_random(1)),
+            invitation: Invitation::public(RoomId::from_random(1)),
             key: seesaw_proof::ideal::key(index as u64),
             incarnation: 0,
             token: format!("{name}'s secret"),

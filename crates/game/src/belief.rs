@@ -20,7 +20,7 @@
 use seesaw_protocol::delta::{Delta, RoundDelta};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::{StageRecord, Term};
-use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use crate::match_numbers::MatchRateLimit;
 use crate::state::GameState;
@@ -31,7 +31,7 @@ pub(crate) struct HostDeltaFilter<'a> {
     /// The state before the delta.
     pub(crate) state: &'a GameState,
     /// The game's time, if this guest has compared its clock with anybody's.
-    pub(crate) game_time: Option<GameTime>,
+    pub(crate) game_time: Option<RoomTime>,
     /// The time on this guest's own clock.
     pub(crate) now: Instant,
 }
@@ -97,7 +97,7 @@ impl HostDeltaFilter<'_> {
     ) -> bool {
         let round = delta.round;
         // A guest that does not know the time assumes that the round has been played to its end.
-        let now = self.game_time.unwrap_or(GameTime::from_micros(u64::MAX));
+        let now = self.game_time.unwrap_or(RoomTime::from_micros(u64::MAX));
         let playing_time = stage.and_then(|stage| {
             // A player may also have played this round in a partitioned group. A guest can't tell who has, so it allows
             // every player the presses of one extra round length.

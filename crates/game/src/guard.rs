@@ -50,7 +50,7 @@ use core::time::Duration;
 use seesaw_protocol::delta::{Count, Delta, RoundDelta};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::stage::{RoundId, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::limits;
 use crate::state::GameState;
@@ -86,7 +86,7 @@ pub struct Guard<'a> {
     /// The host's own term.
     pub term: Term,
     /// The game's time by the most advanced clock that the host has followed ([`Clock::latest`](crate::Clock::latest)).
-    pub now: GameTime,
+    pub now: RoomTime,
     /// The guest at the other end of the link.
     pub guest: Replica,
     /// Whether another guest is connected.

@@ -10,14 +10,14 @@
 //! ```
 //! use game::{Action, Config, Control, Opening, Session};
 //! use seesaw_proof::key::Secret;
-//! use seesaw_protocol::id::GameId;
+//! use seesaw_protocol::id::RoomId;
 //! use seesaw_protocol::invitation::Invitation;
 //! use seesaw_protocol::time::Instant;
 //! use seesaw_room::engine::{Engine, Task};
 //! use seesaw_room::transport::{Transport, WebRtc};
 //!
 //! let config = Config {
-//!     invitation: Invitation::public(GameId::from_random(1)),
+//!     invitation: Invitation::public(RoomId::from_random(1)),
 //!     key: seesaw_proof::ideal::key(2),
 //!     incarnation: 0,
 //!     token: "a secret of this tab".into(),

@@ -6,7 +6,7 @@ use core::time::Duration;
 use seesaw_protocol::delta::{Count, RoundDelta};
 use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::state::GameState;
 
@@ -24,7 +24,7 @@ pub(crate) fn steady_presses(time: Duration) -> u64 {
 
 /// How long `round` has been played at `now`, given the match's current `stage`. A past round counts with its full
 /// length. `None` if the round has not been called yet.
-pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: GameTime) -> Option<Duration> {
+pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: RoomTime) -> Option<Duration> {
     let length = stage.settings.round_length();
     match stage.stage {
         Stage::Round { starts_at, .. } if stage.round == round => {
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn earlier_rounds_were_played_to_their_end() {
-        let second = GameTime::from_micros(1_000_000);
+        let second = RoomTime::from_micros(1_000_000);
         let host = Replica { player: PlayerId::from_random(1), incarnation: 0 };
         let round = |round| RoundId { match_no: 1, round_no: round };
         let running = Stage::Round { starts_at: second, roster: vec![] };

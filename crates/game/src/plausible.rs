@@ -2,20 +2,20 @@
 
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::stage::{Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::limits;
 
 /// Whether an honest host could have called this stage. `now` is the game's time. If it is unknown, the stage's times
 /// are not checked.
-pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
+pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<RoomTime>) -> bool {
     let is_within_bounds =
         record.round.match_no > 0 && record.teams.len() <= PLAYERS && record.wins.len() <= PLAYERS;
     if !is_within_bounds {
         return false;
     }
 
-    let is_too_far = |at: GameTime, max_ahead| now.is_some_and(|now| at > now + max_ahead);
+    let is_too_far = |at: RoomTime, max_ahead| now.is_some_and(|now| at > now + max_ahead);
     let is_deadline_possible = record
         .next_at
         .is_none_or(|at| record.stage.is_pause() && !is_too_far(at, limits::DEADLINE_AHEAD));
@@ -51,7 +51,7 @@ mod tests {
 
     use super::*;
 
-    const NOW: GameTime = GameTime::from_micros(1_000_000_000);
+    const NOW: RoomTime = RoomTime::from_micros(1_000_000_000);
     const MICRO: Duration = Duration::from_micros(1);
 
     fn record(match_no: u16, round: u8, stage: Stage) -> StageRecord {

@@ -28,7 +28,7 @@ use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::stage::RoundId;
-use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Config, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
 
@@ -166,13 +166,13 @@ impl Session {
     /// The start and end of the running round for this player; `None` if the player only watches. They differ from the
     /// stage's times only after two partitioned groups have met that began the same round at different times.
     #[must_use]
-    pub fn playing_time(&self) -> Option<core::ops::Range<GameTime>> {
+    pub fn playing_time(&self) -> Option<core::ops::Range<RoomTime>> {
         self.game.replication.own_span().map(|span| span.starts_at..span.ends_at)
     }
 
     /// The game's time, as this session estimates it.
     #[must_use]
-    pub fn game_time(&self, now: Instant) -> GameTime {
+    pub fn game_time(&self, now: Instant) -> RoomTime {
         self.room.view().clock.shared(now)
     }
 

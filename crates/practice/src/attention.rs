@@ -54,7 +54,7 @@ impl Attention {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::id::RoomId;
     use seesaw_protocol::settings::Settings;
     use seesaw_protocol::stage::RoundId;
 
@@ -64,7 +64,7 @@ mod tests {
     fn most_players_rest_by_the_time_that_the_light_is_red_and_go_on_soon_after_it() {
         let settings = Settings::default().with_party(true);
         let round = RoundId { match_no: 1, round_no: 3 };
-        let lights = Lights::of(GameId::from_random(1), settings, round).unwrap();
+        let lights = Lights::of(RoomId::from_random(1), settings, round).unwrap();
         let stop = lights.stops().next().unwrap();
         let resting =
             |at| (0..1_000).filter(|&it| Attention::new(it).wait(lights, at).is_some()).count();

@@ -7,7 +7,7 @@ use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::Instant;
@@ -35,13 +35,13 @@ pub struct Bot {
 impl Bot {
     /// A bot that joins the game as a new player, with an id made from the seed.
     #[must_use]
-    pub fn new(game: GameId, opponent: Opponent, seed: u64, now: Instant) -> Self {
+    pub fn new(game: RoomId, opponent: Opponent, seed: u64, now: Instant) -> Self {
         Self::with_hands(game, |seed| opponent.into_parts(seed), seed, now)
     }
 
     /// Like `new`, but `parts` builds the profile and the hands from a seed.
     pub(crate) fn with_hands(
-        game: GameId,
+        game: RoomId,
         parts: impl FnOnce(u64) -> (Profile, Hands),
         seed: u64,
         now: Instant,

@@ -27,7 +27,7 @@ use game::{Config, Control, Direction, Event, Input, LinkId, Opening, Session, S
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::time::Instant;
@@ -39,7 +39,7 @@ mod faults;
 mod shell;
 
 /// The game that all clients play.
-pub const GAME: GameId = GameId::from_random(77);
+pub const GAME: RoomId = RoomId::from_random(77);
 
 /// The most outputs that one input may cause in one session. More are taken as a sign of an endless loop.
 const OUTPUTS: usize = 4_096;

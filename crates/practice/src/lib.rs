@@ -10,7 +10,7 @@
 //! use game::{Config, Control, Input, Opening, Output, Phase, Session};
 //! use practice::{Opponent, Practice};
 //! use seesaw_proof::key::Secret;
-//! use seesaw_protocol::id::GameId;
+//! use seesaw_protocol::id::RoomId;
 //! use seesaw_protocol::invitation::Invitation;
 //! use seesaw_protocol::time::Instant;
 //!
@@ -29,7 +29,7 @@
 //! }
 //!
 //! let mut now = Instant::from_micros(0);
-//! let game = GameId::from_random(1);
+//! let game = RoomId::from_random(1);
 //! let bots = ["Ben", "Cleo", "Dan"].into_iter().zip(1..);
 //! let profiles = bots.map(|(name, colour)| game::profile(name, colour).expect("a fine name"));
 //! let opponents = profiles.map(Opponent::Simulated);

@@ -219,10 +219,10 @@ impl End {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use seesaw_protocol::id::{GameId, PlayerId};
+    use seesaw_protocol::id::{PlayerId, RoomId};
     use seesaw_protocol::peer::Channel;
 
-    const GAME: GameId = GameId::from_random(77);
+    const GAME: RoomId = RoomId::from_random(77);
 
     fn open(loopback: &mut Loopback, client: usize, address: Address) -> Kind {
         let token = String::new();

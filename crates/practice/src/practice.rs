@@ -3,7 +3,7 @@
 use game::{Command, Direction, Input, Output};
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::Profile;
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
 
 use crate::bot::Bot;
@@ -32,7 +32,7 @@ impl Practice {
     /// use `key`, a key of [`seesaw_proof::ideal`]: sessions in one tab need no protection from each other.
     #[must_use]
     pub fn new(
-        game: GameId,
+        game: RoomId,
         key: PublicKey,
         opponents: impl IntoIterator<Item = Opponent>,
         seed: u64,
@@ -47,7 +47,7 @@ impl Practice {
     /// Ghosts and further opponents keep their own pace.
     #[must_use]
     pub fn adaptive(
-        game: GameId,
+        game: RoomId,
         key: PublicKey,
         opponents: impl IntoIterator<Item = Opponent>,
         seed: u64,
@@ -64,7 +64,7 @@ impl Practice {
     /// A game against a second person at the same device. That person has a session of its own, as a bot has, and
     /// [`Self::press_for_partner`] takes its presses.
     #[must_use]
-    pub fn duel(game: GameId, key: PublicKey, partner: Profile, seed: u64, now: Instant) -> Self {
+    pub fn duel(game: RoomId, key: PublicKey, partner: Profile, seed: u64, now: Instant) -> Self {
         Self::with_bots(key, vec![Bot::with_hands(game, |_| (partner, Hands::Person), seed, now)])
     }
 

@@ -23,15 +23,12 @@ const PLAYER_DIGITS: u32 = 13;
 #[error("not an id")]
 pub struct ParseIdError;
 
-/// The id of a game. Written as twelve base-32 digits.
+/// The id of a room. Written as twelve base-32 digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "[u8; 8]", into = "[u8; 8]")]
-pub struct GameId(u64);
+pub struct RoomId(u64);
 
-/// The id of a room, which is the same on the wire for the game and for every other application.
-pub type RoomId = GameId;
-
-impl GameId {
+impl RoomId {
     /// The id made of the lowest 60 of 64 random bits.
     #[must_use]
     pub const fn from_random(bits: u64) -> Self {
@@ -39,25 +36,25 @@ impl GameId {
     }
 }
 
-impl From<[u8; 8]> for GameId {
+impl From<[u8; 8]> for RoomId {
     fn from(bytes: [u8; 8]) -> Self {
         Self::from_random(u64::from_be_bytes(bytes))
     }
 }
 
-impl From<GameId> for [u8; 8] {
-    fn from(game: GameId) -> Self {
+impl From<RoomId> for [u8; 8] {
+    fn from(game: RoomId) -> Self {
         game.0.to_be_bytes()
     }
 }
 
-impl fmt::Display for GameId {
+impl fmt::Display for RoomId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&base32::encode(self.0, GAME_DIGITS))
     }
 }
 
-impl FromStr for GameId {
+impl FromStr for RoomId {
     type Err = ParseIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
@@ -79,7 +76,7 @@ pub struct PlayerId(u64);
 impl PlayerId {
     /// The id of the player with this public key.
     #[must_use]
-    pub fn of(game: GameId, key: PublicKey) -> Self {
+    pub fn of(game: RoomId, key: PublicKey) -> Self {
         let game: [u8; 8] = game.into();
         Self::from(truncated(hash(Purpose::PlayerId, &[&game, key.as_bytes()])))
     }
@@ -142,14 +139,14 @@ pub enum Address {
     /// the server still reserves the lower ones for hosts that vanished.
     Host {
         /// The game that is hosted there.
-        game: GameId,
+        game: RoomId,
         /// The index of the host address within the game.
         index: u8,
     },
     /// A player's own address, whether it hosts or not.
     Player {
         /// The game that the player is in.
-        game: GameId,
+        game: RoomId,
         /// The player.
         player: PlayerId,
     },
@@ -158,7 +155,7 @@ pub enum Address {
 impl Address {
     /// The game that the address belongs to.
     #[must_use]
-    pub const fn game(self) -> GameId {
+    pub const fn game(self) -> RoomId {
         match self {
             Self::Host { game, .. } | Self::Player { game, .. } => game,
         }
@@ -211,7 +208,7 @@ mod tests {
 
     #[test]
     fn ids_round_trip_through_text() {
-        let game = GameId::from_random(0xfedc_ba98_7654_3210);
+        let game = RoomId::from_random(0xfedc_ba98_7654_3210);
         let player = PlayerId::from_random(u64::MAX);
         assert_eq!(game.to_string().parse(), Ok(game));
         assert_eq!(player.to_string().parse(), Ok(player));
@@ -224,7 +221,7 @@ mod tests {
 
     #[test]
     fn a_peer_id_has_the_form_that_peerjs_clients_require() {
-        let game = GameId::from_random(1);
+        let game = RoomId::from_random(1);
         let id = Address::Host { game, index: 0 }.to_peer_id();
         assert_eq!(id, "000000000001-0");
         let words = id.split('-').all(|word| word.bytes().all(|b| b.is_ascii_alphanumeric()));
@@ -235,7 +232,7 @@ mod tests {
     #[test]
     fn invalid_ids_are_refused() {
         for text in ["", "abc", "abcdefghjkmnpq", "abcdefghjkm!", "000000000001-", "x-0", "-0"] {
-            assert!(text.parse::<GameId>().is_err(), "{text:?}");
+            assert!(text.parse::<RoomId>().is_err(), "{text:?}");
             assert!(text.parse::<Address>().is_err(), "{text:?}");
         }
     }

@@ -8,7 +8,7 @@ use seesaw_proof::key::{Secret, Statement};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteArray;
 
-use crate::id::{GameId, ParseIdError};
+use crate::id::{ParseIdError, RoomId};
 
 /// The secret part of a game's invitation: 60 random bits, which the signalling server never learns.
 ///
@@ -17,13 +17,13 @@ use crate::id::{GameId, ParseIdError};
 ///
 /// It is written in the same way as a game's id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct InviteCode(GameId);
+pub struct InviteCode(RoomId);
 
 impl InviteCode {
     /// The code made of the lowest 60 of 64 random bits.
     #[must_use]
     pub const fn from_random(bits: u64) -> Self {
-        Self(GameId::from_random(bits))
+        Self(RoomId::from_random(bits))
     }
 
     /// The message authentication code of a statement, keyed with this invite code: the hash of the fixed-length
@@ -99,7 +99,7 @@ impl InviteProof {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invitation {
     /// The game. The signalling server learns it.
-    pub game: GameId,
+    pub game: RoomId,
     /// The game's secret.
     pub code: InviteCode,
 }
@@ -107,7 +107,7 @@ pub struct Invitation {
 impl Invitation {
     /// The invitation to a game without a secret, such as a practice. Its code is 0.
     #[must_use]
-    pub const fn public(game: GameId) -> Self {
+    pub const fn public(game: RoomId) -> Self {
         Self { game, code: InviteCode::from_random(0) }
     }
 }
@@ -136,7 +136,7 @@ mod tests {
 
     #[test]
     fn an_invitation_round_trips_through_text() {
-        let game = GameId::from_random(0xfedc_ba98_7654_3210);
+        let game = RoomId::from_random(0xfedc_ba98_7654_3210);
         let invitation = Invitation { game, code: InviteCode::from_random(7) };
         let text = invitation.to_string();
         assert_eq!(text.len(), 24);

@@ -13,7 +13,7 @@ use core::str::FromStr;
 use seesaw_proof::hash::{Purpose, hash, truncated};
 use seesaw_proof::key::Secret;
 
-use crate::id::GameId;
+use crate::id::RoomId;
 use crate::invitation::{Invitation, InviteCode, InviteCodes};
 use crate::name::Name;
 use crate::signalling::CODE_PREFIX;
@@ -108,7 +108,7 @@ impl FromStr for JoinCode {
 ///
 /// A rude code is avoided by redrawing the invitation, because all versions must derive the same codes from it.
 pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
-    let game = GameId::from_random(random());
+    let game = RoomId::from_random(random());
     let mut bits = random();
     loop {
         let invitation = Invitation { game, code: InviteCode::from_random(bits) };
@@ -120,7 +120,7 @@ pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
 }
 
 /// [Replaces](InviteCodes::replace) the invitation of a game by one whose codes contain no rude group.
-pub fn replace_link(codes: &mut InviteCodes, game: GameId, secret: &Secret) {
+pub fn replace_link(codes: &mut InviteCodes, game: RoomId, secret: &Secret) {
     let mut drawn = *codes;
     loop {
         drawn.replace(secret);
@@ -264,7 +264,7 @@ mod tests {
     use super::*;
 
     fn invitation(secret: u64) -> Invitation {
-        Invitation { game: GameId::from_random(7), code: InviteCode::from_random(secret) }
+        Invitation { game: RoomId::from_random(7), code: InviteCode::from_random(secret) }
     }
 
     #[test]

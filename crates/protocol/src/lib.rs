@@ -14,9 +14,9 @@
 //!
 //! ```
 //! use seesaw_protocol::peer::{self, Message};
-//! use seesaw_protocol::time::GameTime;
+//! use seesaw_protocol::time::RoomTime;
 //!
-//! let pong = Message::Pong { nonce: 7, now: GameTime::from_micros(1_000) };
+//! let pong = Message::Pong { nonce: 7, now: RoomTime::from_micros(1_000) };
 //! let bytes = peer::encode(&pong).expect("a pong is far below the bound");
 //! assert_eq!(peer::decode(&bytes), Ok(pong));
 //! assert!(peer::decode(b"\xff\xff\xff").is_err());

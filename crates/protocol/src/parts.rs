@@ -79,7 +79,7 @@ mod tests {
     use crate::name::Name;
     use crate::settings::Settings;
     use crate::stage::{RoundId, Term};
-    use crate::time::GameTime;
+    use crate::time::RoomTime;
     use seesaw_proof::chain::Element;
     use seesaw_proof::key::{PublicKey, Signature, SignedBy};
 
@@ -158,7 +158,7 @@ mod tests {
         let round = RoundId { match_no: 1, round_no: 1 };
         let term = Term { number: 1, host: Replica { player: player(0), incarnation: 0 } };
         let running =
-            Stage::Round { starts_at: GameTime::from_micros(0), roster: vec![player(0); 2] };
+            Stage::Round { starts_at: RoomTime::from_micros(0), roster: vec![player(0); 2] };
         let stage = Some(StageRecord {
             teams: vec![(player(0), Team::Left); 3],
             wins: vec![(player(0), 1); 4],

@@ -17,11 +17,11 @@ use crate::delta::{Checksum, Delta, Digest, LiveCount, Section, StampedProfile};
 use crate::encoding::append;
 pub use crate::encoding::plain_bytes;
 use crate::gesture::Gesture;
-use crate::id::{GameId, PlayerId, Replica};
+use crate::id::{PlayerId, Replica, RoomId};
 use crate::invitation::InviteProof;
 use crate::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
 use crate::stage::{Claim, RoundId, StageTag, Term};
-use crate::time::GameTime;
+use crate::time::RoomTime;
 
 /// An encoded message. A message whose [`ProvedCounts`] fit inline also fits inline here, without an allocation.
 pub type Bytes = SmallVec<[u8; 160]>;
@@ -86,7 +86,7 @@ pub enum Message {
         /// The nonce of the ping.
         nonce: u32,
         /// The sender's estimate of the game's time when it answered.
-        now: GameTime,
+        now: RoomTime,
     },
     /// Entries of the replicated state that changed. On the control channel.
     Delta(Delta),
@@ -233,7 +233,7 @@ pub struct Hello {
     /// [`PROTOCOL_VERSION`] of the sender.
     pub version: u32,
     /// The sender's game.
-    pub game: GameId,
+    pub game: RoomId,
     /// The sender's public key, from which its id is derived.
     pub key: PublicKey,
     /// Fresh bytes that the other side's proof must cover, so that an old proof can't be replayed.

@@ -10,7 +10,7 @@ use crate::id::{PlayerId, Replica};
 use crate::invitation::{InviteCode, InviteCodes};
 use crate::settings::Settings;
 use crate::team::Team;
-use crate::time::GameTime;
+use crate::time::RoomTime;
 
 /// A host's term, as in leader election. The number rises with every change of host. No two
 /// replicas can hold the same term, so after a partition exactly one of two hosts has the higher
@@ -61,7 +61,7 @@ pub enum Stage {
     /// A round: its countdown, its playing time and its tally.
     Round {
         /// When the presses begin to count.
-        starts_at: GameTime,
+        starts_at: RoomTime,
         /// The players of the round; everybody else watches.
         roster: Vec<PlayerId>,
     },
@@ -102,7 +102,7 @@ pub struct StageRecord {
     /// The code that new players must know, and former ones.
     pub invite_codes: InviteCodes,
     /// When the pause ends by itself; `None` for a round, and for a pause that waits for people.
-    pub next_at: Option<GameTime>,
+    pub next_at: Option<RoomTime>,
     /// The team of each player who has played in this match, if the match has teams. In a lobby: the teams proposed
     /// from the last match's scores, listed from the strongest player to the weakest.
     pub teams: Vec<(PlayerId, Team)>,

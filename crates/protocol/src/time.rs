@@ -72,10 +72,10 @@ point_in_time! {
 point_in_time! {
     /// A point on the game's clock, in microseconds: the clock that the first host started and that
     /// each later host continues. Every announced instant is a point on it.
-    GameTime
+    RoomTime
 }
 
-/// The difference between the [`GameTime`] and the [`Instant`] of the same moment, in microseconds.
+/// The difference between the [`RoomTime`] and the [`Instant`] of the same moment, in microseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Offset(i64);
 
@@ -83,20 +83,20 @@ impl Offset {
     /// The offset between two readings that were taken at the same moment. It saturates; only a
     /// forged reading can be that far away.
     #[must_use]
-    pub fn between(local: Instant, game: GameTime) -> Self {
+    pub fn between(local: Instant, game: RoomTime) -> Self {
         let difference = i128::from(game.0) - i128::from(local.0);
         Self(i64::try_from(difference).unwrap_or(if difference < 0 { i64::MIN } else { i64::MAX }))
     }
 
     /// The game's time at a local instant.
     #[must_use]
-    pub fn to_game(self, local: Instant) -> GameTime {
-        GameTime(local.0.saturating_add_signed(self.0))
+    pub fn to_game(self, local: Instant) -> RoomTime {
+        RoomTime(local.0.saturating_add_signed(self.0))
     }
 
     /// The local instant of a game time.
     #[must_use]
-    pub fn to_local(self, game: GameTime) -> Instant {
+    pub fn to_local(self, game: RoomTime) -> Instant {
         Instant(game.0.saturating_add_signed(self.0.saturating_neg()))
     }
 
@@ -107,9 +107,6 @@ impl Offset {
     }
 }
 
-/// A reading of the clock that the members of a room share. In the game it is the game's time.
-pub type RoomTime = GameTime;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -118,7 +115,7 @@ mod tests {
     fn an_offset_converts_in_both_directions() {
         let local = Instant::from_micros(5_000_000);
         for game in [0, 4_999_999, 5_000_000, 90_000_000_000] {
-            let game = GameTime::from_micros(game);
+            let game = RoomTime::from_micros(game);
             let offset = Offset::between(local, game);
             assert_eq!(offset.to_game(local), game);
             assert_eq!(offset.to_local(game), local);

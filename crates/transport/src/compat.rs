@@ -69,9 +69,9 @@ impl From<inner::Output> for Output {
 /// use game::{Config, Opening, Session};
 /// use seesaw_protocol::time::Instant;
 /// use transport::{Output, Transport, WebRtc};
-/// # use seesaw_protocol::{id::GameId, invitation::Invitation};
+/// # use seesaw_protocol::{id::RoomId, invitation::Invitation};
 /// # let config = Config {
-/// #     invitation: Invitation::public(GameId::from_random(1)),
+/// #     invitation: Invitation::public(RoomId::from_random(1)),
 /// #     key: seesaw_proof::ideal::key(2),
 /// #     incarnation: 0,
 /// #     token: "a secret of this tab".into(),

@@ -176,13 +176,13 @@ pub(crate) fn bots(query: &str) -> u8 {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::id::RoomId;
     use seesaw_protocol::invitation::InviteCode;
 
     use super::*;
 
     const INVITATION: Invitation =
-        Invitation { game: GameId::from_random(77), code: InviteCode::from_random(78) };
+        Invitation { game: RoomId::from_random(77), code: InviteCode::from_random(78) };
 
     #[test]
     fn a_fragment_names_a_game_or_nothing_or_is_wrong() {

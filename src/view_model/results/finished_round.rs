@@ -8,7 +8,7 @@ use std::rc::Rc;
 use game::rules::Tally;
 use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
 use seesaw_protocol::delta::{Colour, Participation};
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::settings::Settings;
@@ -135,7 +135,7 @@ fn result(
     winners: Vec<PlayerId>,
 ) -> Snapshot {
     Snapshot {
-        invitation: Invitation::public(GameId::from_random(0)),
+        invitation: Invitation::public(RoomId::from_random(0)),
         me,
         connection: Connection::Connected { server: true },
         host: Some(me),

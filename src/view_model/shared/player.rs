@@ -154,7 +154,7 @@ pub(crate) mod tests {
     use super::*;
     use game::rules::Tally;
     use game::{Connection, StartGate};
-    use seesaw_protocol::id::GameId;
+    use seesaw_protocol::id::RoomId;
     use seesaw_protocol::invitation::Invitation;
     use seesaw_protocol::name::Name;
     use seesaw_protocol::settings::Settings;
@@ -187,7 +187,7 @@ pub(crate) mod tests {
             rank: 1,
         };
         Snapshot {
-            invitation: Invitation::public(GameId::from_random(1)),
+            invitation: Invitation::public(RoomId::from_random(1)),
             me: PlayerId::from_random(0),
             connection: Connection::Connected { server: true },
             host: Some(PlayerId::from_random(0)),

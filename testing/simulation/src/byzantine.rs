@@ -26,7 +26,7 @@ use seesaw_protocol::limits::MESSAGE_BYTES;
 use seesaw_protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 use seesaw_room::Input;
 
 use crate::event::Delivery;
@@ -252,7 +252,7 @@ impl ByzantinePlayers {
     /// Draws a stage that no host can have called.
     fn impossible_stage(&mut self, record: &StageRecord, player: PlayerId) -> StageRecord {
         let mut lie = record.clone();
-        let starts_at = GameTime::from_micros(u64::MAX);
+        let starts_at = RoomTime::from_micros(u64::MAX);
         match self.rng.below(4) {
             0 => lie.round.round_no = u8::MAX,
             1 => lie.round.match_no = u16::MAX,

@@ -4,7 +4,7 @@
 use game::{LinkId, Session};
 use practice::random::Rng;
 use seesaw_proof::ideal;
-use seesaw_protocol::id::{GameId, Replica};
+use seesaw_protocol::id::{Replica, RoomId};
 use seesaw_protocol::invitation::Invitation;
 
 use crate::connections::Connections;
@@ -26,7 +26,7 @@ const SERVER_ACCESS_LINK: AccessLink = AccessLink { up_us: 1_000, down_us: 1_000
 #[derive(Debug)]
 pub(crate) struct Scene<P: Program = Session> {
     pub(crate) plan: Plan,
-    pub(crate) game: GameId,
+    pub(crate) game: RoomId,
     pub(crate) env: Environment,
     pub(crate) tabs: Tabs<P>,
     pub(crate) connections: Connections,
@@ -51,7 +51,7 @@ impl<P: Program> Scene<P> {
             }
         }
 
-        let game = GameId::from_random(rng.bits());
+        let game = RoomId::from_random(rng.bits());
         let tabs = plan.players.iter().enumerate().map(|(index, player)| {
             Tab::new(TabId::new(index), player, game, ideal::key(rng.bits()))
         });

@@ -7,7 +7,7 @@ use game::{Action, Config, Opening, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::delta::Participation;
-use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::id::{PlayerId, Replica, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Queued, Transfer};
@@ -118,7 +118,7 @@ pub(crate) enum Kept {
 }
 
 impl<P: Program> Tab<P> {
-    pub(crate) fn new(id: TabId, plan: &Player, game: GameId, key: PublicKey) -> Self {
+    pub(crate) fn new(id: TabId, plan: &Player, game: RoomId, key: PublicKey) -> Self {
         Self {
             id,
             key,
@@ -447,7 +447,7 @@ impl<P: Program> Tab<P> {
     }
 
     /// The next page has this key, and no saved session. Another key makes it another player.
-    pub(crate) fn start_afresh(&mut self, game: GameId, key: PublicKey) {
+    pub(crate) fn start_afresh(&mut self, game: RoomId, key: PublicKey) {
         self.key = key;
         self.player = PlayerId::of(game, key);
         self.saved = None;

@@ -12,7 +12,7 @@ use seesaw_protocol::delta::{Participation, Team};
 use seesaw_protocol::gesture::{REACTIONS, Reaction};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::{RoundId, Stage};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;
 use crate::plan::Player;
@@ -50,7 +50,7 @@ struct User {
     /// How many rounds the user has begun. Planned presses of earlier ones are dropped.
     run: u32,
     /// The round that the user plays, and when it starts.
-    round: Option<(RoundId, GameTime)>,
+    round: Option<(RoundId, RoomTime)>,
     /// When the user stops pressing keys.
     until: Moment,
     presses: u32,

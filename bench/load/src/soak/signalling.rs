@@ -1,7 +1,7 @@
 //! The soak test's players. Each game has a new id.
 
 use anyhow::{Result, ensure};
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::Frame;
 use tungstenite::protocol::frame::coding::{Control, Data, OpCode};
@@ -61,5 +61,5 @@ async fn register(target: &Target, game: u32, player: PlayerId) -> Result<Socket
 }
 
 fn address(game: u32, player: PlayerId) -> Address {
-    Address::Player { game: GameId::from_random(game.into()), player }
+    Address::Player { game: RoomId::from_random(game.into()), player }
 }

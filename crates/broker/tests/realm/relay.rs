@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
 use broker::{Event, PeerId, Rate, SocketId, Source};
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::Frame;
 use seesaw_protocol::time::Instant;
@@ -18,7 +18,7 @@ fn source(number: u8) -> Source {
 
 fn id(game: u64, player: u64) -> PeerId {
     PeerId::new(
-        &Address::Player { game: GameId::from_random(game), player: PlayerId::from_random(player) }
+        &Address::Player { game: RoomId::from_random(game), player: PlayerId::from_random(player) }
             .to_peer_id(),
     )
     .expect("an address is an id")

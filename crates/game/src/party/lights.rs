@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::id::GameId;
+use seesaw_protocol::id::RoomId;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::RoundId;
 
@@ -62,7 +62,7 @@ pub struct Lights {
 impl Lights {
     /// The light of a round; `None` unless the round is a [final](RoundKind::Final).
     #[must_use]
-    pub fn of(game: GameId, settings: Settings, round: RoundId) -> Option<Self> {
+    pub fn of(game: RoomId, settings: Settings, round: RoundId) -> Option<Self> {
         let seed = u64::from_be_bytes(game.into()) ^ u64::from(round.match_no) << 32;
         let is_final = RoundKind::of(settings, round.round_no) == RoundKind::Final;
         is_final.then(|| Self { seed, length: settings.round_length() })
@@ -118,12 +118,12 @@ pub(super) mod tests {
 
     pub(in crate::party) fn lights(game: u64, match_no: u16, secs: u8) -> Lights {
         let settings = Settings::default().with_party(true).with_round_secs(secs);
-        Lights::of(GameId::from_random(game), settings, RoundId { match_no, round_no: 3 }).unwrap()
+        Lights::of(RoomId::from_random(game), settings, RoundId { match_no, round_no: 3 }).unwrap()
     }
 
     #[test]
     fn only_a_final_has_a_light() {
-        let game = GameId::from_random(1);
+        let game = RoomId::from_random(1);
         let party = Settings::default().with_party(true);
         assert_eq!(Lights::of(game, party, RoundId { match_no: 1, round_no: 2 }), None);
         assert_eq!(

@@ -24,7 +24,7 @@ use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::{RoundId, StageRecord};
-use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::replication::Replication;
 use crate::action::Direction;
@@ -99,7 +99,7 @@ impl<'a> Context<'a> {
         self.membership.presence()
     }
 
-    fn game_time(&self) -> GameTime {
+    fn game_time(&self) -> RoomTime {
         self.clock.shared(self.now)
     }
 }
@@ -324,7 +324,7 @@ impl Rounds {
     /// The next time at which the leader's late start ends, the traffic light changes or this player's penalty ends.
     /// The session wakes then, so that the page shows the change at once. `None` in a classic match, or if no change is
     /// left.
-    fn next_party_rule_change(&self, span: Span, context: &Context) -> Option<GameTime> {
+    fn next_party_rule_change(&self, span: Span, context: &Context) -> Option<RoomTime> {
         let settings = context.state().stage()?.settings;
         if !settings.party() {
             return None;

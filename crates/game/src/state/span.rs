@@ -2,7 +2,7 @@
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::GameState;
 
@@ -10,8 +10,8 @@ use super::GameState;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Span {
     pub(crate) round: RoundId,
-    pub(crate) starts_at: GameTime,
-    pub(crate) ends_at: GameTime,
+    pub(crate) starts_at: RoomTime,
+    pub(crate) ends_at: RoomTime,
 }
 
 impl GameState {

@@ -14,12 +14,12 @@ use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
 /// When the round starts.
-const START: GameTime = GameTime::from_micros(0);
+const START: RoomTime = RoomTime::from_micros(0);
 
 fn replica(bits: u64, incarnation: u16) -> Replica {
     Replica { player: PlayerId::from_random(bits), incarnation }
@@ -45,7 +45,7 @@ fn state(stage: Stage) -> GameState {
 /// The part of a delta that host 1 admits from guest 2, which is in its second incarnation.
 fn admit(
     held: &GameState,
-    now: GameTime,
+    now: RoomTime,
     mut delta: Delta,
     delivery: Delivery,
 ) -> Result<Delta, RefusalReason> {
@@ -62,7 +62,7 @@ fn admit(
 }
 
 /// The counts that the host admits when the guest answers a pull with these.
-fn admitted(now: GameTime, counts: Vec<Count>) -> Vec<Count> {
+fn admitted(now: RoomTime, counts: Vec<Count>) -> Vec<Count> {
     let running = Stage::Round { starts_at: START, roster: vec![] };
     let delta = round_delta(RoundDelta { counts, ..RoundDelta::new(ROUND) });
     let admitted = admit(&state(running), now, delta, Delivery::Answer);
@@ -77,7 +77,7 @@ fn count(replica: Replica) -> Vec<Count> {
 /// Its page may have crashed, and the host does not know it yet.
 #[test]
 fn a_guest_passes_on_the_count_of_a_player_who_is_connected() {
-    let now = GameTime::from_micros(1_000_000);
+    let now = RoomTime::from_micros(1_000_000);
     assert_eq!(admitted(now, count(replica(3, 1))), count(replica(3, 1)));
 }
 
@@ -101,7 +101,7 @@ fn a_player_may_send_counts_of_its_present_and_former_incarnations_only() {
 /// The pace of a count is bounded whoever passes it on.
 #[test]
 fn a_guest_passes_on_no_more_presses_than_hands_can_make() {
-    let second = GameTime::from_micros(1_000_000);
+    let second = RoomTime::from_micros(1_000_000);
     let max_presses = PRESSES_PER_SECOND + PRESS_BURST;
     for (positive, is_admitted) in [(max_presses, true), (max_presses + 1, false)] {
         let count =

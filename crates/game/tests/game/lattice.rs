@@ -12,7 +12,7 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 fn player() -> impl Strategy<Value = PlayerId> {
     (0..5_u64).prop_map(PlayerId::from_random)
@@ -36,9 +36,9 @@ fn stage() -> impl Strategy<Value = StageRecord> {
         Just(Stage::Result),
         (0..3_u8).prop_map(|last| Stage::Podium { last }),
         (0..9_u64, prop::collection::vec(player(), 0..3))
-            .prop_map(|(at, roster)| Stage::Round { starts_at: GameTime::from_micros(at), roster }),
+            .prop_map(|(at, roster)| Stage::Round { starts_at: RoomTime::from_micros(at), roster }),
     ];
-    let deadline = prop::option::of((0..9_u64).prop_map(GameTime::from_micros));
+    let deadline = prop::option::of((0..9_u64).prop_map(RoomTime::from_micros));
     (round(), term(), 0..3_u32, deadline, stage).prop_map(|(round, term, step, next_at, stage)| {
         let record = StageRecord::new(round, term, step, Settings::default(), stage);
         StageRecord { next_at, ..record }

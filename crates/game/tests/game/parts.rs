@@ -9,7 +9,7 @@ use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{self, Message};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 /// The longest stage, lists of players and profiles that there can be.
 #[test]
@@ -19,7 +19,7 @@ fn every_part_fits_into_a_message() {
     let host = Replica { player: PlayerId::from_random(0), incarnation: u16::MAX };
     let round = RoundId { match_no: u16::MAX, round_no: u8::MAX };
     let stage =
-        Stage::Round { starts_at: GameTime::from_micros(u64::MAX), roster: players().collect() };
+        Stage::Round { starts_at: RoomTime::from_micros(u64::MAX), roster: players().collect() };
     let term = Term { number: u32::MAX, host };
     let record = StageRecord::new(round, term, u32::MAX, Settings::default(), stage);
     let name = "\u{1F600}".repeat(NAME_CHARS);

@@ -3,7 +3,7 @@
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::{Colour, Profile, StampedProfile};
 use seesaw_protocol::handshake::{PartHash, Side, Transcript, hash_description, hash_hello};
-use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::id::{PlayerId, Replica, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::Hello;
@@ -14,7 +14,7 @@ fn hello() -> Hello {
     let profile = Profile::new(name, Colour::from(4));
     Hello {
         version: PROTOCOL_VERSION,
-        game: GameId::from_random(1),
+        game: RoomId::from_random(1),
         key: PublicKey::from([2; 32]),
         nonce: [3; 16].into(),
         incarnation: 4,
@@ -61,7 +61,7 @@ fn the_hash_of_a_hello_covers_each_field() {
     let original = hash_hello(&hello());
     for change in [
         |hello: &mut Hello| hello.version += 1,
-        |hello: &mut Hello| hello.game = GameId::from_random(9),
+        |hello: &mut Hello| hello.game = RoomId::from_random(9),
         |hello: &mut Hello| hello.key = PublicKey::from([9; 32]),
         |hello: &mut Hello| hello.nonce[15] ^= 1,
         |hello: &mut Hello| hello.incarnation += 1,
@@ -87,15 +87,15 @@ fn descriptions_with_other_fingerprints_have_other_hashes() {
 #[test]
 fn a_key_has_another_id_in_another_game() {
     let key = PublicKey::from([2; 32]);
-    let [here, there] = [1, 2].map(|game| PlayerId::of(GameId::from_random(game), key));
+    let [here, there] = [1, 2].map(|game| PlayerId::of(RoomId::from_random(game), key));
     assert_ne!(here, there);
     let other = PublicKey::from([3; 32]);
-    assert_ne!(here, PlayerId::of(GameId::from_random(1), other));
+    assert_ne!(here, PlayerId::of(RoomId::from_random(1), other));
 }
 
 /// Computed with Python's hashlib. A change would give every player of a running game another id.
 #[test]
 fn an_id_is_the_beginning_of_the_golden_hash() {
-    let id = PlayerId::of(GameId::from_random(1), PublicKey::from([2; 32]));
+    let id = PlayerId::of(RoomId::from_random(1), PublicKey::from([2; 32]));
     assert_eq!(id.to_bits(), 0x7945_14e7_d55f_6ce6);
 }

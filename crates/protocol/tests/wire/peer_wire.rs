@@ -10,7 +10,7 @@ use seesaw_protocol::delta::{
     RoundDelta, Seal, Section, StampedProfile, Team,
 };
 use seesaw_protocol::gesture::{Gesture, Reaction};
-use seesaw_protocol::id::{GameId, PlayerId, Replica};
+use seesaw_protocol::id::{PlayerId, Replica, RoomId};
 use seesaw_protocol::invitation::InviteProof;
 use seesaw_protocol::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
 use seesaw_protocol::membership::{Member, Removal};
@@ -18,7 +18,7 @@ use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::{DecodeError, Hello, Message, Present, Refusal, Vote, decode, encode};
 use seesaw_protocol::settings::{Settings, Twist};
 use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, StageTag, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 const PLAYER: PlayerId = PlayerId::from_random(0x0102_0304_0506_0708);
 const REPLICA: Replica = Replica { player: PLAYER, incarnation: 3 };
@@ -58,11 +58,11 @@ fn profile() -> StampedProfile {
 }
 
 fn stage() -> StageRecord {
-    let starts_at = GameTime::from_micros(300);
+    let starts_at = RoomTime::from_micros(300);
     let stage = Stage::Round { starts_at, roster: vec![PLAYER] };
     let settings = Settings::default().with_twist(Some(Twist::SwappedSides));
     StageRecord {
-        next_at: Some(GameTime::from_micros(5)),
+        next_at: Some(RoomTime::from_micros(5)),
         teams: vec![(PLAYER, Team::Right)],
         wins: vec![(PLAYER, 4)],
         presses: 300,
@@ -97,7 +97,7 @@ fn delta() -> Delta {
 fn hello() -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
-        game: GameId::from_random(0xabc),
+        game: RoomId::from_random(0xabc),
         key: PublicKey::from([0xee; 32]),
         nonce: [0xdd; 16].into(),
         incarnation: 3,
@@ -142,7 +142,7 @@ fn golden() -> Vec<(Message, String)> {
         (Message::Bye, "02".into()),
         (Message::Ping { nonce: 300, round_trip_ms: None }, "03ac0200".into()),
         (Message::Ping { nonce: 1, round_trip_ms: Some(300) }, "030101ac02".into()),
-        (Message::Pong { nonce: 1, now: GameTime::from_micros(128) }, "04018001".into()),
+        (Message::Pong { nonce: 1, now: RoomTime::from_micros(128) }, "04018001".into()),
         (Message::Delta(live), format!("05 0000000000 01 0102 00 01{P}0302c801{counted} 00")),
         (Message::Delta(delta()), format!("05 {whole}")),
         (

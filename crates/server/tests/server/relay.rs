@@ -3,7 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 
 use broker::Rate;
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::{FRAME_BYTES, Frame};
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ use crate::support::{Client, TestServer, request, within};
 const ANNOUNCEMENT: &str = r#"{"type":"OPEN","payload":{"msg":"relay"}}"#;
 
 fn query(player: u64) -> String {
-    let game = GameId::from_random(1);
+    let game = RoomId::from_random(1);
     let player = PlayerId::from_random(player);
     format!("key=peerjs&id={}&token=t&relay=1", Address::Player { game, player })
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use game::{Command, Config, Connection, Event, Input, LinkId, Opening, Session, SocketId};
 use practice::IDEAL;
 use seesaw_proof::key::Secret;
-use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::{self, Frame};
@@ -68,7 +68,7 @@ pub(crate) struct World {
 
 pub(crate) fn config(at: usize) -> Config {
     Config {
-        invitation: Invitation { game: GameId::from_random(1), code: CODE },
+        invitation: Invitation { game: RoomId::from_random(1), code: CODE },
         key: seesaw_proof::ideal::key(at as u64),
         incarnation: 0,
         token: "a secret".into(),

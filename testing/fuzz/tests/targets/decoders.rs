@@ -2,7 +2,7 @@
 //! when it is encoded and decoded again.
 
 use bolero::check;
-use seesaw_protocol::id::{Address, GameId, PlayerId};
+use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer;
 use seesaw_protocol::signalling::{Envelope, Payload};
@@ -45,7 +45,7 @@ fn ids_and_names() {
         if let Ok(address) = text.parse::<Address>() {
             assert_eq!(address.to_string().parse(), Ok(address));
         }
-        let _ = (text.parse::<GameId>(), text.parse::<PlayerId>());
+        let _ = (text.parse::<RoomId>(), text.parse::<PlayerId>());
         if let Ok(name) = Name::clean(&text) {
             for form in [name.as_str().to_owned(), name.to_string()] {
                 assert_eq!(Name::clean(&form).as_ref(), Ok(&name), "cleaning changes no name");

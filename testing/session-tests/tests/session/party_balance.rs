@@ -7,7 +7,7 @@ use game::Direction;
 use game::party::{self, Fouls, Lights, RoundKind};
 use game::rules::{self, Tally};
 use practice::{Attention, User};
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::RoundId;
 
@@ -55,7 +55,7 @@ fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
     let mut largest = 0;
     for round_no in 1..=settings.rounds() {
         let round = RoundId { match_no: 1, round_no };
-        let lights = Lights::of(GameId::from_random(seeds[0]), settings, round);
+        let lights = Lights::of(RoomId::from_random(seeds[0]), settings, round);
         let leaders = rules::leaders(&standings);
         let late = party::late_start(settings, round_no);
         let tallies = players.iter_mut().map(|(id, user, attention)| {

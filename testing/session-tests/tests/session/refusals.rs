@@ -9,12 +9,12 @@ use game::{
 use practice::clients::{GAME, config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::{Delta, RoundDelta};
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
 use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::{ROUND, SECOND, playing, removed_by, replica};
 
@@ -250,7 +250,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
 
 #[test]
 fn a_false_hello_is_refused() {
-    let other_game = GameId::from_random(5);
+    let other_game = RoomId::from_random(5);
     assert_hello_refused(|hello| hello.game = other_game, RefusalReason::OtherGame);
     assert_hello_refused(|hello| hello.key = key(1), RefusalReason::Impersonation);
     assert_hello_refused(|hello| hello.key = key(0), RefusalReason::Impersonation);
@@ -314,12 +314,12 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     let stage = StageRecord::new(lobby, later, 0, Settings::default(), Stage::Lobby);
     let state = Delta {
         claim: Some(entries::claim(first)),
-        stage: Some(StageRecord { next_at: Some(GameTime::from_micros(100_000_000)), ..stage }),
+        stage: Some(StageRecord { next_at: Some(RoomTime::from_micros(100_000_000)), ..stage }),
         members: vec![entries::member(me.player, 0)],
         ..Delta::default()
     };
     let connected: Vec<PlayerId> = Vec::new();
-    let now = GameTime::from_micros(0);
+    let now = RoomTime::from_micros(0);
     let format = 14_u32;
     let saved = peer::plain_bytes(&(format, GAME, me.player, now, state, connected));
 

@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use practice::random::Rng;
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 /// The clock by which a byzantine player answers pings.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ impl FalseClock {
     }
 
     /// The time in its next answer.
-    pub(super) fn read(&mut self, now: GameTime) -> GameTime {
+    pub(super) fn read(&mut self, now: RoomTime) -> RoomTime {
         let Some(left) = self.left.checked_sub(1) else { return now };
         self.left = left;
         self.error = self.error.saturating_add(self.step);

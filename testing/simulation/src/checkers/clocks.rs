@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use game::{LeadershipRole, LinkId};
 use seesaw_protocol::peer::{self, Message};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -226,6 +226,6 @@ fn is_guest(tab: &Tab) -> bool {
     matches!(role, Some(LeadershipRole::Guest { .. }))
 }
 
-fn difference(one: GameTime, other: GameTime) -> Duration {
+fn difference(one: RoomTime, other: RoomTime) -> Duration {
     one.saturating_since(other).max(other.saturating_since(one))
 }

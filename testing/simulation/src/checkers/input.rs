@@ -7,7 +7,7 @@ use game::party::{self, Light};
 use game::{Action, Direction, GameEvent, Session, Writer};
 use seesaw_protocol::settings::Twist;
 use seesaw_protocol::stage::{RoundId, Stage};
-use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::Input;
 use seesaw_room::engine::Transfer;
 
@@ -20,7 +20,7 @@ use crate::violation::Violation;
 pub(crate) struct BeforeInput {
     /// The current round and its end, unless the session's own count is closed or the input could
     /// move the end.
-    open: Option<(RoundId, GameTime)>,
+    open: Option<(RoundId, RoomTime)>,
     press: Option<Press>,
 }
 
@@ -191,7 +191,7 @@ fn total(session: &Session) -> u32 {
 }
 
 /// The current round and its end, unless the session's own count of it is closed.
-fn open_round(session: &Session) -> Option<(RoundId, GameTime)> {
+fn open_round(session: &Session) -> Option<(RoundId, RoomTime)> {
     let record = session.state().stage()?;
     let Stage::Round { starts_at, .. } = record.stage else { return None };
     if is_closed(session, record.round) {

@@ -15,7 +15,7 @@ use game::{Session, limits};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::{self, Hello, Message};
 use seesaw_protocol::stage::{Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -119,9 +119,9 @@ impl StageChecker {
                 _ => None,
             })
         };
-        let is_of_others = |start: &GameTime| rounds_of_others().any(|(theirs, _)| theirs == start);
+        let is_of_others = |start: &RoomTime| rounds_of_others().any(|(theirs, _)| theirs == start);
         // In one step, a host may return to the other group's round and give further players a countdown.
-        let extends_others = |start: &GameTime, roster: &[PlayerId]| {
+        let extends_others = |start: &RoomTime, roster: &[PlayerId]| {
             rounds_of_others().any(|(first, few)| {
                 first < start && few.len() < roster.len() && roster.starts_with(few)
             })
@@ -149,9 +149,9 @@ impl StageChecker {
 
 /// Whether a host can have called a stage by now. This is a second implementation, independent of the one in
 /// `game`.
-fn is_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
+fn is_possible(record: &StageRecord, now: Option<RoomTime>) -> bool {
     let round = record.round.round_no;
-    let is_near = |at: GameTime, max_ahead| now.is_none_or(|now| at <= now + max_ahead);
+    let is_near = |at: RoomTime, max_ahead| now.is_none_or(|now| at <= now + max_ahead);
     let is_right = match record.stage {
         Stage::Lobby => round == 0,
         Stage::Round { starts_at, .. } => round > 0 && is_near(starts_at, limits::START_AHEAD),
@@ -178,7 +178,7 @@ mod tests {
 
     fn round(start_micros: u64, players: u64) -> Stage {
         let roster = (0..players).map(PlayerId::from_random).collect();
-        Stage::Round { starts_at: GameTime::from_micros(start_micros), roster }
+        Stage::Round { starts_at: RoomTime::from_micros(start_micros), roster }
     }
 
     #[test]

@@ -10,7 +10,7 @@ use core::time::Duration;
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::RoundId;
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::limits;
 use crate::state::Span;
@@ -21,7 +21,7 @@ enum Attendance {
     /// The player is connected. Holds a round, and how long the player was away before that round.
     Connected(Option<(RoundId, Duration)>),
     /// The player has been disconnected since this time.
-    AwaySince(GameTime),
+    AwaySince(RoomTime),
 }
 
 /// The absences of all players that this player has met. Any other player counts as having always been away.
@@ -56,7 +56,7 @@ impl Absences {
         &mut self,
         player: PlayerId,
         round: Option<RoundId>,
-        absence_end: GameTime,
+        absence_end: RoomTime,
     ) {
         let away = match self.0.get(&player) {
             Some(Attendance::Connected(_)) => return,
@@ -68,7 +68,7 @@ impl Absences {
     }
 
     /// Records that a player is away from `now` on.
-    pub(super) fn record_departure(&mut self, player: PlayerId, now: GameTime) {
+    pub(super) fn record_departure(&mut self, player: PlayerId, now: RoomTime) {
         self.set(player, Attendance::AwaySince(now));
     }
 
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn presses_made_elsewhere_are_allowed_for_the_time_away_before_the_round() {
-        let second = |second: u64| GameTime::from_micros(second * 1_000_000);
+        let second = |second: u64| RoomTime::from_micros(second * 1_000_000);
         let span = |round, starts_at| Span {
             round: RoundId { match_no: 1, round_no: round },
             starts_at: second(starts_at),
@@ -121,7 +121,7 @@ mod tests {
     fn no_more_players_are_kept_than_a_game_remembers() {
         let mut absences = Absences::new();
         for player in (0..2_000).map(PlayerId::from_random) {
-            absences.record_departure(player, GameTime::from_micros(0));
+            absences.record_departure(player, RoomTime::from_micros(0));
         }
         assert_eq!(absences.0.len(), limits::MEMBERS);
     }

@@ -7,7 +7,7 @@ use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::RoundId;
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use crate::state::{GameState, Span};
 
@@ -16,10 +16,10 @@ use crate::state::{GameState, Span};
 pub(super) struct FirstCall {
     round: RoundId,
     /// The earliest start of any stage of the round.
-    earliest_start: GameTime,
+    earliest_start: RoomTime,
     /// The earliest start of a stage that had this player in its roster. A player who is called to an earlier start
     /// than its own joins in at once, because nobody will wait for a later end.
-    earliest_own_start: Option<GameTime>,
+    earliest_own_start: Option<RoomTime>,
 }
 
 impl FirstCall {
@@ -74,7 +74,7 @@ mod tests {
     /// A round that starts at this time, with or without this player.
     fn round(micros: u64, is_called: bool) -> Stage {
         let roster = Vec::from_iter(is_called.then_some(ME));
-        Stage::Round { starts_at: GameTime::from_micros(micros), roster }
+        Stage::Round { starts_at: RoomTime::from_micros(micros), roster }
     }
 
     /// This player's start after these stages of one round.

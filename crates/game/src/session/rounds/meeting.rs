@@ -15,7 +15,7 @@ use seesaw_protocol::delta::Section;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::stage::{Stage, StageRecord};
-use seesaw_protocol::time::{GameTime, Instant};
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
@@ -109,7 +109,7 @@ impl Rounds {
             commitments.iter().map(|(_, replica)| replica.player).collect();
         // Outside a meeting the start stays as it is.
         let not_before =
-            if is_meeting { stages::next_start(now) } else { GameTime::from_micros(0) };
+            if is_meeting { stages::next_start(now) } else { RoomTime::from_micros(0) };
         let record =
             stages::with_players(state, &record, &committed_players, not_before).unwrap_or(record);
 

@@ -15,7 +15,7 @@ use seesaw_protocol::commitment::SealHash;
 use seesaw_protocol::extension::Notice;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::stage::RoundId;
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
@@ -30,7 +30,7 @@ use seesaw_room::Peer;
 pub(super) struct Sealing {
     round: Option<RoundId>,
     /// The end of the round. Partitioned groups may play the same round number at different times.
-    ends_at: Option<GameTime>,
+    ends_at: Option<RoomTime>,
     /// The first hash of each player that arrived before this page revealed its count.
     hashes: Vec<(PlayerId, Option<SealHash>)>,
     /// As a guest: the link on which it has sent its hash.
@@ -72,7 +72,7 @@ impl Sealing {
     }
 
     /// The round's end plus `wait`, extended by the time for which this page has been stalled since that end.
-    pub(super) fn deadline(&self, span: Span, wait: Duration) -> GameTime {
+    pub(super) fn deadline(&self, span: Span, wait: Duration) -> RoomTime {
         span.ends_at + self.stalled_for + wait
     }
 

@@ -14,7 +14,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::scores::Scores;
 use crate::snapshot::StartGate;
@@ -66,7 +66,7 @@ pub(crate) fn start_gate(state: &GameState, presence: &Presence, is_host: bool) 
 pub(super) fn after_pause(
     state: &GameState,
     presence: &Presence,
-    now: GameTime,
+    now: RoomTime,
 ) -> Option<StageRecord> {
     let record = state.stage()?;
     match record.stage {
@@ -85,7 +85,7 @@ fn next_round(
     state: &GameState,
     presence: &Presence,
     record: &StageRecord,
-    now: GameTime,
+    now: RoomTime,
 ) -> Option<StageRecord> {
     if !has_opponents(state, presence, record) {
         return None;
@@ -98,7 +98,7 @@ fn next_round(
 }
 
 /// The start of a round whose countdown is called now.
-pub(super) fn next_start(now: GameTime) -> GameTime {
+pub(super) fn next_start(now: RoomTime) -> RoomTime {
     now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN
 }
 
@@ -107,7 +107,7 @@ pub(super) fn next_start(now: GameTime) -> GameTime {
 pub(super) fn with_latecomers(
     state: &GameState,
     presence: &Presence,
-    now: GameTime,
+    now: RoomTime,
 ) -> Option<StageRecord> {
     let record = state.stage()?;
     let Stage::Round { starts_at, .. } = &record.stage else { return None };
@@ -123,7 +123,7 @@ pub(super) fn with_players(
     state: &GameState,
     record: &StageRecord,
     players: &[PlayerId],
-    not_before: GameTime,
+    not_before: RoomTime,
 ) -> Option<StageRecord> {
     let Stage::Round { starts_at, roster: old_roster } = &record.stage else { return None };
     let mut roster = old_roster.clone();
@@ -288,7 +288,7 @@ pub(super) fn rematch(
     state: &GameState,
     presence: &Presence,
     settings: Settings,
-    now: GameTime,
+    now: RoomTime,
 ) -> Option<StageRecord> {
     let lobby = StageRecord { settings, ..next_match(state)? };
     next_round(state, presence, &lobby, now)

@@ -5,7 +5,7 @@ use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{Message, Vote};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 use seesaw_room::count;
 
 use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, record, term};
@@ -19,7 +19,7 @@ fn ready(script: &mut Script, guest: u64) {
     script.receive(script.link(guest), Message::Vote { pause, vote: Vote::Ready });
 }
 
-fn deadline(script: &Script) -> Option<GameTime> {
+fn deadline(script: &Script) -> Option<RoomTime> {
     script.session.state().stage().unwrap().next_at
 }
 

@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::id::{GameId, PlayerId};
+use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_room::Saved;
 
 /// Ana's page of version 0.1.0 saved it on the podium, after a round against Ben.
 #[test]
 fn a_session_in_format_14_opens_whole() {
     let bytes = include_bytes!("../../../tests/released/session-14.bin");
-    let (_, game, ana) = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).expect("its head");
+    let (_, game, ana) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).expect("its head");
 
     let saved = Saved::decode(bytes, game, ana).expect("every released format is read");
 
@@ -32,7 +32,7 @@ fn a_session_in_format_14_opens_whole() {
 #[test]
 fn a_session_in_format_15_opens_whole() {
     let bytes = include_bytes!("../../../tests/released/session-15.bin");
-    let (_, game, ana) = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).expect("its head");
+    let (_, game, ana) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).expect("its head");
     let older = include_bytes!("../../../tests/released/session-14.bin");
     let older = Saved::decode(older, game, ana).expect("every released format is read");
     let followed = older.presence.iter().copied().filter(|&it| it != ana).collect();

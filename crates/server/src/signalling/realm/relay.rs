@@ -147,14 +147,14 @@ mod tests {
     use std::sync::Arc;
 
     use broker::{ConnectParams, Rate};
-    use seesaw_protocol::id::{Address, GameId, PlayerId};
+    use seesaw_protocol::id::{Address, PlayerId, RoomId};
     use seesaw_protocol::peer::Channel;
 
     use super::*;
 
     #[test]
     fn any_frame_renews_the_lease_and_a_pause_is_no_silence() {
-        let game = GameId::from_random(1);
+        let game = RoomId::from_random(1);
         let player = PlayerId::from_random(1);
         let lease = Duration::from_secs(6);
         let source = IpAddr::from(Ipv4Addr::LOCALHOST).into();

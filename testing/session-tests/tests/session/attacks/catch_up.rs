@@ -13,7 +13,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,
@@ -32,7 +32,7 @@ fn stage(round: RoundId, stage: Stage) -> Delta {
 }
 
 fn endless(match_no: u16, round: u8) -> Delta {
-    let starts_at = GameTime::from_micros(u64::MAX);
+    let starts_at = RoomTime::from_micros(u64::MAX);
     stage(
         RoundId { match_no, round_no: round },
         Stage::Round { starts_at, roster: vec![player(1)] },
@@ -132,7 +132,7 @@ fn a_stranger_fills_the_bound_on_commitments_during_the_countdown() {
 #[test]
 fn a_stranger_makes_a_message_that_the_host_cannot_pass_on() {
     let roster = (0..2_030).map(PlayerId::from_random).collect();
-    let starts_at = GameTime::from_micros(0);
+    let starts_at = RoomTime::from_micros(0);
     let round = RoundId { match_no: 2, round_no: 1 };
     assert_worthless(stage(round, Stage::Round { starts_at, roster }));
 }

@@ -77,7 +77,7 @@ fn a_guest_has_digests_compared_without_end() {
 fn a_guest_sends_messages_that_need_no_answer() {
     let presence = Message::Presence { pause: None, players: vec![] };
     assert_refused(Channel::Control, &presence, limits::MESSAGES, 0);
-    let pong = Message::Pong { nonce: 7, now: seesaw_protocol::time::GameTime::from_micros(0) };
+    let pong = Message::Pong { nonce: 7, now: seesaw_protocol::time::RoomTime::from_micros(0) };
     assert_refused(Channel::Live, &pong, limits::MESSAGES, 0);
     assert!(usize::try_from(limits::MESSAGES.burst).expect("small") < limits::INPUT_QUEUE);
 }

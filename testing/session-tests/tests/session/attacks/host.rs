@@ -20,7 +20,7 @@ use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{self, Channel, Message, Refusal};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,
@@ -92,7 +92,7 @@ fn the_host_calls_a_stage_that_cannot_be() {
     let mut clients = playing();
     let before = state(&clients, 1);
     let term = Term { number: term(&clients).number, host: replica(0) };
-    let starts_at = GameTime::from_micros(u64::MAX);
+    let starts_at = RoomTime::from_micros(u64::MAX);
     let roster: Vec<PlayerId> = vec![player(1)];
 
     for (match_no, round, stage) in [
@@ -111,7 +111,7 @@ fn the_host_calls_a_stage_that_cannot_be() {
 /// A guest that has not read the clock of its new host yet can't judge a time. It can once it hosts.
 #[test]
 fn the_host_calls_a_stage_that_never_ends_and_leaves() {
-    let never = GameTime::from_micros(u64::MAX);
+    let never = RoomTime::from_micros(u64::MAX);
     let round = Stage::Round { starts_at: never, roster: vec![player(1), player(2)] };
     for (round_no, next_at, stage) in [(2, None, round), (1, Some(never), Stage::Result)] {
         let mut clients = playing();
@@ -149,7 +149,7 @@ fn the_host_writes_terms_that_nobody_can_exceed() {
 }
 
 /// The host answers the last ping of a guest with this time.
-fn answers_with(clients: &mut Clients, host: usize, guest: usize, now: GameTime) {
+fn answers_with(clients: &mut Clients, host: usize, guest: usize, now: RoomTime) {
     let link = clients.link(guest, host);
     let ping = clients.sent(guest).iter().rev().find_map(|sent| match sent.message {
         Message::Ping { nonce, .. } if Some(sent.link) == link => Some(nonce),
@@ -185,7 +185,7 @@ fn a_new_host_says_that_the_game_is_as_old_as_a_number_can_be_and_leaves() {
     clients.pass(Duration::from_millis(100));
 
     for guest in [2, 3] {
-        answers_with(&mut clients, 1, guest, GameTime::from_micros(u64::MAX));
+        answers_with(&mut clients, 1, guest, RoomTime::from_micros(u64::MAX));
     }
     clients.set_live_delivery(LiveDelivery::Once);
     clients.control(1, Control::Leave);

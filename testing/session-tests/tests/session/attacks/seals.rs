@@ -12,7 +12,7 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
-use seesaw_protocol::time::GameTime;
+use seesaw_protocol::time::RoomTime;
 
 use super::{
     ROUND, bring, count, counts, impostor, playing, presses, replica, returning_guest, state,
@@ -169,7 +169,7 @@ fn tells_of_match(clients: &mut Clients, match_no: u16, ago: Duration) {
     let record = state(clients, 0).stage().cloned().expect("there is a match");
     let now = clients.session(0).game_time(clients.local(0)).as_micros();
     let ago = u64::try_from(ago.as_micros()).expect("seconds");
-    let starts_at = GameTime::from_micros(now - ago);
+    let starts_at = RoomTime::from_micros(now - ago);
     let stage = Stage::Round { starts_at, roster: (0..3).map(player).collect() };
     let round = RoundId { match_no, round_no: 1 };
     let stage = Some(StageRecord { round, step: 99, next_at: None, stage, ..record });

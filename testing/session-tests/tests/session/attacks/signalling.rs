@@ -3,7 +3,7 @@
 use game::{Connection, Direction, Input, Opening, Phase, SocketId, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, player};
-use seesaw_protocol::id::{Address, GameId};
+use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 
@@ -97,7 +97,7 @@ fn an_offer_comes_from_another_player_of_the_game() {
         (of(GAME, 7), &long[1..], true),
         (of(GAME, 7), &long[..], false),
         (of(GAME, 0), "itself", false),
-        (of(GameId::from_random(5), 7), "another game", false),
+        (of(RoomId::from_random(5), 7), "another game", false),
         (Address::Host { game: GAME, index: 0 }, "an address that many can have", false),
     ] {
         let mut clients = Clients::connected(1);
