@@ -34,7 +34,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         "transport",
         &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "broker"],
     ),
-    ("session-tests", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
+    ("sessions", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
     ("session-bench", &["seesaw-protocol", "seesaw-room", "game", "practice"]),
     (
         "simulation",

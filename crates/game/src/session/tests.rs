@@ -1,5 +1,5 @@
 //! Tests of single rules of the session, with the [tools of the room](seesaw_room::testing). One real session talks
-//! with peers that the test plays, so each rule is seen by itself. Among real sessions, as in `session-tests` and the
+//! with peers that the test plays, so each rule is seen by itself. Among real sessions, as in `sessions` and the
 //! simulation, another rule often makes up for a broken one.
 
 mod away;

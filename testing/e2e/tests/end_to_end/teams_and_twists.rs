@@ -1,5 +1,5 @@
 //! Matches with teams, and with each of the twists. Their rules have quick tests in
-//! `testing/session-tests/tests/session/teams_and_twists.rs`.
+//! `testing/sessions/tests/session/teams_and_twists.rs`.
 
 use anyhow::Result;
 use e2e::{

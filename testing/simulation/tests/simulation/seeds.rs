@@ -54,7 +54,7 @@ fn no_fault_loses_or_doubles_a_change_of_a_shared_state() {
 }
 
 /// These seeds are not regression tests, because a seed plays another match whenever the plans or the session's timing
-/// change. A bug that the simulation finds gets a test of its own in `game` or `session-tests`.
+/// change. A bug that the simulation finds gets a test of its own in `game` or `sessions`.
 const SEEDS_WITHOUT_RELAY: [u64; 48] = [
     11_888, 13_184, 26_646, 28_182, 28_900, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838,
     140_152, 150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779,
