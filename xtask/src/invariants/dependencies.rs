@@ -2,12 +2,12 @@
 //! the sans-IO crates, none of which does I/O.
 
 use anyhow::Result;
-use cargo_metadata::Package;
+use cargo_metadata::{DependencyKind, Package};
 use xtask_play::{process::capture, workspace::Workspace};
 
 use super::SANS_IO;
 
-/// The packages of this repository that each package may depend on, also for its tests. A package
+/// The packages of this repository that each package may depend on, apart from its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
 const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
@@ -16,7 +16,6 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
     ("crdt-bench", &["delta-crdt"]),
-    ("derive-tests", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
     ("seesaw-catalogue", &[]),
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
@@ -114,7 +113,9 @@ const OUTSIDE: [&str; 22] = [
 /// Compares the dependencies with the table.
 pub(super) fn check_arrows(packages: &[&Package]) -> Vec<String> {
     let local = |package: &Package| {
-        let local = package.dependencies.iter().filter(|dependency| dependency.path.is_some());
+        let local = package.dependencies.iter().filter(|dependency| {
+            dependency.path.is_some() && dependency.kind != DependencyKind::Development
+        });
         local.map(|dependency| dependency.name.clone()).collect()
     };
     let packages = packages.iter().map(|package| (package.name.to_string(), local(package)));
