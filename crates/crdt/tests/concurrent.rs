@@ -1,5 +1,5 @@
 //! The counter for many writers of one process, with real threads. The order of its memory accesses
-//! is checked by a model checker, in `bench/crdt-bench/tests/checks/shard_model.rs`.
+//! is checked by a model checker, in `bench/micro/tests/checks/shard_model.rs`.
 
 use delta_crdt::{ConcurrentCounter, Error};
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -17,7 +17,8 @@ pub const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 /// Selects the packages that the usual run of the tests builds. The others are slow to compile or to run, and neither
 /// the app nor the server contains them. All commands of a run must select the same packages: otherwise the features
 /// of the dependencies differ, and they are compiled again.
-pub const USUAL_PACKAGES: &str = "--workspace --exclude artwork --exclude bot --exclude crdt-bench --exclude fuzz --exclude load";
+pub const USUAL_PACKAGES: &str =
+    "--workspace --exclude artwork --exclude bot --exclude micro --exclude fuzz --exclude load";
 
 /// The repository as cargo describes it.
 pub struct Workspace {

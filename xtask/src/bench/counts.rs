@@ -72,7 +72,7 @@ fn count(workspace: &Workspace) -> Result<Counts> {
     {
         counts.insert(format!("{operation}, {replicas} replicas: instructions"), row[OURS]);
     }
-    let session = build(workspace, ("session-bench", "session-bench"), Build::Static)?;
+    let session = build(workspace, ("micro", "session"), Build::Static)?;
     for operation in callgrind::operations(&session)? {
         let (instructions, allocations) = callgrind::count(&session, &[&operation])?;
         let allocations = allocations.trim().parse().context("it prints its allocations")?;

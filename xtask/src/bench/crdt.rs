@@ -77,8 +77,7 @@ fn measure_times(workspace: &Workspace) -> Result<Results> {
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
     }
-    let mut bench =
-        workspace.cargo("bench --package crdt-bench --bench counters --bench concurrent");
+    let mut bench = workspace.cargo("bench --package micro --bench counters --bench concurrent");
     bench.env("CRITERION_HOME", &folder);
     run_openly(bench)?;
     let mut results = Results::new();
@@ -100,7 +99,7 @@ pub(super) fn count_instructions(
     counters: &[&str],
     kind: Build,
 ) -> Result<Results<u64>> {
-    let program = build(workspace, ("crdt-bench", "instructions"), kind)?;
+    let program = build(workspace, ("micro", "crdt"), kind)?;
     let mut results = Results::default();
     for operation in callgrind::operations(&program)? {
         for size in SIZES {

@@ -15,7 +15,6 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
-    ("crdt-bench", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
     ("seesaw-catalogue", &[]),
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
@@ -34,7 +33,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "broker"],
     ),
     ("sessions", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
-    ("session-bench", &["seesaw-protocol", "seesaw-room", "game", "practice"]),
+    ("micro", &["delta-crdt", "seesaw-protocol", "seesaw-room", "game", "practice"]),
     (
         "simulation",
         &[

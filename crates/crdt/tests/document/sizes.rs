@@ -1,4 +1,4 @@
-//! How many bytes states, deltas and repairs take. The longest histories are in `crdt-bench`.
+//! How many bytes states, deltas and repairs take. The longest histories are in `micro`.
 
 use delta_crdt::{Counter, List, Register, RowId};
 

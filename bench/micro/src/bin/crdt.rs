@@ -1,14 +1,14 @@
 //! Does one operation of one counter once, in the function [`measured`], for callgrind to count the
-//! instructions: `instructions <operation> <subject> <replicas>`. `cargo xtask bench crdt` runs this
+//! instructions: `crdt <operation> <subject> <replicas>`. `cargo xtask bench crdt` runs this
 //! for every operation; without arguments it prints their names.
 
 use std::env;
 use std::hint::black_box;
 use std::process::ExitCode;
 
-use crdt_bench::{HashMaps, Subject, entries};
 use crdts::PNCounter;
 use delta_crdt::PnCounter;
+use micro::{HashMaps, Subject, entries};
 
 const OPERATIONS: [&str; 6] = [
     "build in random order",

@@ -2,8 +2,8 @@
 //! already, they never do.
 
 use allocation_counter::measure;
-use crdt_bench::entries;
 use delta_crdt::{ConcurrentCounter, GSet, Lattice, PnCounter};
+use micro::entries;
 
 const SIZE: u64 = 1_000;
 

@@ -8,11 +8,11 @@ use std::hint::black_box;
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
-use crdt_bench::{Entry, HashMaps, Subject, entries};
 use crdts::PNCounter;
 use criterion::measurement::{Measurement, ValueFormatter, WallTime};
 use criterion::{BatchSize, BenchmarkGroup, Criterion, criterion_group, criterion_main};
 use delta_crdt::PnCounter;
+use micro::{Entry, HashMaps, Subject, entries};
 
 const SIZES: [u64; 5] = [3, 100, 10_000, 100_000, 1_000_000];
 

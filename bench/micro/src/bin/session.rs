@@ -1,4 +1,4 @@
-//! `session-bench <operation>` lets a session make or relay presses inside the function [`measured`], whose
+//! `session <operation>` lets a session make or relay presses inside the function [`measured`], whose
 //! instructions callgrind counts, and prints the number of allocations. Without arguments it lists the operations.
 //! `cargo xtask bench --short` runs all of them.
 //!
