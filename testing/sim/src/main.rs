@@ -11,8 +11,6 @@ mod seeds;
 mod subject;
 mod summary;
 mod suspicion;
-#[expect(deprecated, reason = "`--relays` is released, and is deprecated with its model")]
-mod topology;
 
 use std::{ops::Range, process::ExitCode};
 
@@ -69,9 +67,6 @@ struct Options {
     #[arg(long, value_name = "PLAYERS", value_parser = clap::value_parser!(u8).range(2..=128))]
     #[arg(conflicts_with_all = ["mutants", "counter", "suspicion", "false_alarms", "traces"])]
     crowd: Option<u8>,
-    /// Deprecated: compare the star with a tree of relays, in a model without sessions
-    #[arg(long, exclusive = true, hide = true)]
-    relays: bool,
 }
 
 fn main() -> ExitCode {
@@ -86,13 +81,6 @@ fn main() -> ExitCode {
 
 fn run(options: &Options) -> Result<()> {
     match options {
-        Options { relays: true, .. } => {
-            eprintln!(
-                "warning: --relays is deprecated; `cargo xtask bench players` measures real sessions"
-            );
-            topology::print_comparison();
-            Ok(())
-        }
         &Options { crowd: Some(players), replay, from, seeds, .. } => {
             let (first, count) = replay.map_or((from, seeds), |seed| (seed, 1));
             crowd::run(players.into(), first..first.saturating_add(count), replay.is_some())

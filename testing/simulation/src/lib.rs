@@ -31,7 +31,6 @@
 
 mod byzantine;
 mod checkers;
-mod compat;
 mod connections;
 mod counts;
 mod describe;
@@ -66,11 +65,6 @@ mod strike;
 mod tab;
 mod tabs;
 mod time;
-#[cfg_attr(
-    not(test),
-    deprecated(note = "the game is a star (ADR 0003), and this model does not follow its changes")
-)]
-pub mod topology;
 mod trace;
 mod uplink;
 mod users;
@@ -78,7 +72,6 @@ mod violation;
 mod workload;
 mod world;
 
-pub use compat::run_with_deaf_page;
 #[cfg(feature = "mutants")]
 pub use game::mutants;
 pub use host_losses::{
