@@ -17,7 +17,7 @@ use anyhow::{Result, bail};
 use xtask_play::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
-const SANS_IO: [&str; 12] = [
+const SANS_IO: [&str; 10] = [
     "delta-crdt",
     "seesaw-proof",
     "seesaw-protocol",
@@ -28,8 +28,6 @@ const SANS_IO: [&str; 12] = [
     "counter",
     "counter-store",
     "practice",
-    "simulation",
-    "counter-simulation",
 ];
 
 /// Checks all invariants.

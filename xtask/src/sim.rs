@@ -64,12 +64,12 @@ pub(crate) fn find_mutants() -> Result<()> {
 /// # Errors
 /// Those of [`find_mutants`].
 pub(crate) fn find_counter_mutants() -> Result<()> {
-    let test = "test --package counter-simulation --test mutants";
+    let test = "test --test counter_mutants";
     run_openly(in_edited_copy(&Workspace::load()?, test)?)
 }
 
 fn sim_line() -> String {
-    format!("--quiet --package sim --profile {PROFILE}")
+    format!("--quiet --package simulation --profile {PROFILE}")
 }
 
 /// A command of cargo for `sim`, in the copy of the workspace that has the [`edits`].
@@ -79,7 +79,7 @@ fn in_edited_copy(workspace: &Workspace, command: &str) -> Result<Command> {
     let packages = workspace.packages();
     let members = packages.iter().filter_map(|it| it.manifest_path.as_std_path().parent());
     edits::copy(workspace.root(), &members.collect::<Vec<&Path>>(), &copy)?;
-    let mut cargo = workspace.cargo(&format!("{command} {} --features sim/mutants", sim_line()));
+    let mut cargo = workspace.cargo(&format!("{command} {} --features mutants", sim_line()));
     cargo.current_dir(copy).env("CARGO_TARGET_DIR", folder.join("target"));
     Ok(cargo)
 }

@@ -12,7 +12,7 @@
 //! assert_eq!(simulation::run(7).trace, report.trace);
 //! ```
 //!
-//! The package `sim` runs many seeds on all cores; `cargo xtask sim` builds and runs it.
+//! The program `sim` runs many seeds on all cores; `cargo xtask sim` builds and runs it.
 //!
 //! The files, from the bottom up:
 //! - [`ids`], [`time`], `practice::random`, [`queue`]: ids, time, random numbers, and the events to come.
@@ -26,12 +26,14 @@
 //! - [`strike`] applies the [`faults`], and [`dispatch`] routes events.
 //! - [`world`] drives the game's sessions, and [`simulation`] is the loop.
 //! - [`shared`] runs rooms with a shared state in place of games, under the same faults.
+//! - [`counter`](mod@counter) simulates the world counter, and has parts of its own.
 //! - [`observation`] lets code outside of this crate look at every step.
 //! - [`host_losses`] measures how soon a host that died is replaced, and which others lose their place.
 
 mod byzantine;
 mod checkers;
 mod connections;
+pub mod counter;
 mod counts;
 mod describe;
 mod dispatch;

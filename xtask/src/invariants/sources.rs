@@ -55,12 +55,7 @@ fn rules() -> Vec<Rule> {
             "seesaw-room" => "room",
             other => other,
         };
-        let parent = if package.ends_with("simulation") { "testing" } else { "crates" };
-        rule(
-            &format!("{parent}/{folder}"),
-            LINT_WORDS,
-            "the strict lints stay on in sans-IO crates",
-        )
+        rule(&format!("crates/{folder}"), LINT_WORDS, "the strict lints stay on in sans-IO crates")
     }));
     rules
 }

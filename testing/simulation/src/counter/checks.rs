@@ -2,10 +2,10 @@
 
 use counter::{Incarnation, Node, Numbers, Value};
 
-use crate::ledger::Bounds;
-use crate::machine::{count_of, world};
-use crate::report::Violation;
-use crate::world::World;
+use super::ledger::Bounds;
+use super::machine::{count_of, world};
+use super::report::Violation;
+use super::world::World;
 
 impl World {
     /// Checks that the copy that `at` has of the count of `of` is within its bounds.

@@ -94,7 +94,7 @@ mod tests {
 
         let (outcome, _) = run::<Counters>(100..103);
         assert_eq!(outcome.failures, Vec::<String>::new());
-        let steps = (100..103).map(|seed| counter_simulation::run(seed).tally.steps).sum();
+        let steps = (100..103).map(|seed| simulation::counter::run(seed).tally.steps).sum();
         assert_eq!(outcome.tally.steps, steps);
     }
 

@@ -38,14 +38,14 @@ pub(crate) struct Matches;
 /// Worlds of counter nodes and their clients.
 pub(crate) struct Counters;
 
-/// Makes a subject of a package. All simulations have the same functions, and alike reports.
+/// Makes a subject of a module. All simulations have the same functions, and alike reports.
 macro_rules! subject {
-    ($subject:ty, $package:ident, $summary:path) => {
+    ($subject:ty, $($module:ident)::+, $summary:path) => {
         impl Subject for $subject {
-            type Tally = $package::Tally;
+            type Tally = $($module)::+::Tally;
 
             fn run(seed: u64) -> Played<Self::Tally> {
-                $package::run(seed).into()
+                $($module)::+::run(seed).into()
             }
 
             fn add(tally: &mut Self::Tally, other: &Self::Tally) {
@@ -57,13 +57,13 @@ macro_rules! subject {
             }
 
             fn replay(seed: u64) -> (Vec<String>, Played<Self::Tally>) {
-                let (report, lines) = $package::replay(seed);
+                let (report, lines) = $($module)::+::replay(seed);
                 (lines, report.into())
             }
         }
 
-        impl From<$package::Report> for Played<$package::Tally> {
-            fn from(report: $package::Report) -> Self {
+        impl From<$($module)::+::Report> for Played<$($module)::+::Tally> {
+            fn from(report: $($module)::+::Report) -> Self {
                 Self {
                     line: report.to_string(),
                     is_sound: report.failure.is_none(),
@@ -76,7 +76,7 @@ macro_rules! subject {
 }
 
 subject!(Matches, simulation, summary::of_matches);
-subject!(Counters, counter_simulation, summary::of_counters);
+subject!(Counters, simulation::counter, summary::of_counters);
 
 /// Short matches in which only the links are bad. A seed also fails if a player claims the host's place unasked.
 pub(crate) struct FalseAlarms;

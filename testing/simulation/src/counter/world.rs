@@ -11,15 +11,15 @@ use practice::random::Rng;
 use seesaw_protocol::time::Instant;
 use std::collections::BTreeMap;
 
-use crate::clients::{Adder, Page};
-use crate::event::{Ask, DiskStep, Event, Repair, Who};
-use crate::ledger::Ledger;
-use crate::machine::{Machine, count_of, world};
-use crate::network::Network;
-use crate::plan::Plan;
-use crate::queue::Queue;
-use crate::report::{Tally, Violation};
-use crate::trace::Trace;
+use super::clients::{Adder, Page};
+use super::event::{Ask, DiskStep, Event, Repair, Who};
+use super::ledger::Ledger;
+use super::machine::{Machine, count_of, world};
+use super::network::Network;
+use super::plan::Plan;
+use super::queue::Queue;
+use super::report::{Tally, Violation};
+use super::trace::Trace;
 
 /// After how long a node is started again that could not start.
 const RESTART: Duration = Duration::from_millis(300);

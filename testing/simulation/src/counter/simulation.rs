@@ -8,10 +8,10 @@ use counter_store::Trouble;
 use practice::random::Rng;
 use seesaw_protocol::time::Instant;
 
-use crate::event::{Event, Repair, Who};
-use crate::plan::{Fault, Plan};
-use crate::report::{Report, Violation};
-use crate::world::World;
+use super::event::{Event, Repair, Who};
+use super::plan::{Fault, Plan};
+use super::report::{Report, Violation};
+use super::world::World;
 
 /// The interval of the checks after everything has healed.
 const CHECK_INTERVAL: Duration = Duration::from_millis(100);

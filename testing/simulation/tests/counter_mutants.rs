@@ -2,8 +2,8 @@
 //! that is broken. A test of its own, because the chosen mutant is in every node of the process.
 //! The test command runs it in the copy of the workspace that has the broken rules.
 
-use counter_simulation::mutants::{Mutant, choose};
-use counter_simulation::{Violation, run};
+use simulation::counter::mutants::{Mutant, choose};
+use simulation::counter::{Violation, run};
 
 #[test]
 fn every_broken_rule_is_found() {

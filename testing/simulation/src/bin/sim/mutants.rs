@@ -11,7 +11,7 @@ pub(crate) fn run(is_counter: bool, seeds: &Range<u64>) -> Result<()> {
     use crate::subject::{Counters, Matches};
 
     if is_counter {
-        use counter_simulation::mutants::{Mutant, choose};
+        use simulation::counter::mutants::{Mutant, choose};
         find_all::<Counters, _>(&Mutant::ALL, choose, seeds)
     } else {
         use simulation::mutants::{Mutant, choose};

@@ -6,12 +6,12 @@
 //! A seed decides everything. Every run of a seed is the same, on every machine:
 //!
 //! ```
-//! let report = counter_simulation::run(7);
+//! let report = simulation::counter::run(7);
 //! assert_eq!(report.failure, None, "{report}");
-//! assert_eq!(counter_simulation::run(7).trace, report.trace);
+//! assert_eq!(simulation::counter::run(7).trace, report.trace);
 //! ```
 //!
-//! The package `sim` runs many seeds on all cores: `cargo xtask sim --counter`.
+//! `cargo xtask sim --counter` runs many seeds on all cores.
 //!
 //! The files, from the bottom up: `queue`, `trace` and `report`; `plan`, what a seed decides;
 //! `machine`, `network` and `clients`, the parts of the world; `ledger`, what the clients know;
@@ -34,9 +34,9 @@ mod world;
 pub use counter::mutants;
 pub use report::{Report, Tally, Violation};
 
+use self::simulation::Simulation;
 use plan::Plan;
 use practice::random::Rng;
-use simulation::Simulation;
 
 /// Runs a seed.
 #[must_use]

@@ -1,9 +1,6 @@
 //! Runs seeds of the simulation on all cores, and says what happened in them and which of them
 //! ended with a violation. `cargo xtask sim` builds and runs this program in the profile
 //! `simulation`, which is optimised and still checks arithmetic.
-//!
-//! It is a package of its own because it has threads and a clock, which the package `simulation`
-//! must not depend on.
 
 mod crowd;
 mod mutants;

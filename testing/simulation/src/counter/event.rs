@@ -2,7 +2,7 @@
 
 use counter::{Answer, Refusal};
 
-use crate::plan::Fault;
+use super::plan::Fault;
 
 #[derive(Debug)]
 pub(crate) enum Event {

@@ -3,7 +3,7 @@
 use counter::{ClientId, ClientView, HandOffCounter, Incarnation, NodeView, Value, limits};
 use practice::random::Rng;
 
-use crate::ledger::{ClaimId, Ledger};
+use super::ledger::{ClaimId, Ledger};
 
 /// Sends one increment.
 #[derive(Debug)]

@@ -30,7 +30,7 @@ pub(crate) fn of_matches(seeds: u64, elapsed: Duration, tally: &simulation::Tall
 pub(crate) fn of_counters(
     seeds: u64,
     elapsed: Duration,
-    tally: &counter_simulation::Tally,
+    tally: &simulation::counter::Tally,
 ) -> String {
     let packets = [("message lost", tally.lost), ("message duplicated", tally.doubled)];
     let figures = [

@@ -4,8 +4,8 @@ use core::time::Duration;
 
 use practice::random::Rng;
 
-use crate::plan::Quality;
-use crate::report::Tally;
+use super::plan::Quality;
+use super::report::Tally;
 
 #[derive(Debug)]
 pub(crate) struct Network {

@@ -1,7 +1,7 @@
 //! Some hundred seeds, which every `cargo test` runs. `cargo xtask sim --counter` runs any number of
 //! them, on all cores and in an optimised build.
 
-use counter_simulation::{Report, Tally, replay, run, run_without_faults};
+use simulation::counter::{Report, Tally, replay, run, run_without_faults};
 
 /// Enough for every kind of fault to strike several times within some seconds.
 const SEEDS: u64 = 300;
