@@ -24,13 +24,8 @@ const BROWSER_WORDS: &[&str] = &["gloo", "js_sys", "wasm_bindgen", "web_sys", "y
 
 /// The paths that may use the browser's crates. They are the browser's shell, WebAssembly modules that are
 /// loaded beside the app, and a page that is measured.
-const BROWSER_MODULES: [&str; 5] = [
-    "crates/yew",
-    "crates/ed25519",
-    "crates/lab/src/page.rs",
-    "crates/lab/src/page",
-    "bench/library",
-];
+const BROWSER_MODULES: [&str; 4] =
+    ["crates/yew", "crates/lab/src/page.rs", "crates/lab/src/page", "bench/library"];
 
 /// The lints that keep I/O out of the sans-IO crates.
 const LINT_WORDS: &[&str] = &["disallowed_methods", "disallowed_types"];
