@@ -166,8 +166,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 /// # Errors
 /// They do not compile, or a word selects none.
 pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> Result<E2eTests> {
-    // `stories` is the name of the cargo target in testing/e2e/tests/end_to_end.
-    let cargo = workspace.cargo(&format!("test {USUAL_PACKAGES} --test stories"));
+    let cargo = workspace.cargo(&format!("test {USUAL_PACKAGES} --test end_to_end"));
     let built = progress::step("end-to-end tests", |step| test_programs(step, cargo))?;
     let program = built.first().context("cargo has not named the program of the tests")?;
 

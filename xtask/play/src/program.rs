@@ -57,7 +57,7 @@ pub fn build(
         Build::Debug => alone(""),
         Build::Played => USUAL_PACKAGES.to_owned(),
         // A test among the targets brings in the features of all development dependencies.
-        Build::Tested => format!("{USUAL_PACKAGES} --profile test --test stories"),
+        Build::Tested => format!("{USUAL_PACKAGES} --profile test --test end_to_end"),
         Build::Release => alone("--release"),
         Build::Static => alone(&format!("--release --target {STATIC_TARGET}")),
     };

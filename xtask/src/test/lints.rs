@@ -32,8 +32,8 @@ pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
     for (name, packages, targets) in [
         ("clippy", "--workspace", "--all-targets"),
-        // `--all-targets` skips the end-to-end tests, because only `--test stories` runs them.
-        ("clippy for the end-to-end tests", "--workspace", "--test stories"),
+        // `--all-targets` skips the end-to-end tests, because only `--test end_to_end` runs them.
+        ("clippy for the end-to-end tests", "--workspace", "--test end_to_end"),
         (
             "clippy for the browser",
             "--package seesaw --package seesaw-yew --package tutorial",

@@ -22,7 +22,6 @@ pub(super) enum TestPart {
     /// The app's own tests that need a browser
     Browser,
     /// The main end-to-end tests; with --all, every one, on the app as it is released
-    #[value(alias = "stories")]
     E2e,
     /// Licences, sources and advisories of dependencies (--all)
     Dependencies,
@@ -91,14 +90,6 @@ mod tests {
     fn named_parts_run_once_and_in_their_order() {
         let named = TestPart::in_order(&[TestPart::Unit, TestPart::Text, TestPart::Unit]);
         assert_eq!(TestPart::names(&named), "text, unit");
-    }
-
-    #[test]
-    fn the_e2e_part_is_also_accepted_as_stories() {
-        assert_eq!(TestPart::E2e.name(), "e2e");
-        for name in ["e2e", "stories"] {
-            assert_eq!(TestPart::from_str(name, false), Ok(TestPart::E2e));
-        }
     }
 
     #[test]
