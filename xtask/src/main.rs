@@ -36,7 +36,7 @@ mod zip;
 
 use anyhow::Result;
 use clap::{Parser, Subcommand};
-use xtask_play::{commands::GameCommand, process::run_openly, workspace::Workspace};
+use xtask_play::{commands::GameCommand, workspace::Workspace};
 
 /// The commands of the Seesaw project.
 #[derive(Parser)]
@@ -76,8 +76,6 @@ enum Command {
     Installations(installations::Options),
     /// Audit the landing page with Lighthouse, and enforce the minimum scores
     Lighthouse,
-    /// Render the icons and the preview picture from their drawings
-    Icons,
     /// Install the build tools and the browsers, and print where they are
     Setup,
 }
@@ -98,8 +96,6 @@ fn main() -> Result<()> {
         Command::Dist => dist::run(),
         Command::Installations(options) => installations::run(options),
         Command::Lighthouse => lighthouse::run(),
-        // A package of its own, because it compiles slowly and only artists need it.
-        Command::Icons => run_openly(Workspace::load()?.cargo("run --package artwork")),
         Command::Setup => setup::run(),
     }
 }

@@ -18,7 +18,7 @@ pub const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 /// the app nor the server contains them. All commands of a run must select the same packages: otherwise the features
 /// of the dependencies differ, and they are compiled again.
 pub const USUAL_PACKAGES: &str =
-    "--workspace --exclude artwork --exclude bot --exclude micro --exclude fuzz --exclude load";
+    "--workspace --exclude bot --exclude fuzz --exclude load --exclude micro";
 
 /// The repository as cargo describes it.
 pub struct Workspace {

@@ -10,7 +10,6 @@ use super::SANS_IO;
 /// The packages of this repository that each package may depend on, apart from its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
 const ARROWS: &[(&str, &[&str])] = &[
-    ("artwork", &[]),
     ("harness", &[]),
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
