@@ -1,13 +1,11 @@
-//! The invariants of the design that a program can check: what each package may depend on, that all
-//! packages forbid `unsafe`, what each folder of the app may import, that links lead somewhere, that the
-//! two files of the service worker are equal, and that the changelog begins with the packages' version.
+//! The invariants of the design that a program can check: what each package may depend on, that all packages forbid
+//! `unsafe`, that only the app and its shell know the browser, and that the changelog begins with the packages' version.
 //!
 //! Each check takes its subject as a value and returns a sentence for each violation, so that its
 //! tests can give it a broken repository.
 
 mod dependencies;
 mod features;
-mod imports;
 mod links;
 mod manifests;
 mod sources;
@@ -39,7 +37,6 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(dependencies::check_sans_io(workspace)?);
     violations.extend(features::check(workspace)?);
     violations.extend(manifests::check(workspace)?);
-    violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);
     violations.extend(links::check(workspace)?);
     violations.extend(version::check(workspace)?);

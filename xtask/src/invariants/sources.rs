@@ -45,11 +45,7 @@ fn rules() -> Vec<Rule> {
         rule(folder, BROWSER_WORDS, "only the app and its other modules know the browser")
     }));
     rules.extend(SANS_IO.map(|package| {
-        let folder = match package {
-            "delta-crdt" => "crdt",
-            "seesaw-room" => "room",
-            other => other,
-        };
+        let folder = package.trim_start_matches("seesaw-").trim_start_matches("delta-");
         rule(&format!("crates/{folder}"), LINT_WORDS, "the strict lints stay on in sans-IO crates")
     }));
     rules
