@@ -3,7 +3,7 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `test`, `e2e_tests`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup` | the commands |
+//! | `test`, `e2e_tests`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `setup` | the commands |
 //! | `packages`, `browser`, `counterparts` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
 //! | `suite`, `table`, `report` | shared helpers |
@@ -20,7 +20,6 @@ mod example;
 mod fuzz;
 mod installations;
 mod invariants;
-mod lighthouse;
 mod load;
 mod mutation;
 mod packages;
@@ -74,8 +73,6 @@ enum Command {
     Dist,
     /// Install the game in each way, and let two browsers play a round on it
     Installations(installations::Options),
-    /// Audit the landing page with Lighthouse, and enforce the minimum scores
-    Lighthouse,
     /// Install the build tools and the browsers, and print where they are
     Setup,
 }
@@ -95,7 +92,6 @@ fn main() -> Result<()> {
         Command::Zip(options) => zip::run(options),
         Command::Dist => dist::run(),
         Command::Installations(options) => installations::run(options),
-        Command::Lighthouse => lighthouse::run(),
         Command::Setup => setup::run(),
     }
 }

@@ -21,7 +21,7 @@ use xtask_play::{
     app,
     process::{run_openly, run_quietly},
     program::{self, Build, SERVER},
-    progress::{self, Skip},
+    progress::Skip,
     rust,
     tools::{CARGO_DENY, Toolbox},
     workspace::{USUAL_PACKAGES, Workspace},
@@ -29,13 +29,7 @@ use xtask_play::{
 
 use self::{background::Background, part::TestPart};
 use crate::{
-    bench,
-    browser::Chromium,
-    counterparts,
-    e2e::Setup,
-    e2e_tests, installations, invariants,
-    lighthouse::{self, Speed},
-    load, sim, size,
+    bench, counterparts, e2e::Setup, e2e_tests, installations, invariants, load, sim, size,
     suite::Suite,
 };
 
@@ -117,7 +111,6 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::Counts => count(suite, workspace),
             TestPart::Size => drop(suite.open("size", size::run)),
             TestPart::Load => attack(suite, workspace),
-            TestPart::Lighthouse => audit(suite, workspace),
             TestPart::Installations => installations::try_all(suite, workspace),
         }
     }
@@ -230,18 +223,6 @@ fn count(suite: &mut Suite<'_>, workspace: &Workspace) {
 
 fn attack(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("signalling under attack", || load::check(workspace, &server(workspace)?));
-}
-
-fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.open("lighthouse", || {
-        let chromium = progress::step("Chromium", Chromium::obtain)?;
-        app::build(workspace)?;
-        let server = server(workspace)?;
-        let audit =
-            |step: &_| lighthouse::check(step, workspace, &server, &chromium, Speed::Ignored);
-        println!("{}", progress::step("audit", audit)?);
-        Ok(())
-    });
 }
 
 /// Runs the end-to-end tests whose names contain one of the `words`, on the plain app. Without words, runs all of them

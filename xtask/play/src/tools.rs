@@ -108,9 +108,6 @@ pub const CARGO_PUBLIC_API: Tool = Tool {
     programs: &["cargo-public-api"],
 };
 
-/// Audits a page.
-pub const LIGHTHOUSE: Tool = Tool::npm("lighthouse", "lighthouse", &["lighthouse"]);
-
 /// Lints JavaScript.
 pub const BIOME: Tool = Tool::npm("@biomejs/biome", "linters", &["biome"]);
 
@@ -489,7 +486,6 @@ mod tests {
             &CARGO_DENY,
             &CARGO_MUTANTS,
             &CARGO_PUBLIC_API,
-            &LIGHTHOUSE,
             &BIOME,
             &TYPESCRIPT,
             &STYLELINT,

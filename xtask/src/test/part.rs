@@ -41,8 +41,6 @@ pub(super) enum TestPart {
     Size,
     /// The signalling under attack (--all)
     Load,
-    /// The scores of the landing page (--all)
-    Lighthouse,
     /// A round on the game as each way installs it (--all)
     Installations,
 }
