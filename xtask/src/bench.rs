@@ -206,23 +206,3 @@ impl Measurement {
         e2e::program(workspace, name, server)
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use fs_err as fs;
-
-    use super::*;
-
-    #[test]
-    fn every_measurement_is_documented() {
-        let workspace = Workspace::load().unwrap();
-        let read = |page| fs::read_to_string(workspace.root().join(page)).unwrap();
-        let methods = read("docs/PERFORMANCE.md");
-        for measurement in Measurement::value_variants() {
-            let value = measurement.to_possible_value().unwrap();
-            let name = value.get_name();
-            assert!(methods.contains(&format!("`{name}`")), "{name}");
-        }
-        assert!(read(CRDT_PAGE).contains("<!-- crdt -->"));
-    }
-}

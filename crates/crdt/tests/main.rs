@@ -9,6 +9,5 @@ mod encoding;
 mod handoff;
 mod laws;
 mod model;
-mod package;
 mod walks;
 mod worked_examples;

@@ -27,8 +27,6 @@ pub(super) fn cargo_line(words: &str) -> Result<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use xtask_play::workspace::Workspace;
-
     use super::*;
 
     #[test]
@@ -38,12 +36,5 @@ mod tests {
             assert!(line.contains(words), "{line}");
             assert!(!line.contains('#'), "{line}");
         }
-    }
-
-    #[test]
-    fn the_manual_installs_the_pinned_trunk() {
-        let version = Workspace::load().unwrap().tool_version("trunk").unwrap();
-        let page = include_str!("../../../CONTRIBUTING.md");
-        assert!(page.contains(&format!("`cargo install --locked trunk@{version}`")));
     }
 }

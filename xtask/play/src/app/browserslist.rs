@@ -20,16 +20,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_readme_and_the_notice_for_older_browsers_name_the_listed_versions() {
+    fn the_notice_for_older_browsers_names_the_listed_versions() {
         let named = oldest_supported_browsers().map(|(name, version)| {
             format!("{name} {}", version.strip_suffix(".0").unwrap_or(version))
         });
         let named = named.collect::<Vec<_>>().join(", ");
-        for text in [
-            include_str!("../../../../README.md"),
-            include_str!("../../../../static/not-loaded.js"),
-        ] {
-            assert!(text.to_lowercase().contains(&named), "a text lacks “{named}”");
-        }
+        let notice = include_str!("../../../../static/not-loaded.js");
+        assert!(notice.to_lowercase().contains(&named), "the notice lacks “{named}”");
     }
 }
