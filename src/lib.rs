@@ -18,7 +18,6 @@
 //!
 //! In a [`practice`], bots in the same tab take the place of the network.
 //!
-//! `xtask/src/invariants/imports.rs` lists what each module may import, and `cargo xtask test` checks that list.
 
 mod app;
 pub mod browser;

@@ -6,7 +6,6 @@
 
 mod dependencies;
 mod features;
-mod links;
 mod manifests;
 mod sources;
 pub(crate) mod version;
@@ -38,7 +37,6 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(features::check(workspace)?);
     violations.extend(manifests::check(workspace)?);
     violations.extend(sources::check(workspace)?);
-    violations.extend(links::check(workspace)?);
     violations.extend(version::check(workspace)?);
     if !violations.is_empty() {
         bail!("{}", violations.join("\n"));

@@ -51,7 +51,7 @@ enum Command {
     Game(GameCommand),
     /// Run the usual checks and tests; with --all, the slow ones too
     Test(test::Options),
-    /// Check the rules about dependencies, sources and links, in a second
+    /// Check the rules about dependencies and sources, in a second
     Invariants,
     /// Run the end-to-end tests in real browsers
     E2e(e2e_tests::Options),

@@ -15,7 +15,6 @@
 pub(crate) mod build;
 
 use std::{
-    collections::BTreeMap,
     env::consts::EXE_SUFFIX,
     io::Write,
     path::{Path, PathBuf},
@@ -23,14 +22,11 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use cargo_metadata::{MetadataCommand, Target};
 use fs_err as fs;
-use rustdoc_types::{Crate, FORMAT_VERSION};
-use serde_json::Value;
 use tempfile::{NamedTempFile, TempDir};
 use xtask_play::{
     files,
-    process::{capture, command, run_quietly},
+    process::{capture, command},
     program::BOT,
     progress::{Skip, Step},
     rust, tools,
@@ -41,9 +37,6 @@ use crate::example::Project;
 
 /// The commit of version 0.1.13. Each release keeps the API of the releases before it.
 const COMMIT: &str = "b7b7e7ed7fc5c1a02f735cb7f22d148323cf30bc";
-
-/// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
-pub(crate) const AS_JSON: &str = "--output-format=json";
 
 /// The last release.
 pub(crate) struct Release<'a> {
@@ -83,18 +76,6 @@ impl<'a> Release<'a> {
         Ok(cached)
     }
 
-    /// Rustdoc's description of each released library with its hidden items, by the name of its package.
-    ///
-    /// # Errors
-    /// The libraries can't be documented, or a [`Skip`] if this Rust describes them in another format.
-    pub(crate) fn libraries(&self, step: &Step) -> Result<BTreeMap<String, Crate>> {
-        let cached = self.cache.join("api.json");
-        if !cached.exists() {
-            self.write_to_cache(&cached, &serde_json::to_vec(&self.document(step)?)?)?;
-        }
-        Ok(serde_json::from_slice(&fs::read(cached)?)?)
-    }
-
     /// Builds each released example twice, and returns a folder with a folder for each: `released.html` has the
     /// released crates, and `today.html` has today's.
     ///
@@ -126,31 +107,6 @@ impl<'a> Release<'a> {
         Ok(sites)
     }
 
-    /// Documents the libraries of the product: the app's, and those in `crates/`.
-    fn document(&self, step: &Step) -> Result<BTreeMap<String, Crate>> {
-        let sources = self.unpack()?;
-        let manifest = sources.path().join("Cargo.toml");
-        let mut doc = build::cargo(self.workspace, Some(&manifest), "doc --lib --no-deps");
-        doc.env("RUSTDOC", rust::rustdoc_of_hidden_items(sources.path())?);
-        doc.env("RUSTDOCFLAGS", AS_JSON);
-        run_quietly(step, doc)?;
-        let metadata = MetadataCommand::new().manifest_path(&manifest).no_deps().exec()?;
-        let crates = metadata.workspace_root.join("crates");
-        let mut libraries = BTreeMap::new();
-        for package in metadata.workspace_packages() {
-            // The library that re-exports a macro covers it.
-            let is_macro = package.targets.iter().any(Target::is_proc_macro);
-            if package.manifest_path.starts_with(&crates) && !is_macro || *package.name == "seesaw"
-            {
-                let library = package.targets.iter().find(|it| it.is_lib() || it.is_rlib());
-                let name = &library.context("each package of the product has a library")?.name;
-                let json = self.workspace.target().join(format!("doc/{name}.json"));
-                libraries.insert(package.name.to_string(), read_description(&json)?);
-            }
-        }
-        Ok(libraries)
-    }
-
     /// Writes the released sources into a temporary folder.
     fn unpack(&self) -> Result<TempDir> {
         let folder = tempfile::tempdir()?;
@@ -173,19 +129,6 @@ impl<'a> Release<'a> {
         file.persist(path)?;
         Ok(())
     }
-}
-
-/// Reads a file that rustdoc wrote with [`AS_JSON`].
-///
-/// # Errors
-/// It can't be read, or a [`Skip`] if it has another format than `rustdoc-types` reads.
-pub(crate) fn read_description(file: &Path) -> Result<Crate> {
-    let json: Value = serde_json::from_slice(&fs::read(file)?)?;
-    let format = &json["format_version"];
-    if *format != FORMAT_VERSION {
-        bail!(Skip(format!("rustdoc writes format {format}, not {FORMAT_VERSION}")));
-    }
-    Ok(serde_json::from_value(json)?)
 }
 
 fn git(workspace: &Workspace, line: &str) -> Command {

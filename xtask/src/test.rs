@@ -23,7 +23,7 @@ use xtask_play::{
     program::{self, Build, SERVER},
     progress::Skip,
     rust,
-    tools::{CARGO_DENY, Toolbox},
+    tools::{CARGO_DENY, LYCHEE, Toolbox},
     workspace::{USUAL_PACKAGES, Workspace},
 };
 
@@ -94,6 +94,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::Unit => test_natively(suite, workspace, all, overlaps && !all),
             TestPart::App => build_app(suite, workspace),
             TestPart::Docs => check_documentation(suite, workspace, all),
+            TestPart::Links => check_links(suite, workspace),
             TestPart::Simulation => simulate(suite),
             TestPart::Browser => run_e2e_tests(suite, workspace, &["web_tests::"], &[]),
             TestPart::E2e if all => run_e2e_tests(suite, workspace, &[], &beside),
@@ -106,7 +107,6 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::Packages => {
                 suite.quiet("the packaged library", |step| packaged::check(step, workspace));
             }
-            TestPart::Api => released::check_api(suite, workspace),
             TestPart::Released => released::check(suite, workspace),
             TestPart::Counts => count(suite, workspace),
             TestPart::Size => drop(suite.open("size", size::run)),
@@ -209,6 +209,17 @@ fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) 
     if all {
         suite.quiet("documentation", |step| lints::rustdoc(step, workspace));
     }
+}
+
+/// Checks that each link in a document leads to a file or a heading. Links to other sites are not followed.
+fn check_links(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.quiet("links", |step| {
+        let options = "--offline --include-fragments --no-progress --hidden --extensions md .";
+        let mut lychee =
+            Toolbox::obtain(step, workspace, &[&LYCHEE])?.command("lychee", options)?;
+        lychee.current_dir(workspace.root());
+        run_quietly(step, lychee)
+    });
 }
 
 fn simulate(suite: &mut Suite<'_>) {

@@ -108,6 +108,10 @@ pub const CARGO_PUBLIC_API: Tool = Tool {
     programs: &["cargo-public-api"],
 };
 
+/// Checks the links in the documents.
+pub const LYCHEE: Tool =
+    Tool { name: "lychee", source: Source::Crates("lychee", "--locked"), programs: &["lychee"] };
+
 /// Lints JavaScript.
 pub const BIOME: Tool = Tool::npm("@biomejs/biome", "linters", &["biome"]);
 
@@ -145,7 +149,7 @@ pub const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 pub const WITH_TRUNK: [&Tool; 3] = [&TRUNK, &WASM_BINDGEN, &BINARYEN];
 
 /// The crates whose programs conda-forge has under the same name.
-const ON_CONDA_FORGE: [&Tool; 3] = [&TRUNK, &GECKODRIVER, &CARGO_DENY];
+const ON_CONDA_FORGE: [&Tool; 4] = [&TRUNK, &GECKODRIVER, &CARGO_DENY, &LYCHEE];
 
 /// The profile in which `cargo install` compiles a tool, apart from its [level of optimisation](Tool::opt_level).
 /// Link-time optimisation would take more time than it saves: the tools run for seconds in each build.
@@ -486,6 +490,7 @@ mod tests {
             &CARGO_DENY,
             &CARGO_MUTANTS,
             &CARGO_PUBLIC_API,
+            &LYCHEE,
             &BIOME,
             &TYPESCRIPT,
             &STYLELINT,

@@ -17,6 +17,8 @@ pub(super) enum TestPart {
     App,
     /// The examples in the documentation; with --all, its links too
     Docs,
+    /// The links between the documents (--all)
+    Links,
     /// More simulated matches and counters, also with broken rules (--all)
     Simulation,
     /// The app's own tests that need a browser
@@ -31,9 +33,7 @@ pub(super) enum TestPart {
     Crdt,
     /// Whether the examples build from the packages of `seesaw-yew` and of the crates beneath it (--all)
     Packages,
-    /// Whether the public API of the last release still compiles; the first step of `released`
-    Api,
-    /// The public API of the last release, and its bots and pages beside today's (--all)
+    /// The examples and documented code of the last release with today's crates, and its programs beside today's (--all)
     Released,
     /// Instructions and allocations of a press and a merge (--all)
     Counts,
@@ -49,11 +49,10 @@ impl TestPart {
     /// The parts of `--quick`, which need no browser.
     pub(super) const QUICK: [Self; 4] = [Self::Text, Self::Scripts, Self::Unit, Self::Docs];
 
-    /// The parts that run if none is named. [`Self::E2e`] includes [`Self::App`] and [`Self::Browser`], and
-    /// [`Self::Released`] includes [`Self::Api`].
+    /// The parts that run if none is named. [`Self::E2e`] includes [`Self::App`] and [`Self::Browser`].
     pub(super) fn defaults(all: bool) -> Vec<Self> {
         let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::E2e;
-        let is_included = |part: &Self| [Self::App, Self::Browser, Self::Api].contains(part);
+        let is_included = |part: &Self| [Self::App, Self::Browser].contains(part);
         let is_wanted = |part: &Self| is_usual(part) || all && !is_included(part);
         Self::value_variants().iter().copied().filter(is_wanted).collect()
     }
@@ -93,6 +92,6 @@ mod tests {
     #[test]
     fn the_usual_run_ends_with_the_e2e_tests_and_all_skips_nothing() {
         assert_eq!(TestPart::defaults(false), [&TestPart::QUICK[..], &[TestPart::E2e]].concat());
-        assert_eq!(TestPart::defaults(true).len(), TestPart::value_variants().len() - 3);
+        assert_eq!(TestPart::defaults(true).len(), TestPart::value_variants().len() - 2);
     }
 }

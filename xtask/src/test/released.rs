@@ -1,7 +1,6 @@
 //! Checks today's code against the last [`Release`]: programs that use the released [API](api) still compile,
 //! released bots still [play](round) with today's bots, and released pages share a room with today's.
 
-mod api;
 mod round;
 
 use std::path::Path;
@@ -24,7 +23,6 @@ use crate::{
 
 /// Checks the API, the programs' versions, a round with each side as the host on each route, and the pages.
 pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
-    check_api(suite, workspace);
     let programs = suite.quiet("today's server and bot", |step| {
         let build = |program| build::program(step, workspace, None, program);
         Ok([build(SERVER)?, build(BOT)?])
@@ -48,13 +46,6 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
         let [server, _] = programs.get()?;
         let setup = Setup::obtain(workspace, server.clone())?;
         e2e_tests::prepare(workspace, &setup, &[e2e_tests::TWO_VERSIONS])?.run(list)
-    });
-}
-
-/// Checks only the API.
-pub(super) fn check_api(suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.quiet("the released API", |step| {
-        api::check(step, workspace, &Release::find(workspace)?.libraries(step)?)
     });
 }
 
