@@ -21,7 +21,6 @@
 // | `start.rs` | what a new session takes over |
 // | `session.rs` | what a page's user and its shell can do |
 
-mod compat;
 mod directory;
 mod ephemeral;
 mod error;
@@ -57,7 +56,6 @@ use crate::role::Relation;
 use crate::room::{Application, Change, Received, Room, Step, View};
 use crate::state::RoomState;
 use crate::status::Ending;
-pub use compat::PassingMessage;
 use directory::Directory;
 use ephemeral::Queue;
 pub use error::Error;
@@ -66,7 +64,7 @@ use frame::{Ephemeral, Frame};
 use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
-pub use keeping::{Keep, Store, StoreRequest, StoreRequest as Errand};
+pub use keeping::{Keep, Store, StoreRequest};
 use logical_clock::LogicalClock;
 use people::People;
 use roster::Roster;
@@ -75,7 +73,7 @@ pub use session::Draft;
 pub use session::IntoDelta;
 pub use start::Origin;
 #[doc(hidden)]
-pub use start::{Extras, Setup, is_readable};
+pub use start::{Setup, is_readable};
 use stream::Stream;
 use value::Author;
 #[doc(hidden)]

@@ -45,12 +45,10 @@
 //! part of it. Show the errors of [`on_error`](RoomProps::on_error) to your users. `docs/ROOMS.md` in the repository has
 //! a tutorial, and the crate's README has the limits.
 
-mod compat;
 #[cfg(feature = "hooks")]
 mod hooks;
 pub mod shell;
 
-pub use compat::PassingMessage;
 #[cfg(feature = "hooks")]
 pub use hooks::{
     FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps,

@@ -1,5 +1,5 @@
-//! The browser's side of a [`seesaw_room::Session`]. The hooks run on it, and so does the game Seesaw, which has an
-//! [`Application`](seesaw_room::Application) of its own. A page that uses the hooks needs nothing from here.
+//! The browser's side of a [`seesaw_room::Session`]. The hooks run on it, and so can a page with an
+//! [`Application`](seesaw_room::Application) of its own. It is not a part of the library's stable interface.
 //!
 //! To run a session, open a [`KeyPair`](keys::KeyPair) for the tab's [`Identity`](identity::Identity). Put the
 //! session into an [`Engine`](seesaw_room::engine::Engine), and hand the engine's tasks to a
@@ -13,7 +13,6 @@ pub mod clock;
 pub mod identity;
 pub mod keys;
 pub mod net;
-pub mod online;
 pub mod other_tabs;
 pub mod page_lifecycle;
 pub mod platform;

@@ -201,7 +201,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// The name of a member or a person. A person goes by the name of a connected tab, or else of the tab that left
     /// last. In a kept room, a person's first tab has the person's id, and so also goes by that name after it has left.
-    #[doc(hidden)]
     #[must_use]
     pub fn name_of(&self, id: PlayerId) -> Option<&Name> {
         let view = self.room().view();
@@ -218,7 +217,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     }
 
     /// Pairs of a member and its person, the newest last. They include members who have left.
-    #[doc(hidden)]
     #[must_use]
     pub fn people(&self) -> &[(PlayerId, PlayerId)] {
         self.application().people.pairs()
@@ -284,11 +282,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// The next request for a store. The shell calls this whenever it has polled the outputs.
     pub fn poll_request(&mut self) -> Option<StoreRequest> {
         self.shared_mut().keeping.poll()
-    }
-
-    /// The name of [`poll_request`](Self::poll_request) in version 0.1.5.
-    pub fn poll_errand(&mut self) -> Option<StoreRequest> {
-        self.poll_request()
     }
 
     /// Handles the response to an awaited request. `response` is `None` if the store has failed or can't be reached.

@@ -50,12 +50,6 @@ pub struct Setup {
     pub keep: Keep,
     /// Further saved sessions of this room, whose states are merged too.
     pub also_saved: Vec<Vec<u8>>,
-}
-
-/// What a shell may add to its [`Setup`].
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Extras {
     /// The version of the application, or 0 if it states none.
     pub version: u32,
     /// The person whose tab this member is.
@@ -101,18 +95,6 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     #[doc(hidden)]
     #[must_use]
     pub fn open(config: Config, application: &str, setup: &Setup, now: Instant) -> Self {
-        Self::open_with(config, application, (setup, &Extras::default()), now)
-    }
-
-    /// As [`open`](Self::open), with extras.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn open_with(
-        config: Config,
-        application: &str,
-        setup: (&Setup, &Extras),
-        now: Instant,
-    ) -> Self {
         // A `#[derive(Shared)]` struct and a plain lattice can't decode each other's frames. The suffix gives them
         // different application ids, so that such pages refuse each other.
         let suffix = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
@@ -123,11 +105,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     pub(super) fn open_as(
         mut config: Config,
         id: ApplicationId,
-        (setup, extras): (&Setup, &Extras),
+        setup: &Setup,
         now: Instant,
     ) -> Self {
         let room_id = config.invitation.game;
-        let mut shared = Shared::new(&config, setup, extras, now);
+        let mut shared = Shared::new(&config, setup, now);
 
         let saved_for = config.saved.as_deref().and_then(Saved::room_and_player);
         let has_new_key = saved_for
@@ -152,7 +134,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
             shared
         });
         let (_, room) = session.parts_mut();
-        room.set_link_secret(extras.link_secret.clone());
+        room.set_link_secret(setup.link_secret.clone());
         session
     }
 
@@ -171,7 +153,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 }
 
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
-    fn new(config: &Config, setup: &Setup, extras: &Extras, now: Instant) -> Self {
+    fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
         Self {
             directory: Directory::default(),
             value: V::default(),
@@ -180,10 +162,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             author: Author {
                 writer: writer_id(config),
                 loaded_ms: setup.loaded_ms,
-                version: extras.version,
+                version: setup.version,
             },
             wall_clock: (now, setup.loaded_ms),
-            people: People::new(config.player(), extras.person, &extras.people),
+            people: People::new(config.player(), setup.person, &setup.people),
             origin: match (config.opening, config.incarnation) {
                 (Opening::Create, 0) => Origin::Created,
                 // The creator has reloaded its page.

@@ -45,7 +45,7 @@ impl Subject for Page {
     type Event = Event;
 
     fn start(config: Config, now: Instant) -> Self {
-        Self::open_as(config, ApplicationId::SEESAW, (&Setup::default(), &Extras::default()), now)
+        Self::open_as(config, ApplicationId::SEESAW, &Setup::default(), now)
     }
 
     fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {

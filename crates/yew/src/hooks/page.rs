@@ -14,7 +14,7 @@ use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_room::engine::{Engine, Task};
 use seesaw_room::shared::{
-    EphemeralMessage, Error, Extras, Keep, Kept, Origin, Setup, Shared, Store, Value,
+    EphemeralMessage, Error, Keep, Kept, Origin, Setup, Shared, Store, Value,
 };
 use seesaw_room::transport::Incoming;
 use seesaw_room::{Application, Command, Connection, Ending, Event, Input};
@@ -165,6 +165,10 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
             keep,
             also_saved: saved_sessions.others,
+            version: options.version,
+            person: Some(person),
+            people: saves::load_people(storage_id),
+            link_secret: options.key.link_secret(&options.application),
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
         if matches!(setup.keep, Keep::Device) {
@@ -179,13 +183,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         };
 
         let transport = Some(platform::transport(&config));
-        let mut extras = Extras::default();
-        extras.version = options.version;
-        extras.person = Some(person);
-        extras.people = saves::load_people(storage_id);
-        extras.link_secret = options.key.link_secret(&options.application);
-        let session =
-            Session::open_with(config, &options.application, (&setup, &extras), clock::now());
+        let session = Session::open(config, &options.application, &setup, clock::now());
 
         let on_incoming = weak_handler(this, Self::enqueue_and_drive);
         let on_alarm = weak_callback(this, |page| page.enqueue_and_drive(Input::Tick.into()));

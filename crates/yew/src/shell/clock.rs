@@ -28,7 +28,7 @@ pub fn now() -> Instant {
 #[must_use]
 pub fn time_stamp() -> f64 {
     thread_local! {
-        // Cached, because the lookup takes longer than reading the time, and a round reads it many times a frame.
+        // Cached, because the lookup takes longer than reading the time, and a page may read it many times a frame.
         static CLOCK: Performance = crate::shell::web::window().performance().expect("every window has a clock");
     }
     CLOCK.with(Performance::now)

@@ -18,8 +18,7 @@ use crate::shell::random;
 use crate::shell::storage::Memory;
 
 #[doc(hidden)]
-pub use parking::{ParkedPlayer, TabState, all_parked};
-pub use parking::{is_parked, park, parked, unpark};
+pub use parking::{ParkedPlayer, TabState, all_parked, is_parked, park};
 
 /// The identity of this tab in a room.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -138,20 +137,20 @@ fn in_use_key(room: RoomId) -> String {
 }
 
 /// Stores what a session needs after a reload.
-pub fn save_session(room: RoomId, bytes: &[u8]) {
+pub(super) fn save_session(room: RoomId, bytes: &[u8]) {
     Memory::Tab.save_bytes(&saved_key(room), bytes);
     Memory::Tab.save(&saved_at_key(room), &clock::wall_millis().to_string());
 }
 
 /// The bytes that [`save_session`] stored.
 #[must_use]
-pub fn load_session(room: RoomId) -> Option<Vec<u8>> {
+fn load_session(room: RoomId) -> Option<Vec<u8>> {
     Memory::Tab.load_bytes(&saved_key(room))
 }
 
 /// The time since the last [`save_session`], by the wall clock; zero if nothing was saved or the clock was set back.
 #[must_use]
-pub fn session_age(room: RoomId) -> Duration {
+fn session_age(room: RoomId) -> Duration {
     let saved_at = Memory::Tab.load(&saved_at_key(room)).and_then(|text| text.parse().ok());
     Duration::from_millis(clock::wall_millis().saturating_sub(saved_at.unwrap_or(u64::MAX)))
 }
@@ -193,14 +192,14 @@ fn serialise_player(room: RoomId) -> String {
 
 /// Removes the player from this tab, and returns it serialised for [`move_in`] in another tab.
 #[must_use]
-pub fn move_out(room: RoomId) -> String {
+pub(super) fn move_out(room: RoomId) -> String {
     let text = serialise_player(room);
     forget(room);
     text
 }
 
 /// Stores a player that [`move_out`] has serialised in another tab. This tab can then continue as after a reload.
-pub fn move_in(room: RoomId, text: &str) {
+pub(super) fn move_in(room: RoomId, text: &str) {
     let mut rest = text;
     for key in [identity_key(room), saved_at_key(room)] {
         let Some((part, after)) = rest.split_once('\n') else { return };

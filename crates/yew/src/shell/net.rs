@@ -79,7 +79,6 @@ impl Network {
     }
 
     /// Carries out a command. A failure is reported as the closing of the link or socket.
-    #[doc(alias = "execute")]
     pub fn carry_out(&mut self, command: Command) {
         match command {
             Command::OpenSocket { socket: id, address, token } => {

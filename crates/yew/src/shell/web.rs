@@ -44,7 +44,7 @@ pub fn listen<const KINDS: usize>(
 
 /// Whether this browser has WebRTC, without which it connects through the relay only.
 #[must_use]
-pub fn has_web_rtc() -> bool {
+pub(super) fn has_web_rtc() -> bool {
     has(&window(), "RTCPeerConnection")
 }
 

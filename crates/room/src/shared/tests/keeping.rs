@@ -68,10 +68,10 @@ impl<T: delta_crdt::Shared> Tab<T> {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
         let keep = Keep::Everywhere(Secret([7; 32]));
-        let setup = Setup { loaded_ms: u64::from(number) * HOUR_MS, keep, ..Setup::default() };
+        let setup =
+            Setup { loaded_ms: u64::from(number) * HOUR_MS, keep, version, ..Setup::default() };
         let now = Instant::default();
-        let extras = Extras { version, ..Extras::default() };
-        let session = Session::open_with(config, "test", (&setup, &extras), now);
+        let session = Session::open(config, "test", &setup, now);
         let mut tab = Self { session, now, device };
         assert!(tab.session.is_loading());
         tab.pass(Duration::ZERO, server);

@@ -26,8 +26,7 @@ fn a_page_whose_host_can_not_be_reached_goes_on_and_joins_later() {
 /// A host with this secret, a link on which it has got a hello, and the statement that the peer must prove.
 fn greeted(secret: Option<u8>) -> (Script, LinkId, Statement) {
     let mut script = Script::host(1);
-    let extras = Extras { link_secret: secret.map(|it| Secret([it; 32])), ..Extras::default() };
-    let setup = (&Setup::default(), &extras);
+    let setup = &Setup { link_secret: secret.map(|it| Secret([it; 32])), ..Setup::default() };
     script.session =
         Page::open_as(config(0, Opening::Create), ApplicationId::SEESAW, setup, script.now);
     let link = script.attempt(Side::Answerer, testing::address(1));

@@ -267,7 +267,7 @@ fn the_rows_of_one_person_stay_together_across_reloads() {
                 Config { secret, incarnation: load.into(), ..config(person.into(), Opening::Join) };
             let setup = Setup { keep: Keep::Everywhere(Secret([7; 32])), ..Setup::default() };
             let now = Instant::default();
-            let session = Session::open_with(config, "test", (&setup, &Extras::default()), now);
+            let session = Session::open(config, "test", &setup, now);
             let mut tab = Tab::<Words> { session, now, device: MemoryStore::default() };
             tab.pass(SECOND, apart);
             tab.add(word, apart);

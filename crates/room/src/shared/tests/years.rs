@@ -1,4 +1,4 @@
-//! Rooms that have had more members and more terms than a game has.
+//! Rooms that have had a great many members and terms.
 
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{Hello, Present};

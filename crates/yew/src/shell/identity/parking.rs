@@ -18,7 +18,7 @@ const KEY_PREFIX: &str = "seesaw.parked";
 const MAX_AGE_MS: u64 = 8 * 24 * 3_600_000;
 
 /// The maximum number of parked players across all rooms; one more replaces the oldest. Eight sessions of the largest
-/// game take a third of the storage that browsers grant.
+/// room take a third of the storage that browsers grant.
 const MAX_PARKED: usize = 8;
 
 /// The state of a tab when it parked its player. A tab that is killed has no time to say that it is closed.
@@ -83,19 +83,6 @@ pub fn park(room: RoomId) {
 #[must_use]
 pub fn is_parked(room: RoomId) -> bool {
     own_copy(room).is_some()
-}
-
-/// Removes the copy of this tab's player.
-pub fn unpark(room: RoomId) {
-    if let Some(copy) = own_copy(room) {
-        Memory::Person.forget(&copy.key);
-    }
-}
-
-/// The player of this room that was parked last, and the text for [`move_in`](super::move_in).
-#[must_use]
-pub fn parked(room: RoomId) -> Option<(Identity, String)> {
-    all_parked(room).next().map(|player| (player.identity, player.serialised))
 }
 
 /// The parked players of this room, beginning with the one that was parked last.
@@ -184,16 +171,16 @@ mod tests {
         park(room);
         // Now this is like another tab.
         forget(room);
-        assert_eq!(parked(RoomId::from_random(12)), None, "it is of another room");
-        let (found, text) = parked(room).unwrap();
-        assert_eq!(found, player);
-        move_in(room, &text);
+        assert_eq!(all_parked(RoomId::from_random(12)).count(), 0, "it is of another room");
+        let found = all_parked(room).next().unwrap();
+        assert_eq!(found.identity, player);
+        move_in(room, &found.serialised);
         assert!(is_parked(room));
         assert_eq!(load_session(room).as_deref(), Some(&b"two\nlines\n"[..]));
 
-        unpark(room);
+        Memory::Person.forget(&found.key);
         park_earlier(KEY_PREFIX, room, MAX_AGE_MS);
-        assert_eq!(parked(room), None);
+        assert_eq!(all_parked(room).count(), 0);
     }
 
     #[wasm_bindgen_test]
@@ -233,6 +220,6 @@ mod tests {
             park(room);
         }
         assert!(!is_parked(room));
-        assert_eq!(parked(room).unwrap().0, after);
+        assert_eq!(all_parked(room).next().unwrap().identity, after);
     }
 }

@@ -1,3 +1,0 @@
-//! Former names, for programs that were written against an earlier release.
-
-pub use super::EphemeralMessage as PassingMessage;
