@@ -125,7 +125,7 @@ fn App() -> Html {
         set_last_store.set(Kept::OnDevice);
     });
     html! {
-        <Room<Shopping> application="list" keep=true {on_error}>
+        <Room<Shopping> application="list" {on_error}>
             <ContextProvider<LastStore> context={LastStore(context)}><Items /></ContextProvider<LastStore>>
         </Room<Shopping>>
     }

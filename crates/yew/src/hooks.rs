@@ -29,10 +29,10 @@ use core::any::type_name;
 pub use first_content::FirstContent;
 pub use handle::{RoomHandle, use_room, use_selector};
 pub use kept::{forget_room, kept_rooms};
-pub use key::{RoomKey, new_invitation};
+pub use key::RoomKey;
 pub use members::{Member, use_connection, use_kept, use_members, use_origin, use_people};
 pub use messages::use_messages;
-pub use provider::{Room, RoomProps, RoomProvider, RoomProviderProps};
+pub use provider::{Room, RoomProps};
 use yew::prelude::*;
 
 /// Returns a context of the nearest provider. Panics if there is none; `Wanted` is the type that the message names.
@@ -41,7 +41,5 @@ fn use_provided<Context, Wanted>() -> Context
 where
     Context: Clone + PartialEq + 'static,
 {
-    use_context().unwrap_or_else(|| {
-        panic!("no Room or RoomProvider above provides {}", type_name::<Wanted>())
-    })
+    use_context().unwrap_or_else(|| panic!("no Room above provides {}", type_name::<Wanted>()))
 }

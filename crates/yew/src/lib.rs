@@ -20,7 +20,7 @@
 //!
 //! #[component]
 //! fn App() -> Html {
-//!     html! { <Room<Post> application="likes" keep=true strong_key=true><Likes /></Room<Post>> }
+//!     html! { <Room<Post> application="likes"><Likes /></Room<Post>> }
 //! }
 //!
 //! # #[cfg(target_arch = "wasm32")]
@@ -47,17 +47,18 @@
 
 #[cfg(feature = "hooks")]
 mod hooks;
+#[doc(hidden)]
 pub mod shell;
 
 #[cfg(feature = "hooks")]
 pub use hooks::{
-    FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps,
-    forget_room, kept_rooms, new_invitation, use_connection, use_kept, use_members, use_messages,
-    use_origin, use_people, use_room, use_selector,
+    FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, forget_room, kept_rooms,
+    use_connection, use_kept, use_members, use_messages, use_origin, use_people, use_room,
+    use_selector,
 };
-pub use seesaw_protocol::id::{PlayerId, Replica};
-pub use seesaw_protocol::invitation::Invitation;
+pub use seesaw_protocol::id::{ParseIdError, PlayerId, Replica};
 pub use seesaw_protocol::kept::Refusal;
+pub use seesaw_protocol::name::NameError;
 pub use seesaw_room::shared::{
     EphemeralMessage, Error, IntoDelta, Kept, Origin, Shareable, State, limits,
 };

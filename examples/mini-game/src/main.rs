@@ -269,7 +269,7 @@ fn Start() -> Html {
 #[component]
 fn App() -> Html {
     html! {
-        <Room<Game> application="mini-game" strong_key=true>
+        <Room<Game> application="mini-game" keep=false>
             <main>
                 <h1>{ "Mini Seesaw" }</h1>
                 <p>{ "Send this page's address to a friend. Then hit ← and →: your lower count is your score." }</p>

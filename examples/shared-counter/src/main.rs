@@ -1,7 +1,7 @@
 //! A counter that is shared by everybody who opens the page's address.
 
 use seesaw_yew::crdt::PnCounter;
-use seesaw_yew::{Member, Replica, RoomProvider};
+use seesaw_yew::{Member, Replica, Room};
 use seesaw_yew::{use_connection, use_members, use_room, use_selector};
 use yew::prelude::*;
 
@@ -43,12 +43,12 @@ fn Members() -> Html {
 #[component]
 fn App() -> Html {
     html! {
-        <RoomProvider<Count> application="shared-counter">
+        <Room<Count> application="shared-counter">
             <h1>{ "Shared counter" }</h1>
             <p>{ "Send this page's address to a friend, and count together." }</p>
             <Counter />
             <Members />
-        </RoomProvider<Count>>
+        </Room<Count>>
     }
 }
 

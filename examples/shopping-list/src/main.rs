@@ -277,8 +277,7 @@ fn App() -> Html {
     let on_error = show.reform(|it| (it, true));
     let hide = show.reform(|it| (it, false));
     html! {
-        <Room<Shopping> application="shopping-list" keep=true strong_key=true reopen=true
-            {on_error} on_recovery={&hide}>
+        <Room<Shopping> application="shopping-list" reopen=true {on_error} on_recovery={&hide}>
             <header><h1>{ "Shopping list" }</h1><Status /></header>
             if let Some(error) = latest {
                 <p role="alert">

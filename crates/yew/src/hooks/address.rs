@@ -31,24 +31,19 @@ pub(super) struct Destination {
 impl Destination {
     /// The room of `key`. The default key belongs to no room, and counts as damaged.
     pub(super) fn from_key(key: RoomKey) -> Self {
-        if key == RoomKey::default() {
-            Self::damaged(RoomKey::random())
-        } else {
-            Self { key, is_damaged: false }
-        }
+        if key == RoomKey::default() { Self::damaged() } else { Self { key, is_damaged: false } }
     }
 
-    /// The destination for an invalid key. A session needs some key even to fail, so it gets the new key `placeholder`.
-    fn damaged(placeholder: RoomKey) -> Self {
+    /// The destination for an invalid key. A session needs some key even to fail, so it gets a new one.
+    fn damaged() -> Self {
+        let placeholder = RoomKey::strong();
         // This browser has just generated the placeholder, and would therefore create a room for it.
         placeholder.forbid_creation();
         Self { key: placeholder, is_damaged: true }
     }
 
     /// Reads the destination from the page's address. Returns `None` if the address names no room.
-    ///
-    /// If the key in the address is damaged, `new_key` generates a placeholder.
-    pub(super) fn from_address(new_key: fn() -> RoomKey) -> Option<Self> {
+    pub(super) fn from_address() -> Option<Self> {
         if let Some(url) =
             repair_escaped_fragment(&web::window().location().href().unwrap_or_default())
         {
@@ -58,7 +53,7 @@ impl Destination {
         let fragment = fragment();
         match find_key(&fragment) {
             Some(key) => Some(Self::from_key(key)),
-            None if has_damaged_key(&fragment) => Some(Self::damaged(new_key())),
+            None if has_damaged_key(&fragment) => Some(Self::damaged()),
             None => None,
         }
     }
@@ -182,7 +177,7 @@ mod tests {
 
     #[test]
     fn a_key_is_read_in_capitals_and_before_other_text() {
-        for key in [RoomKey::strong(), RoomKey::random(), crate::new_invitation().into()] {
+        for key in RoomKey::of_each_form() {
             let text = key.to_string();
             let capitals = format!("#{}?a=b", text.to_uppercase());
             for fragment in [format!("#{text}"), format!("#/{text})."), capitals] {
@@ -218,7 +213,7 @@ mod tests {
 
     #[test]
     fn a_route_of_a_hash_router_gets_the_key_as_a_parameter() {
-        let key = RoomKey::random();
+        let key = RoomKey::strong();
         for (route, start) in
             [("", "#"), ("#/", "#/?room="), ("#/poll/7?a=b", "#/poll/7?a=b&room=")]
         {

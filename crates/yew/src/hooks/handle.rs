@@ -5,7 +5,6 @@ use core::time::Duration;
 use std::rc::Rc;
 
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::{Name, NameError};
 use seesaw_room::crdt::Shared;
 use seesaw_room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State};
@@ -28,7 +27,6 @@ pub(super) trait Access<T> {
     fn me(&self) -> Replica;
     fn now(&self) -> Duration;
     fn key(&self) -> RoomKey;
-    fn invitation(&self) -> Invitation;
     fn name_of(&self, member: PlayerId) -> Option<AttrValue>;
     fn set_name(&self, name: Name);
     fn leave(&self);
@@ -151,13 +149,6 @@ impl<T> RoomHandle<T> {
     #[must_use]
     pub fn key(&self) -> RoomKey {
         self.0.key()
-    }
-
-    /// The invitation with which a [`RoomProvider`](super::RoomProvider) joins the room. It does not lead to what the
-    /// server keeps, nor into the room of a strong key, so make links with [`key`](Self::key).
-    #[must_use]
-    pub fn invitation(&self) -> Invitation {
-        self.0.invitation()
     }
 
     /// The name of a member or a person, even of one who has left recently. To follow changes of a name, also call

@@ -23,9 +23,8 @@ const STRONG_PREFIX: char = 'u';
 
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
 ///
-/// A key has 128 random bits, and is written as 26 letters and digits, or as 28 if it is [strong](Self::strong). Each
-/// application has a room of its own under one key. An [`Invitation`] is a shorter key, whose room the server does
-/// not keep.
+/// A new key has 128 random bits, and is written as 28 letters and digits. The keys of 24 and 26 characters in older
+/// links are read too. Each application has a room of its own under one key.
 ///
 /// A key is serialised as its text, so a shared state can hold the keys of other rooms. The default key belongs to no
 /// room: its text is empty, and a [`Room`](super::Room) treats it as damaged.
@@ -36,7 +35,9 @@ pub struct RoomKey(Form);
 enum Form {
     #[default]
     Empty,
+    /// Only read, from old links. It has 60 secret bits, so the server does not keep its room.
     Short(Invitation),
+    /// Only read, from old links. It has no check character, and pages prove only 60 of its bits to each other.
     Long([u64; 2]),
     Strong([u64; 2]),
 }
@@ -55,20 +56,16 @@ impl RoomKey {
     /// The key ends in a check character, so a wrong letter is noticed. And pages prove the whole key to each other.
     #[must_use]
     pub fn strong() -> Self {
-        Self(Form::Strong([random::bits(), random::bits()])).mark_as_generated_here()
+        let key = Self(Form::Strong([random::bits(), random::bits()]));
+        new_keys::mark_as_generated(&key.to_string());
+        key
     }
 
-    /// As [`strong`](Self::strong), for a key that pages of version 0.1.5 can read too. It has no check character, and
-    /// pages prove only 60 bits to each other.
-    #[must_use]
-    pub fn random() -> Self {
-        Self(Form::Long([random::bits(), random::bits()])).mark_as_generated_here()
-    }
-
-    /// Records that this browser has generated the key, so that the first tab to enter its room creates the room.
-    fn mark_as_generated_here(self) -> Self {
-        new_keys::mark_as_generated(&self.to_string());
-        self
+    /// A new key, and a key of each older form.
+    #[cfg(test)]
+    pub(super) fn of_each_form() -> [Self; 3] {
+        let old = |text: &str| text.parse().unwrap();
+        [Self::strong(), old("0123456789abc0defghjkmnpqr"), old("0123456789abcdefghjkmnpq")]
     }
 
     /// Gives up this browser's right to create the key's room, which may exist elsewhere by now.
@@ -155,12 +152,6 @@ fn check_character(key: [u64; 2]) -> PlayerId {
     PlayerId::from_random(sum)
 }
 
-impl From<Invitation> for RoomKey {
-    fn from(invitation: Invitation) -> Self {
-        Self(Form::Short(invitation))
-    }
-}
-
 impl fmt::Display for RoomKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
@@ -203,7 +194,7 @@ impl FromStr for RoomKey {
             Some((first, second)) if second.len() == HALF_DIGITS => {
                 Ok(Self(Form::Long([bits(first)?, bits(second)?])))
             }
-            _ => text.trim().parse::<Invitation>().map(Self::from),
+            _ => Ok(Self(Form::Short(text.trim().parse()?))),
         }
     }
 }
@@ -241,15 +232,6 @@ impl<'de> Deserialize<'de> for RoomKey {
     }
 }
 
-/// The invitation to a new room, for the [property of a `RoomProvider`](super::RoomProviderProps::invitation).
-#[must_use]
-pub fn new_invitation() -> Invitation {
-    let game = RoomId::from_random(random::bits());
-    let invitation = Invitation { game, code: InviteCode::from_random(random::bits()) };
-    RoomKey::from(invitation).mark_as_generated_here();
-    invitation
-}
-
 #[cfg(test)]
 mod tests {
     use seesaw_room::crdt::document::Document;
@@ -259,17 +241,15 @@ mod tests {
 
     #[test]
     fn only_the_page_that_made_a_key_creates_its_room() {
-        for key in [RoomKey::random(), new_invitation().into()] {
-            let key = key.to_string().parse::<RoomKey>().unwrap();
-            let openings = ["list", "chat", "list"].map(|it| key.create_or_join(it));
-            assert_eq!(openings, [Opening::Create, Opening::Create, Opening::Join]);
-        }
+        let key = RoomKey::strong().to_string().parse::<RoomKey>().unwrap();
+        let openings = ["list", "chat", "list"].map(|it| key.create_or_join(it));
+        assert_eq!(openings, [Opening::Create, Opening::Create, Opening::Join]);
         assert_eq!(RoomKey(Form::Long([1, 2])).create_or_join("list"), Opening::Join);
     }
 
     #[test]
-    fn each_application_has_its_own_room_under_a_long_key() {
-        let key = RoomKey::random();
+    fn each_application_has_its_own_room_under_one_key() {
+        let key = RoomKey::strong();
         assert_ne!(key.invitation("list").game, key.invitation("chat").game);
         let list = key.server_keys("list").unwrap();
         let chat = key.server_keys("chat").unwrap();
@@ -286,10 +266,10 @@ mod tests {
             last: Register<RoomKey>,
             own: Map<PlayerId, Register<RoomKey>>,
         }
-        let key = RoomKey::random();
+        let key = RoomKey::strong();
         let mut document = Document::<Bookmarks>::default();
         let fill = |it: &mut Bookmarks| {
-            it.rooms = Set::from_iter([key, RoomKey::strong(), new_invitation().into()]);
+            it.rooms = Set::from_iter(RoomKey::of_each_form().into_iter().chain([key]));
             it.own.entry(PlayerId::from_random(1)).set(key);
             Ok::<_, Error>(())
         };

@@ -1,10 +1,9 @@
-//! The components that enter a room, and provide it to the hooks below.
+//! The component that enters a room, and provides it to the hooks below.
 
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use seesaw_protocol::invitation::Invitation;
-use seesaw_room::shared::{EphemeralMessage, Error, Kept, Origin, Shareable, State, Value};
+use seesaw_room::shared::{EphemeralMessage, Error, Kept, Origin, Shareable, Value};
 use seesaw_room::{Connection, Ending};
 use yew::prelude::*;
 
@@ -12,7 +11,7 @@ use super::address::Destination;
 use super::first_content::FirstContent;
 use super::handle::RoomHandle;
 use super::kept::last_room;
-use super::key::{RoomKey, new_invitation};
+use super::key::RoomKey;
 use super::members::Member;
 use super::messages::Mailbox;
 use super::page::{Callbacks, Page, PageGuard, Status};
@@ -25,12 +24,13 @@ use crate::shell::web;
 pub struct RoomProps {
     /// The name of the application. Under one key, each application has a room of its own.
     pub application: AttrValue,
-    /// Whether the room outlives its pages. The browser then keeps the state and this member, and a server with
-    /// `--keep-rooms` keeps the state in encrypted form.
-    #[prop_or_default]
+    /// Whether the room outlives its pages, which is the default. The browser then keeps the state and this member,
+    /// and a server with `--keep-rooms` keeps the state in encrypted form. With `false`, the state lasts only as long
+    /// as one of the room's tabs.
+    #[prop_or(true)]
     pub keep: bool,
-    /// Whether a room that the provider creates gets a [strong key](RoomKey::strong). Turn this on unless pages of
-    /// version 0.1.5 must join new rooms. Rooms with other keys still open.
+    /// Has no effect, because every new key is strong.
+    #[doc(hidden)]
     #[prop_or_default]
     pub strong_key: bool,
     /// Whether an address without a key leads to the kept room that this browser has opened last, if there is one.
@@ -76,57 +76,8 @@ where
     T::Value: 'static,
     M: EphemeralMessage + 'static,
 {
-    let new_key = if props.strong_key { RoomKey::strong } else { RoomKey::random };
-    use_provider::<T::Value, M>(props, new_key)
-}
-
-/// The properties of a [`RoomProvider`]. They mean the same as in [`RoomProps`].
-#[derive(Debug, PartialEq, Properties)]
-pub struct RoomProviderProps {
-    /// The name of the application. Pages with another name are refused. Choose a new name whenever the type of the
-    /// state or of the messages changes, so that an old page gets a clear reason.
-    pub application: AttrValue,
-    /// The room to enter, in place of the one in the address. [`new_invitation`] makes one.
-    #[prop_or_default]
-    pub invitation: Option<Invitation>,
-    /// The name with which a new member enters.
-    #[prop_or_default]
-    pub member_name: AttrValue,
-    /// Receives every error that no call can return.
-    #[prop_or_default]
-    pub on_error: Option<Callback<Error>>,
-    /// The components that use the room.
-    #[prop_or_default]
-    pub children: Html,
-}
-
-/// A [`Room`] whose new rooms have an [`Invitation`] as their key, which pages of version 0.1.4 can read.
-#[component]
-pub fn RoomProvider<T, M = ()>(props: &RoomProviderProps) -> Html
-where
-    T: State + 'static,
-    M: EphemeralMessage + 'static,
-{
-    let props = yew::props!(RoomProps {
-        application: props.application.clone(),
-        room_key: props.invitation.map(RoomKey::from),
-        member_name: props.member_name.clone(),
-        on_error: props.on_error.clone(),
-        children: props.children.clone(),
-    });
-    use_provider::<<T as Shareable>::Value, M>(&props, || new_invitation().into())
-}
-
-/// Enters the room, and wraps the children in the contexts that the hooks read. Renders nothing until the browser's
-/// storage has been read. `new_key` generates the key if a room must be created.
-#[hook]
-fn use_provider<V, M>(props: &RoomProps, new_key: fn() -> RoomKey) -> Html
-where
-    V: Value + 'static,
-    M: EphemeralMessage + 'static,
-{
-    let destination = use_destination(props, new_key);
-    let page = use_page::<V, M>(props, destination);
+    let destination = use_destination(props);
+    let page = use_page::<T::Value, M>(props, destination);
     let Some(page) = page else { return Html::default() };
     let Status { members, connection, kept, origin, is_loading } = page.shown_status();
     if is_loading {
@@ -140,7 +91,7 @@ where
     html = provide::<Connection>(connection, html);
     html = provide::<Rc<[Member]>>(members, html);
     html = provide(Mailbox::<M>(page.clone()), html);
-    provide(RoomHandle::<V::State>(page), html)
+    provide(RoomHandle::<T>(page), html)
 }
 
 fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
@@ -150,10 +101,10 @@ fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
 /// The room to enter: that of the `room_key` property, or else that of the page's URL, whose changes are followed.
 /// Returns `None` while the most recently opened room is looked up for `reopen`.
 #[hook]
-fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
+fn use_destination(props: &RoomProps) -> Option<Destination> {
     let key_from_props = props.room_key;
     let application = props.application.clone();
-    let current = use_memo(key_from_props, |_| Cell::new(initial_destination(props, new_key)));
+    let current = use_memo(key_from_props, |_| Cell::new(initial_destination(props)));
     let destination = current.get();
     let component = use_force_update();
 
@@ -169,10 +120,12 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
                 let last = last_room(&application).await;
                 let Some(switch_room) = switch_room.upgrade() else { return };
                 // Another provider on this page may have written a key into the URL meanwhile.
-                match Destination::from_address(new_key) {
+                match Destination::from_address() {
                     Some(from_address) => switch_room(from_address),
                     None => {
-                        switch_room(Destination::write_to_address(last.unwrap_or_else(new_key)));
+                        switch_room(Destination::write_to_address(
+                            last.unwrap_or_else(RoomKey::strong),
+                        ));
                     }
                 }
             });
@@ -193,17 +146,17 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
 
 /// Chooses the room of the given key, that of the address, or a new room, in this order. Returns `None` if the last
 /// room must be looked up instead of creating one.
-fn initial_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
+fn initial_destination(props: &RoomProps) -> Option<Destination> {
     if let Some(key) = props.room_key {
         return Some(Destination::from_key(key));
     }
-    if let Some(destination) = Destination::from_address(new_key) {
+    if let Some(destination) = Destination::from_address() {
         return Some(destination);
     }
     if props.reopen {
         return None;
     }
-    Some(Destination::write_to_address(new_key()))
+    Some(Destination::write_to_address(RoomKey::strong()))
 }
 
 /// Starts a page in the room, and returns it once it has entered. The page leaves when the component is removed, and

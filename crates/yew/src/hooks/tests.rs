@@ -141,10 +141,10 @@ impl<T: Shareable + 'static> Mounted<T> {
 }
 
 impl Mounted<Notes> {
-    /// A `RoomProvider` in the room of the page's address.
+    /// The room of the page's address, which is not kept.
     async fn notes() -> Self {
         Self::new(|probe, on_error| {
-            html! { <RoomProvider<Notes> application="notes" {on_error}>{ probe }</RoomProvider<Notes>> }
+            html! { <Room<Notes> application="notes" keep=false {on_error}>{ probe }</Room<Notes>> }
         })
         .await
     }

@@ -5,7 +5,6 @@ use core::time::Duration;
 
 use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_room::Ending;
 use seesaw_room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
@@ -96,12 +95,6 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
 
     fn key(&self) -> RoomKey {
         self.key
-    }
-
-    fn invitation(&self) -> Invitation {
-        let engine = self.engine.borrow();
-        let view = engine.session().room().view();
-        Invitation { game: view.identity.room, code: view.membership.codes().present() }
     }
 
     fn name_of(&self, member: PlayerId) -> Option<AttrValue> {

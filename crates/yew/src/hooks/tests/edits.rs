@@ -23,7 +23,7 @@ async fn enter() -> (Mounted<Shopping>, Callback<String>) {
     let take = Callback::from(move |send| drop(slot.replace(Some(send))));
     let page = Mounted::new(|probe, on_error| {
         html! {
-            <Room<Shopping, String> application="list" room_key={RoomKey::random()} {on_error}>
+            <Room<Shopping, String> application="list" room_key={RoomKey::strong()} {on_error}>
                 <Sender {take} />{ probe }
             </Room<Shopping, String>>
         }
@@ -55,7 +55,7 @@ async fn an_edit_may_read_the_room_rename_its_member_and_send_messages() {
     room.set_name("Ana").unwrap();
     let edit = |list: &mut Shopping| {
         assert!(!room.now().is_zero());
-        assert_eq!(room.invitation(), room.key().invitation("list"));
+        assert_ne!(room.key(), RoomKey::default());
         room.set_name("Bo").unwrap();
         send.emit("short".into());
         send.emit("x".repeat(limits::MESSAGE_BYTES));

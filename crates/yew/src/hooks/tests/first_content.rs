@@ -20,7 +20,7 @@ async fn enter(key: RoomKey, keep: bool) -> Mounted<Shopping> {
 #[wasm_bindgen_test]
 async fn the_first_content_neither_doubles_nor_returns_and_is_no_step_of_undo() {
     for keep in [false, true] {
-        let key = RoomKey::random();
+        let key = RoomKey::strong();
         let page = enter(key, keep).await;
         assert_eq!(page.room().undo(), Ok(false));
         assert_eq!(page.texts(), ["tea"]);
@@ -39,7 +39,7 @@ async fn the_first_content_neither_doubles_nor_returns_and_is_no_step_of_undo() 
 #[wasm_bindgen_test]
 async fn a_link_to_a_new_room_creates_it_in_the_first_tab_that_opens_the_link() {
     for keep in [false, true] {
-        let key = RoomKey::random();
+        let key = RoomKey::strong();
         new_keys::become_another_tab();
         let first = enter(key, keep).await;
         assert_eq!(first.view(|it| it.origin), Origin::Created);

@@ -10,7 +10,7 @@ use super::*;
 
 async fn enter<T: Shareable + 'static>(application: &'static str, key: RoomKey) -> Mounted<T> {
     Mounted::new(|probe, on_error| {
-        html! { <Room<T> {application} room_key={key} keep=true {on_error}>{ probe }</Room<T>> }
+        html! { <Room<T> {application} room_key={key} {on_error}>{ probe }</Room<T>> }
     })
     .await
 }
@@ -31,7 +31,7 @@ async fn with_tea(application: &'static str, key: RoomKey) -> Mounted<Shopping> 
 
 #[wasm_bindgen_test]
 async fn the_next_visit_has_the_same_member_and_name_and_even_the_last_edit() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let page = with_tea("list", key).await;
     let member = page.room().me().player;
     page.room().set_name("Bo").unwrap();
@@ -49,7 +49,7 @@ async fn the_next_visit_has_the_same_member_and_name_and_even_the_last_edit() {
 
 #[wasm_bindgen_test]
 async fn a_second_tab_has_the_same_name_and_sees_each_edit() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let first = with_tea("list", key).await;
     first.room().set_name("Bo").unwrap();
     let second = enter::<Shopping>("list", key).await;
@@ -65,7 +65,7 @@ async fn a_second_tab_has_the_same_name_and_sees_each_edit() {
 
 #[wasm_bindgen_test]
 async fn a_handle_that_outlives_a_kept_room_saves_nothing() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let page = with_tea("list", key).await;
     let old = page.room();
     close(page).await;
@@ -77,7 +77,7 @@ async fn a_handle_that_outlives_a_kept_room_saves_nothing() {
 
 #[wasm_bindgen_test]
 async fn the_rooms_of_an_application_are_listed_until_they_are_forgotten() {
-    let [first, second, other] = [(); 3].map(|()| RoomKey::random());
+    let [first, second, other] = [(); 3].map(|()| RoomKey::strong());
     for (application, key) in [("listed", first), ("listed", second), ("other", other)] {
         close(with_tea(application, key).await).await;
     }
@@ -98,7 +98,7 @@ async fn the_rooms_of_an_application_are_listed_until_they_are_forgotten() {
 
 #[wasm_bindgen_test]
 async fn a_room_that_is_forgotten_during_a_write_ends_and_does_not_come_back() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let page = enter::<Shopping>("forgotten", key).await;
     page.add("tea");
     forget_room("forgotten", key).await.unwrap();
@@ -123,7 +123,7 @@ async fn a_new_field_opens_a_kept_room_and_a_changed_value_is_left_for_a_rollbac
     struct Changed {
         items: List<Register<(String, String)>>,
     }
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     close(with_tea("list", key).await).await;
     let page = enter::<Wider>("list", key).await;
     assert_eq!(page.room().edit(|list| (list.likes.add(1), list.items.len()).1), Ok(1));
@@ -138,7 +138,7 @@ async fn a_new_field_opens_a_kept_room_and_a_changed_value_is_left_for_a_rollbac
 
 #[wasm_bindgen_test]
 async fn a_record_that_cannot_be_read_is_reported_and_left_as_it_is() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     close(with_tea("list", key).await).await;
     let database = Factory::new().unwrap().open("seesaw rooms", None).unwrap().await.unwrap();
     let rooms = || {
@@ -159,7 +159,7 @@ async fn a_record_that_cannot_be_read_is_reported_and_left_as_it_is() {
 
 #[wasm_bindgen_test]
 async fn an_undo_and_a_redo_are_stored_but_their_steps_are_not() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let page = with_tea("list", key).await;
     let room = page.room();
     room.edit(|list| list.items.clear()).unwrap();
@@ -178,12 +178,12 @@ async fn an_undo_and_a_redo_are_stored_but_their_steps_are_not() {
 }
 
 #[wasm_bindgen_test]
-async fn a_bare_address_reopens_the_last_room_and_makes_a_strong_key_only_on_request() {
+async fn a_bare_address_reopens_the_last_room_on_request_and_otherwise_makes_a_strong_key() {
     let mut keys = Vec::new();
-    for (reopen, strong_key) in [(true, true), (true, true), (false, false), (true, true)] {
+    for reopen in [true, true, false, true] {
         set_address("#");
         let page = Mounted::<Shopping>::new(|probe, on_error| {
-            html! { <Room<Shopping> application="bare" keep=true {reopen} {strong_key} {on_error}>{ probe }</Room<Shopping>> }
+            html! { <Room<Shopping> application="bare" {reopen} {on_error}>{ probe }</Room<Shopping>> }
         })
         .await;
         keys.push(page.room().key().to_string());
@@ -192,6 +192,6 @@ async fn a_bare_address_reopens_the_last_room_and_makes_a_strong_key_only_on_req
     }
     assert_eq!(keys[0], keys[1]);
     assert_eq!(keys[2], keys[3]);
-    assert_eq!(keys[0].len(), 28);
-    assert_eq!(keys[2].len(), 26);
+    assert_ne!(keys[0], keys[2]);
+    assert!(keys.iter().all(|key| key.len() == 28), "{keys:?}");
 }

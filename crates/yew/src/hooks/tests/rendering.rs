@@ -29,9 +29,9 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
     let renderings = Rc::new(Cell::new(0));
     let page = Mounted::<Notes>::new(|probe, _| {
         html! {
-            <RoomProvider<Notes> application="notes" member_name="Ana">
+            <Room<Notes> application="notes" member_name="Ana">
                 { probe }<FirstNote renderings={Rc::clone(&renderings)} /><Names />
-            </RoomProvider<Notes>>
+            </Room<Notes>>
         }
     })
     .await;
@@ -52,7 +52,7 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
 
 #[wasm_bindgen_test]
 async fn a_status_that_the_provider_meets_between_two_frames_does_not_stay() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let mut child = Html::default();
     let room = |member_name: &'static str, child: &Html| {
         html! { <Room<Shopping> application="list" room_key={key} {member_name}>{ child.clone() }</Room<Shopping>> }

@@ -20,19 +20,10 @@ fn has_created<T: Shareable + 'static>(page: &Mounted<T>) -> bool {
 #[wasm_bindgen_test]
 async fn a_new_key_as_a_property_makes_its_room_at_once_and_leaves_the_address_alone() {
     set_address("#top");
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     let page = enter("list", Some(key)).await;
     assert!(has_created(&page));
     assert_eq!(page.room().key(), key);
-    page.unmount().await;
-
-    let invitation = new_invitation();
-    let page = Mounted::<Notes>::new(|probe, _| {
-        html! { <RoomProvider<Notes> application="notes" {invitation}>{ probe }</RoomProvider<Notes>> }
-    })
-    .await;
-    assert!(has_created(&page));
-    assert_eq!(page.room().invitation(), invitation);
     assert_eq!(web::window().location().hash().unwrap(), "#top");
     page.unmount().await;
 }
@@ -45,7 +36,6 @@ async fn one_address_leads_to_two_rooms_of_two_applications() {
     assert!(has_created(&list));
     assert!(has_created(&chat));
     assert_eq!(list.room().key(), chat.room().key());
-    assert_ne!(list.room().invitation().game, chat.room().invitation().game);
     list.add("tea");
     chat.add("hello");
     list.unmount().await;
@@ -72,7 +62,7 @@ async fn only_the_first_load_of_the_creator_may_add_the_first_content() {
 
 #[wasm_bindgen_test]
 async fn a_damaged_address_leads_to_no_room_until_it_is_repaired() {
-    let key = RoomKey::random();
+    let key = RoomKey::strong();
     set_address(&format!("#{}", &key.to_string()[1..]));
     let page = enter("list", None).await;
     let ended = Connection::Ended(Ending::Uninvited);
@@ -82,4 +72,20 @@ async fn a_damaged_address_leads_to_no_room_until_it_is_repaired() {
     until("the room of the repaired address", || page.room().key() == key).await;
     page.add("tea");
     page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_link_with_any_form_of_key_opens_its_room_again() {
+    for key in RoomKey::of_each_form() {
+        set_address(&format!("#{key}"));
+        let page = enter("forms", None).await;
+        page.add("tea");
+        page.unmount().await;
+
+        let page = enter("forms", None).await;
+
+        assert_eq!(page.room().key(), key);
+        assert_eq!(page.texts(), ["tea"]);
+        page.unmount().await;
+    }
 }

@@ -20,10 +20,8 @@ enum Route {
 /// Puts a component around some content.
 type Wrap = fn(Html) -> Html;
 
-const PROVIDERS: [Wrap; 2] = [
-    |content| html! { <Room<Notes> application="notes">{ content }</Room<Notes>> },
-    |content| html! { <RoomProvider<Notes> application="notes">{ content }</RoomProvider<Notes>> },
-];
+const PROVIDER: Wrap =
+    |content| html! { <Room<Notes> application="notes">{ content }</Room<Notes>> };
 
 /// A first visitor clicks a link, reloads, and goes back. Returns the address after the link, with `KEY` for the key.
 async fn click_and_reload(outer: Wrap, inner: Wrap) -> String {
@@ -67,11 +65,9 @@ async fn click_and_reload(outer: Wrap, inner: Wrap) -> String {
 #[wasm_bindgen_test]
 async fn a_reload_after_a_link_of_a_browser_router_enters_the_same_room() {
     let router: Wrap = |content| html! { <BrowserRouter>{ content }</BrowserRouter> };
-    for provider in PROVIDERS {
-        for (outer, inner) in [(provider, router), (router, provider)] {
-            set_address("/");
-            assert_eq!(click_and_reload(outer, inner).await, "/poll/7#KEY");
-        }
+    for (outer, inner) in [(PROVIDER, router), (router, PROVIDER)] {
+        set_address("/");
+        assert_eq!(click_and_reload(outer, inner).await, "/poll/7#KEY");
     }
 }
 
@@ -80,10 +76,8 @@ async fn a_reload_after_a_link_of_a_hash_router_enters_the_same_room() {
     let router: Wrap = |content| html! { <HashRouter>{ content }</HashRouter> };
     // Only the first such router of a page replaces a fragment that is no route, here the provider's key.
     set_address("/");
-    for provider in PROVIDERS {
-        for (outer, inner) in [(provider, router), (router, provider)] {
-            assert_eq!(click_and_reload(outer, inner).await, "/#/poll/7?room=KEY");
-            set_address("/#/");
-        }
+    for (outer, inner) in [(PROVIDER, router), (router, PROVIDER)] {
+        assert_eq!(click_and_reload(outer, inner).await, "/#/poll/7?room=KEY");
+        set_address("/#/");
     }
 }

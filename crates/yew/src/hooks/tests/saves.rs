@@ -56,7 +56,7 @@ async fn a_handle_that_outlives_its_provider_is_refused_and_saves_nothing() {
 async fn a_changed_type_is_reported_and_a_rollback_finds_the_old_state() {
     async fn deploy<T: Shareable + 'static>() -> Mounted<T> {
         let page = Mounted::new(|probe, on_error| {
-            html! { <Room<T> application="notes" {on_error}>{ probe }</Room<T>> }
+            html! { <Room<T> application="notes" keep=false {on_error}>{ probe }</Room<T>> }
         })
         .await;
         page.wait_for_error(Error::Unreadable).await;
