@@ -18,7 +18,7 @@ pub(crate) mod language;
 pub(crate) mod motion;
 pub(crate) mod online;
 pub(crate) mod reachable_origin;
-pub mod reactions;
+pub(crate) mod reactions;
 pub(crate) mod service_worker;
 pub(crate) mod share_sheet;
 pub(crate) mod sheets;
@@ -28,7 +28,7 @@ pub(crate) mod wake_lock;
 
 use gloo::events::EventListener;
 use js_sys::JsString;
-pub use seesaw_yew::shell::storage;
+pub(crate) use seesaw_yew::shell::storage;
 use seesaw_yew::shell::web::{SIGNALLING_META, call, meta};
 pub(crate) use seesaw_yew::shell::web::{
     document, fetch, has, listen, log, property, spawn, window,
@@ -36,8 +36,6 @@ pub(crate) use seesaw_yew::shell::web::{
 pub(crate) use seesaw_yew::shell::{alarm, clock, keys, page_lifecycle, random};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
-
-pub use crate::compat::keyboard;
 
 /// The `html` element.
 ///

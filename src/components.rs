@@ -21,7 +21,7 @@ pub(crate) use lobby::door::WhoMayJoin;
 pub(crate) use lobby::name_form::NameForm;
 pub(crate) use lobby::qr_code::QrCode;
 pub(crate) use lobby::settings::{OtherRules, SettingsForm, party_card};
-pub use lobby::share::SharedLink;
+pub(crate) use lobby::share::SharedLink;
 pub(crate) use lobby::share::{CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons};
 pub(crate) use results::chart::{match_chart, round_chart};
 pub(crate) use results::confetti::{confetti, confetti_if};

@@ -9,7 +9,7 @@ pub(crate) mod fingers;
 pub(crate) mod focus_warning;
 pub(crate) mod gamepad;
 pub(crate) mod key_sets;
-pub mod keyboard;
+pub(crate) mod keyboard;
 pub(crate) mod one_key;
 pub(crate) mod paddles;
 pub(crate) mod presses;

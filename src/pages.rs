@@ -14,15 +14,13 @@ mod podium;
 mod result;
 mod round;
 mod solo_result;
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests;
 mod tv;
 mod undecided;
 
-pub use crate::compat::Emphasis;
-pub use crate::compat::pages::{game_menu, lobby, podium, result, round};
-pub use crate::components::SharedLink;
-pub use crate::view_model::{Best, Recording};
-pub(crate) use connecting::{Connecting, Door};
-pub use connecting::{Knocking, KnockingProps};
+pub(crate) use connecting::{Connecting, Door, Knocking};
 pub(crate) use duel::Duel;
 pub(crate) use failure::FailurePage;
 pub(crate) use game_menu::GameMenu;

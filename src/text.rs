@@ -135,9 +135,10 @@ pub(crate) fn waiting_for(words: &Words, connection: Connection) -> &'static str
         Connection::ReachingServer => words.reaching_server(),
         Connection::Reconnecting => words.reconnecting(),
         Connection::HostAbsent => words.host_absent().heading,
-        Connection::FindingHost | Connection::Connected { .. } | Connection::Ended(_) => {
-            words.finding_host()
-        }
+        Connection::FindingHost
+        | Connection::CatchingUp
+        | Connection::Connected { .. }
+        | Connection::Ended(_) => words.finding_host(),
     }
 }
 

@@ -31,7 +31,7 @@ pub(crate) use redundant_toasts::is_redundant;
 pub(crate) use results::awards::{Award, Deed, awards};
 pub(crate) use results::chart;
 pub(crate) use results::early_end::follow_up;
-pub use results::facts::Best;
+pub(crate) use results::facts::Best;
 pub(crate) use results::facts::{
     even_permille, fastest, is_faster_than_hands, most_even, pace_tenths,
 };
@@ -46,7 +46,6 @@ pub(crate) use round::canvas;
 pub(crate) use round::duel::{Duellist, Seat, Seating, adapt_for_shared_screen};
 pub(crate) use round::fingers::{FingerEvent, Fingers, Stream, TouchPhase};
 pub(crate) use round::frame_schedule::FrameSchedule;
-pub use round::highlights::Highlights;
 pub(crate) use round::news::News;
 pub(crate) use round::numbers::{
     Balance, Time, can_defer_render, count, is_blind, is_running, is_swapped, look_alike,
@@ -54,7 +53,7 @@ pub(crate) use round::numbers::{
 };
 pub(crate) use round::press_log::{PlayedRound, PressLog};
 pub(crate) use round::race::Race;
-pub use round::recording::Recording;
+pub(crate) use round::recording::Recording;
 pub(crate) use round::sounds::Note;
 pub(crate) use shared::character::{Character, Mood, Stroke};
 pub(crate) use shared::connection::ConnectionQuality;
@@ -68,7 +67,7 @@ pub(crate) use shared::player::{
 pub(crate) use shared::shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use shared::statistics::{Flow, Statistics, Traffic};
 pub(crate) use shared::text_width::text_width;
-pub(crate) use shared::waiting::{Away, guests, is_between_matches, waiting_guests};
+pub(crate) use shared::waiting::{guests, is_between_matches, waiting_guests};
 pub(crate) use shared::wakefulness::Wakefulness;
 
 /// Snapshots and statistics for the tests of other folders.

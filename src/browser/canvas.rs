@@ -21,8 +21,8 @@ use self::layout::Layout;
 use self::painter::Painter;
 use self::watch::Watch;
 use crate::browser::{self, motion};
+use crate::view_model::Race;
 use crate::view_model::canvas::{Caption, Scene, Show};
-use crate::view_model::{Highlights, Race};
 
 /// The global function `(name, left, right) => …` that a measuring script may define. In each frame, it is called once
 /// for every player that the canvas shows in a race or a duel.
@@ -78,13 +78,6 @@ impl PartialEq for Canvas {
 }
 
 impl Canvas {
-    /// A canvas without a driver, which shows one snapshot.
-    pub(crate) fn still(snapshot: Rc<Snapshot>, highlights: Highlights) -> Self {
-        let mut show = Show::new(highlights);
-        show.advance(snapshot);
-        Self(Rc::new(RefCell::new(State { show, ..State::default() })))
-    }
-
     /// The race so far, which says who has a lane.
     pub(crate) fn race(&self) -> Race {
         self.0.borrow().show.highlights().race

@@ -4,7 +4,7 @@
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
-use web_sys::Element;
+use web_sys::{Element, Node};
 
 use crate::browser;
 
@@ -17,28 +17,24 @@ const OF_PLAYER: u32 = 3;
 /// The element for the reactions of players whom the page does not show.
 const OF_OTHERS: &str = "reactions";
 
-/// Shows `picture` in the element whose id is the player's id, or at the page's edge if that element is not visible.
-pub fn show(player: PlayerId, picture: &str) {
-    float(player, &|reaction| reaction.set_text_content(Some(picture)));
-}
-
-/// Like [`show`], with a copy of the page's drawing of a reaction.
-pub(crate) fn show_drawn(player: PlayerId, reaction: Reaction) {
+/// Shows a copy of the page's drawing of a reaction in the element whose id is the player's id, or at the page's edge
+/// if that element is not visible.
+pub(crate) fn show(player: PlayerId, reaction: Reaction) {
     let selector = format!("[data-reaction='{}']", u8::from(reaction));
     if let Ok(Some(drawing)) = browser::document().query_selector(&selector)
         && let Ok(copy) = drawing.clone_node_with_deep(true)
     {
-        float(player, &|reaction| reaction.replace_children_with_node_1(&copy));
+        float(player, &copy);
     }
 }
 
-fn float(player: PlayerId, fill: &dyn Fn(&Element)) {
+fn float(player: PlayerId, drawing: &Node) {
     let document = browser::document();
     let is_shown = |row: &Element| browser::has(row, "offsetParent");
     let own = document.get_element_by_id(&player.to_string()).filter(is_shown);
     let Some(row) = own.or_else(|| document.get_element_by_id(OF_OTHERS)) else { return };
     let Ok(reaction) = document.create_element("span") else { return };
-    fill(&reaction);
+    reaction.replace_children_with_node_1(drawing);
     if row.child_element_count() >= OF_PLAYER
         && let Some(oldest) = row.first_element_child()
     {

@@ -108,18 +108,13 @@ impl Backend {
     /// delivers its inputs through a callback.
     pub(crate) fn poll_input(&mut self) -> Option<Input> {
         let Self::Practice(practice) = self else { return None };
-        let game_input = practice.poll_input(clock::now())?;
-        // The practice uses the game's `Input`, which also has variants for the player's actions.
-        let Ok(input) = game_input.try_into() else {
-            unreachable!("the bots make no press and use no control for the player")
-        };
-        Some(input)
+        practice.poll_input(clock::now())
     }
 
     /// Passes on a press of the partner in a duel.
     pub(crate) fn press_for_partner(&mut self, direction: Direction, at: Instant) {
         if let Self::Practice(duel) = self {
-            duel.press_for_partner(direction, at);
+            duel.press_for_partner(clock::now(), direction, at);
         }
     }
 

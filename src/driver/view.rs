@@ -7,13 +7,13 @@ use seesaw_room::engine::Engine;
 use seesaw_room::transport::{Transport, WebRtc};
 
 use crate::browser::address;
-use crate::view_model::{Away, Contact, GameView, Obstacle, Penalty, Scorecard};
+use crate::view_model::{Contact, GameView, Obstacle, Penalty, Scorecard};
 
 /// Builds the view for `now`: the session's snapshot, and the details that the pages need besides.
 pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> GameView {
     let session = engine.session();
     let state = session.state();
-    let mut snapshot = session.snapshot_for_page(now);
+    let mut snapshot = session.snapshot(now);
     // The transport notices a dead socket some seconds before the session does.
     if let Connection::Connected { server: has_server } = &mut snapshot.connection
         && engine.is_server_silent()
@@ -36,10 +36,8 @@ pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> 
     let with_name = |player| Some((player, state.profile(player)?.name.clone()));
     let mut linked_replicas =
         transport.links().filter_map(|(link, _)| session.linked_replica(link));
-    let (players, host) = session.away();
     GameView {
-        away: Away { players, host },
-        obstacle: obstacle(session, transport),
+        obstacle: obstacle(transport),
         is_out_of_touch: contact.is_lost(&local_view.snapshot),
         is_undecided: session.is_result_provisional(),
         missing: missing.into_iter().filter_map(with_name).collect(),
@@ -51,10 +49,7 @@ pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> 
 }
 
 /// The known reason why this page may fail to reach others, if any.
-fn obstacle(session: &Session, transport: &Transport) -> Option<Obstacle> {
-    if session.met_other_application() {
-        return Some(Obstacle::OtherApplication);
-    }
+fn obstacle(transport: &Transport) -> Option<Obstacle> {
     // Nothing is known until the server has said whether it has a relay.
     let has_relay = transport.has_relay()?;
     if has_relay {

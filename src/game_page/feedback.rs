@@ -56,6 +56,6 @@ fn play(cue: Cue) {
 
 pub(super) fn show_reaction(player: PlayerId, reaction: Reaction) {
     if preferences::wants_reactions() {
-        reactions::show_drawn(player, reaction);
+        reactions::show(player, reaction);
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn confirm(
 ) -> Html {
     let (prompt, no, yes) = match *control {
         Control::EndMatch => (words.end_the_match().into(), words.play_on(), words.end_it()),
-        Control::ReplaceLink => {
+        Control::ReplaceInvitation => {
             (words.replace_the_link().into(), words.cancel(), words.replace_it())
         }
         Control::Remove(id) if let Some(player) = snapshot.player(id) => {

@@ -90,7 +90,6 @@ impl GamePage {
             notice: self.notices.latest_toast(),
             caveats: shown.and_then(Shown::view).and_then(|view| text::caveats(words, view)),
             early_end,
-            away: shown.and_then(Shown::view).map(|view| view.away.clone()).unwrap_or_default(),
             presses_are_lost: self.window_state.lacks_focus && is_round_running,
         }
     }

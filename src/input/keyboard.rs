@@ -215,7 +215,7 @@ fn is_same_key(held: &(String, Direction), code: &str, direction: Option<Directi
 }
 
 /// Listens for the two keys until it is dropped.
-pub struct Keyboard {
+pub(crate) struct Keyboard {
     _listeners: [EventListener; 4],
 }
 
@@ -224,7 +224,7 @@ impl Keyboard {
     /// count even in a text field, and their default actions are prevented. `wants_a_and_d` returns whether A and D
     /// count too. Events that a script made are ignored.
     #[must_use]
-    pub fn listen(
+    pub(crate) fn listen(
         in_round: Rc<Cell<bool>>,
         wants_a_and_d: fn() -> bool,
         press: impl Fn((Direction, f64)) + 'static,
@@ -234,7 +234,7 @@ impl Keyboard {
 
     /// Like `listen`, but for the events that `accepts_event` accepts. Tests need this for their synthetic events.
     #[must_use]
-    pub fn listen_to(
+    fn listen_to(
         in_round: Rc<Cell<bool>>,
         accepts_event: fn(&Event) -> bool,
         wants_a_and_d: fn() -> bool,
@@ -304,6 +304,10 @@ impl Keyboard {
         Self { _listeners: listeners }
     }
 }
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod browser_tests;
 
 #[cfg(test)]
 mod tests {

@@ -41,20 +41,20 @@ pub(crate) fn Connecting(
 
 /// The properties of [`Knocking`].
 #[derive(Clone, PartialEq, Properties)]
-pub struct KnockingProps {
+pub(crate) struct KnockingProps {
     /// The code that the person has entered.
-    pub code: JoinCode,
+    pub(crate) code: JoinCode,
     /// The person's character.
-    pub colour: Colour,
+    pub(crate) colour: Colour,
     /// Whether the game's host has received the knock.
-    pub is_heard: bool,
+    pub(crate) is_heard: bool,
     /// Called when the person gives up.
-    pub on_cancel: Callback<MouseEvent>,
+    pub(crate) on_cancel: Callback<MouseEvent>,
 }
 
 /// The page of a person who waits to be let into a game. It keeps the screen on.
 #[component]
-pub fn Knocking(props: &KnockingProps) -> Html {
+pub(crate) fn Knocking(props: &KnockingProps) -> Html {
     html! { <Door knocking={props.clone()} is_in_round=false /> }
 }
 

@@ -10,7 +10,7 @@ use super::parts::{MainAction, Waiting, profile, rest, trouble};
 use crate::components::icon;
 use crate::components::{
     Crowd, EarlyEnd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, WhoMayJoin,
-    keycaps, party_card, show_sheet, use_keys, use_room, use_words,
+    keycaps, party_card, show_sheet, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Balance, Page, Press};
@@ -39,7 +39,6 @@ pub(crate) struct LobbyProps {
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let words = use_words();
     let keys = use_keys();
-    let room = use_room();
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
@@ -48,8 +47,8 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let button_class = is_inviting.then_some("replaced");
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
-    let start = text::without_host(words, words.start_without(), snapshot, &room.away)
-        .unwrap_or(words.start().into());
+    let start =
+        text::without_host(words, words.start_without(), snapshot).unwrap_or(words.start().into());
     let next = (!is_alone).then(|| (AttrValue::from(start), Control::Start));
     html! {
         <Frame page={Page::Lobby} described_by="heading-note">

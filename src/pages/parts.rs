@@ -7,8 +7,7 @@ use seesaw_protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{
-    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, alert, keycaps, use_keys, use_room,
-    use_words,
+    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, alert, keycaps, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model;
@@ -29,10 +28,9 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
 #[component]
 pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let words = use_words();
-    let room = use_room();
     // Screen readers would say each second of a countdown.
     let role = snapshot.next_in.is_none().then_some("status");
-    html! { <p class="waiting" {role}>{ text::status(words, snapshot, &room.away) }</p> }
+    html! { <p class="waiting" {role}>{ text::status(words, snapshot) }</p> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -103,8 +101,7 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
 #[component]
 fn Deadline(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     let words = use_words();
-    let room = use_room();
-    let text = text::status(words, snapshot, &room.away);
+    let text = text::status(words, snapshot);
     // Screen readers are told once, and not of each second.
     let first = use_state(|| text.clone());
     html! {

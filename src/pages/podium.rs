@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, rest, trouble};
 use crate::components::{
     Caveats, Column, EarlyEnd, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards,
-    confetti, match_chart, scorecard, steps, use_room, use_words,
+    confetti, match_chart, scorecard, steps, use_words,
 };
 use crate::text::{self, ScorecardText, Words};
 use crate::view_model::{self, Page, Scorecard, can_start_match};
@@ -32,13 +32,12 @@ pub(crate) struct PodiumProps {
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let words = use_words();
-    let room = use_room();
     let PodiumProps { snapshot, scorecard: card, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
     let is_online = reaction_switch.is_some();
     let (place, distance) = text::own_place(words, snapshot).unzip();
     let note = text::came_close(words, snapshot, card).or(distance.flatten());
-    let label = text::without_host(words, words.start_without(), snapshot, &room.away)
+    let label = text::without_host(words, words.start_without(), snapshot)
         .unwrap_or(words.play_again().into());
     let again = (label.into(), Control::Rematch(snapshot.settings));
     html! {
@@ -58,7 +57,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 <MainAction {snapshot} next={Some(again)} {on_control} />
                 if is_online {
                     // This button does not say that it would start without the host.
-                    if room.away.host.is_none() {
+                    if snapshot.away.host.is_none() {
                         { party_offer(words, snapshot, on_control).unwrap_or_default() }
                     }
                     <Waiting {snapshot} />

@@ -52,7 +52,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
         Page::Playing if view_model::is_swapped(snapshot) => Some(words.sides_swapped().into()),
         Page::Playing => None,
         Page::Lobby if !can_be_joined(snapshot) => None,
-        _ => text::status(words, snapshot, &room.away),
+        _ => text::status(words, snapshot),
     };
     let has_wide_table =
         !scorecard.is_empty() && ScorecardText { words, snapshot, card: scorecard }.has_totals();

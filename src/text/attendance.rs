@@ -4,14 +4,14 @@ use game::{PlayerSnapshot, Snapshot};
 
 use super::pause::{FEW, ready_guests, waiting_in_pause};
 use super::{Words, fill, fill_in, joined, listing, name};
-use crate::view_model::{self, Away};
+use crate::view_model;
 
 /// The status line of a pause: who is away, and what the pause waits for.
 #[must_use]
-pub(crate) fn status(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<String> {
+pub(crate) fn status(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let usual = waiting_in_pause(words, snapshot)?;
     let templates = [words.one_is_away(), words.several_are_away()];
-    let Some(who_is_away) = about(words, snapshot, &away.players_in(snapshot), templates) else {
+    let Some(who_is_away) = about(words, snapshot, &snapshot.away_players(), templates) else {
         return Some(usual);
     };
     if view_model::lacks_opponent(snapshot) {
@@ -22,7 +22,7 @@ pub(crate) fn status(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<
         _ if snapshot.next_in.is_some() => usual,
         // "Everybody here is ready" would invite the host to start without reading on.
         Some(host) if host.id == snapshot.me => ready_guests(words, snapshot),
-        Some(host) if away.host.is_some() => {
+        Some(host) if snapshot.away.host.is_some() => {
             fill(words.can_start(), &[&name(words, snapshot, host)])
         }
         _ => usual,
@@ -33,16 +33,11 @@ pub(crate) fn status(words: &Words, snapshot: &Snapshot, away: &Away) -> Option<
 /// Fills `template` with the name of the away host, to warn a stand-in that the host would miss the first round.
 /// `None` unless the host is away, and the match could start.
 #[must_use]
-pub(crate) fn without_host(
-    words: &Words,
-    template: &str,
-    snapshot: &Snapshot,
-    away: &Away,
-) -> Option<String> {
+pub(crate) fn without_host(words: &Words, template: &str, snapshot: &Snapshot) -> Option<String> {
     if view_model::lacks_opponent(snapshot) {
         return None;
     }
-    let host = snapshot.player(away.host?)?;
+    let host = snapshot.player(snapshot.away.host?)?;
     Some(fill(template, &[&name(words, snapshot, host)]))
 }
 
@@ -114,7 +109,7 @@ fn about(
 
 #[cfg(test)]
 mod tests {
-    use game::Phase;
+    use game::{Away, Phase};
     use seesaw_protocol::id::PlayerId;
 
     use super::*;
@@ -123,7 +118,7 @@ mod tests {
     const PODIUM: Phase = Phase::Podium { winners: Vec::new() };
 
     /// Ana's game of five, in which Ben is ready and the `away_ids` players are away. Ben stands in for Ana.
-    fn group(phase: Phase, away_ids: &[u64]) -> (Snapshot, Away) {
+    fn group(phase: Phase, away_ids: &[u64]) -> Snapshot {
         let mut snapshot = snapshot(&["Ana", "Ben", "Cy", "Dan", "Eva"].map(|name| (name, 0)));
         let players: Vec<_> = away_ids.iter().copied().map(PlayerId::from_random).collect();
         let host = away_ids.contains(&0).then_some(snapshot.me);
@@ -133,7 +128,7 @@ mod tests {
         snapshot.players[0].host = host.is_none();
         snapshot.players[1].host = host.is_some();
         snapshot.players[1].ready = true;
-        (Snapshot { phase, ..snapshot }, Away { players, host })
+        Snapshot { phase, away: Away { players, host }, ..snapshot }
     }
 
     #[test]
@@ -153,9 +148,9 @@ mod tests {
             (PODIUM, &[0], 1, "Ana is away. 0 of 3 ready."),
             (PODIUM, &[0], TV, "Ana is away. Ben can start."),
         ] {
-            let (mut snapshot, away) = group(phase, away_ids);
+            let mut snapshot = group(phase, away_ids);
             snapshot.me = PlayerId::from_random(reader);
-            assert_eq!(status(&Words::english(), &snapshot, &away).unwrap(), expected);
+            assert_eq!(status(&Words::english(), &snapshot).unwrap(), expected);
         }
     }
 
@@ -163,7 +158,7 @@ mod tests {
     fn the_podium_names_the_smaller_group_to_every_reader() {
         const TV: u64 = 99;
         let line = |ready_count, away_ids: &[u64], reader| {
-            let (mut snapshot, _) = group(PODIUM, away_ids);
+            let mut snapshot = group(PODIUM, away_ids);
             snapshot.me = PlayerId::from_random(reader);
             for (index, player) in snapshot.players.iter_mut().enumerate() {
                 player.ready = (1..=ready_count).contains(&index);
@@ -184,9 +179,9 @@ mod tests {
     #[test]
     fn only_an_away_host_changes_the_start_button() {
         let label = |away_ids: &[u64]| {
-            let (snapshot, away) = group(PODIUM, away_ids);
+            let snapshot = group(PODIUM, away_ids);
             let words = &Words::english();
-            without_host(words, words.start_without(), &snapshot, &away)
+            without_host(words, words.start_without(), &snapshot)
         };
         assert_eq!(label(&[0, 2]).unwrap(), "Start without Ana");
         assert_eq!(label(&[2]), None);
@@ -196,8 +191,8 @@ mod tests {
     #[test]
     fn the_host_reads_who_has_joined_and_who_waits() {
         let words = &Words::english();
-        let (lobby, _) = group(Phase::Lobby, &[3]);
-        let (podium, _) = group(PODIUM, &[]);
+        let lobby = group(Phase::Lobby, &[3]);
+        let podium = group(PODIUM, &[]);
         assert_eq!(who_has_joined(words, &lobby), "Joined (4): Eva, Dan (away), Cy, Ben");
         assert_eq!(who_has_joined(words, &snapshot(&[("Ana", 0)])), "Nobody has joined yet");
         assert_eq!(who_waits(words, &lobby).unwrap(), "3 people are waiting");

@@ -111,12 +111,9 @@ pub(crate) fn failure_of(
     obstacle: Option<Obstacle>,
 ) -> Failure {
     match connection {
-        _ if obstacle == Some(Obstacle::OtherApplication) => {
-            Failure::new(words.other_application(), &[Remedy::StartNew])
-        }
         Connection::Ended(Ending::NoRoute) if is_online => {
             let problem = match obstacle {
-                None | Some(Obstacle::OtherApplication) => words.no_route(),
+                None => words.no_route(),
                 Some(Obstacle::RelayWanted) => words.no_relay_answers(),
                 Some(Obstacle::NoRelay | Obstacle::NoWebRtc) => words.no_direct_route(),
             };
@@ -144,8 +141,9 @@ pub(crate) fn failure(words: &Words, ending: Ending, is_online: bool) -> Failure
         Ending::Closed => (words.closed(), &[TryAgain, StartNew]),
         Ending::Uninvited => (words.uninvited(), &[StartNew]),
         Ending::Replaced => (words.replaced(), &[Reload]),
-        Ending::Refused => (words.refused(), &[Reload, StartNew]),
         Ending::Left => (words.you_left(), &[TryAgain, StartNew]),
+        Ending::OtherApplication => (words.other_application(), &[StartNew]),
+        _ => (words.refused(), &[Reload, StartNew]),
     };
     let is_server_unreachable = is_online && matches!(ending, Ending::ServerUnreachable);
     Failure { problem, remedies, is_server_unreachable }

@@ -8,7 +8,7 @@ pub(crate) fn must_confirm(shown: &Shown, control: &Control) -> bool {
     let hosted = shown.snapshot().filter(|it| it.is_host() && shown.is_in_match());
     match *control {
         Control::Leave => is_needed_by_others(shown),
-        Control::EndMatch | Control::ReplaceLink => hosted.is_some(),
+        Control::EndMatch | Control::ReplaceInvitation => hosted.is_some(),
         Control::Remove(player) => hosted.is_some_and(|it| it.player(player).is_some()),
         _ => false,
     }
@@ -52,7 +52,7 @@ mod tests {
     fn what_can_not_be_taken_back_is_confirmed_during_a_match_and_only_then() {
         let ben = PlayerId::from_random(1);
         let lasting =
-            [Control::EndMatch, Control::Leave, Control::Remove(ben), Control::ReplaceLink];
+            [Control::EndMatch, Control::Leave, Control::Remove(ben), Control::ReplaceInvitation];
         for (phase, asks) in [
             (Phase::Lobby, false),
             (Phase::Countdown { left: Duration::from_secs(3) }, true),

@@ -11,7 +11,6 @@ use seesaw_protocol::stage::RoundId;
 use super::results::scorecard::Scorecard;
 use super::shared::page::Page;
 use super::shared::player::is_alone;
-use super::shared::waiting::Away;
 
 /// The session's snapshot, and the details that only this app shows.
 #[derive(Clone, Debug, PartialEq)]
@@ -30,7 +29,6 @@ pub(crate) struct GameView {
     pub(crate) has_display: bool,
     pub(crate) penalty: Penalty,
     pub(crate) scorecard: Scorecard,
-    pub(crate) away: Away,
 }
 
 /// What this player's presses on red have cost it in a final.
@@ -51,8 +49,6 @@ pub(crate) enum Obstacle {
     RelayWanted,
     /// The browser makes no peer connections.
     NoWebRtc,
-    /// The link leads to a room in which another application runs.
-    OtherApplication,
 }
 
 impl From<Snapshot> for GameView {
@@ -67,7 +63,6 @@ impl From<Snapshot> for GameView {
             has_display: false,
             penalty: Penalty::default(),
             scorecard: Scorecard::default(),
-            away: Away::default(),
         }
     }
 }
@@ -85,12 +80,10 @@ impl GameView {
             has_display,
             penalty,
             scorecard,
-            away,
         } = other;
         (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
             && (self.has_display, self.penalty) == (*has_display, *penalty)
             && (&self.missing, &self.corrected, &self.scorecard) == (missing, corrected, scorecard)
-            && self.away == *away
             && self.is_out_of_touch == *is_out_of_touch
     }
 

@@ -15,7 +15,7 @@ pub(crate) fn is_redundant(effect: Effect<'_>, view: &GameView) -> bool {
     if !is_between_matches(snapshot) {
         return false;
     }
-    let is_away = |name: &Name| view.away.players_in(snapshot).iter().any(|it| it.name == *name);
+    let is_away = |name: &Name| snapshot.away_players().iter().any(|it| it.name == *name);
     match effect {
         Effect::ToastReconnected
         | Effect::ToastEvent(GameEvent::Room(Event::HostChanged { .. })) => true,
@@ -37,8 +37,9 @@ mod tests {
 
     /// Which of these toasts about `name` remain while Ben is away: departure, arrival, new host and reconnection.
     fn remaining(phase: Phase, name: &str) -> [bool; 4] {
-        let mut view = GameView::from(Snapshot { phase, ..snapshot(&[("Ana", 0), ("Ben", 0)]) });
-        view.away.players.push(view.snapshot.players[1].id);
+        let mut game = Snapshot { phase, ..snapshot(&[("Ana", 0), ("Ben", 0)]) };
+        game.away.players.push(game.players[1].id);
+        let view = GameView::from(game);
         let name = Name::clean(name).unwrap();
         let joined = GameEvent::Room(Event::Joined { name: name.clone() });
         let new_host = GameEvent::Room(Event::HostChanged { host: view.snapshot.me });

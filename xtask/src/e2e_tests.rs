@@ -218,8 +218,7 @@ fn bundle_sites(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
 /// # Errors
 /// They do not compile.
 pub(crate) fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let cargo = Profile::Plain
-        .cargo(workspace, "test --package seesaw --package seesaw-yew --lib --test web");
+    let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --package seesaw-yew --lib");
     let folder = workspace.scratch().join("web-tests");
     if folder.exists() {
         fs::remove_dir_all(&folder)?;

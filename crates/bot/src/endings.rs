@@ -14,7 +14,8 @@ pub fn describe(ending: Ending) -> &'static str {
         Ending::Closed => "the host lets nobody new in",
         Ending::Uninvited => "the host has replaced this link by a new one",
         Ending::Replaced => "another player has the same identity",
-        Ending::Refused => "the host refused what it has sent",
         Ending::Left => "left the game",
+        Ending::OtherApplication => "the link belongs to another application",
+        _ => "the host refused what it has sent",
     }
 }

@@ -4,7 +4,7 @@
 use core::ops::Range;
 use core::time::Duration;
 
-use game::{Direction, Session};
+use game::{Action, Direction, Session};
 use practice::Attention;
 use practice::random::Rng;
 use seesaw_protocol::stage::{RoundId, StageRecord};
@@ -139,7 +139,7 @@ mod tests {
                     while let Some((_, direction, at)) =
                         hands.press(clients.session(bot), clients.local(bot))
                     {
-                        clients.input(bot, Input::Press { direction, at });
+                        clients.act(bot, Action::Press { direction, at });
                         made[bot] += 1;
                     }
                 }

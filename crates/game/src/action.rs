@@ -8,7 +8,6 @@ use seesaw_protocol::time::Instant;
 
 /// Something that the player does, for [`Session::act`](crate::Session::act).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Action {
     /// The player pressed a key. In the lobby that is a warm-up, which all see and which scores nothing.
     Press {
@@ -58,9 +57,8 @@ pub enum Control {
     /// As the host: refuse newcomers (`true`) or admit them again (`false`). Members can always return.
     #[doc(alias = "lock")]
     CloseDoor(bool),
-    /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new. It is also
-    /// called [`Control::REPLACE_INVITATION`].
-    ReplaceLink,
+    /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new.
+    ReplaceInvitation,
     /// Show a reaction to all. It is dropped during a round, and if there are too many.
     React(Reaction),
     /// As the host, in the lobby: change the settings of the match.
@@ -71,9 +69,4 @@ pub enum Control {
     Profile(Profile),
     /// Leave the game.
     Leave,
-}
-
-impl Control {
-    /// The same as [`Control::ReplaceLink`]. Everywhere else in this crate a link is a connection to a peer.
-    pub const REPLACE_INVITATION: Self = Self::ReplaceLink;
 }

@@ -5,7 +5,6 @@ use seesaw_protocol::id::PlayerId;
 
 /// Something that has happened in a game.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum GameEvent {
     /// Something has happened in the game's room, such as a player's arrival.
     Room(seesaw_room::Event),

@@ -54,7 +54,6 @@
 //! - [`Action`] and [`GameEvent`]: what a player does, and what a shell may show as it happens.
 //! - [`Snapshot`]: what there is to show at one instant.
 //! - [`limits`]: the bounds and the intervals.
-//! - [`Input`], [`Output`] and [`Event`]: the interface for programs that were written against an earlier release.
 #![no_std]
 
 extern crate alloc;
@@ -62,7 +61,6 @@ extern crate alloc;
 mod action;
 mod belief;
 mod changes;
-mod compat;
 mod event;
 pub mod guard;
 pub mod limits;
@@ -80,19 +78,17 @@ mod writer;
 
 pub use action::{Action, Control, Direction};
 pub use changes::{Changes, MergeOutcome};
-pub use compat::{Deafness, Event, Input, Output, most_presses};
 pub use event::GameEvent;
 pub use pace::max_presses;
 #[doc(hidden)]
 pub use seesaw_room::claims;
 pub use seesaw_room::{
-    Clock, ClockJump, Command, Config, Keys, Leadership, LeadershipRole, LinkId, LinkStatistics,
-    Opening, RefusalReason, SessionStatistics, SocketId, profile,
+    Clock, ClockJump, Command, Config, Connection, Ending, Keys, Leadership, LeadershipRole,
+    LinkId, LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };
 pub use session::Session;
 pub use snapshot::{
-    Caveats, Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate,
-    TeamSnapshot,
+    Away, Caveats, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
 };
 pub use state::GameState;
 pub use writer::Writer;

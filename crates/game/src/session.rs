@@ -25,18 +25,18 @@ mod tests;
 use alloc::vec::Vec;
 
 use seesaw_protocol::application::ApplicationId;
-use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::id::Replica;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::{Driven, Task};
-use seesaw_room::{Config, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
+use seesaw_room::{Config, Connection, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
 
 use self::game::Game;
 use crate::action::Action;
 use crate::event::GameEvent;
 use crate::party::{Fouls, Lights};
-use crate::snapshot::{Caveats, Connection, Snapshot};
+use crate::snapshot::{Away, Caveats, Snapshot};
 use crate::state::GameState;
 use crate::writer::Writer;
 
@@ -44,7 +44,7 @@ use crate::writer::Writer;
 #[derive(Clone, Debug)]
 pub struct Session {
     room: Room,
-    pub(crate) game: Game,
+    game: Game,
 }
 
 impl Session {
@@ -89,10 +89,6 @@ impl Driven for Session {
         self.room.handle_input(&mut self.game, now, input);
     }
 
-    fn handle_path_change(&mut self, now: Instant, link: LinkId, is_relayed: bool) {
-        self.room.handle_path_change(&mut self.game, now, link, is_relayed);
-    }
-
     #[inline]
     fn poll_task(&mut self) -> Option<Task<GameEvent>> {
         self.game.poll_task(&mut self.room)
@@ -113,35 +109,16 @@ impl Session {
     /// The data to show at `now`.
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
-        self.snapshot_with(now, &[])
-    }
-
-    /// The [snapshot](Self::snapshot), adjusted for players who are [away](Self::away) between matches. It lists them,
-    /// and a returning host's own page is reconnecting until it has its place and its guests back.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn snapshot_for_page(&self, now: Instant) -> Snapshot {
-        let mut snapshot = self.snapshot_with(now, &self.game.away_players(&self.room));
-        if self.room.is_returning_host() && self.room.ending().is_none() {
-            snapshot.connection = Connection::Reconnecting;
-        }
-        snapshot
-    }
-
-    /// The players who are away from the lobby or the podium, and the one among them who hosts again on returning.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn away(&self) -> (Vec<PlayerId>, Option<PlayerId>) {
-        let players = self.game.away_players(&self.room);
-        let host = self.game.away_host(&self.room, &players);
-        (players, host)
-    }
-
-    fn snapshot_with(&self, now: Instant, away: &[PlayerId]) -> Snapshot {
         let Game { replication, rounds, .. } = &self.game;
         let room = seesaw_room::View { now, ..self.room.view() };
-        let connection = self.room.connection(&self.game).into();
-        snapshot::View { room, connection, replication, rounds, away }.snapshot()
+        // A returning host would otherwise see an empty lobby, until it has its place and its guests back.
+        let is_returning = self.room.is_returning_host() && self.room.ending().is_none();
+        let connection =
+            if is_returning { Connection::Reconnecting } else { self.room.connection(&self.game) };
+        let players = self.game.away_players(&self.room);
+        let host = self.game.away_host(&self.room, &players);
+        let away = Away { players, host };
+        snapshot::View { room, connection, replication, rounds, away: &away }.snapshot()
     }
 
     /// The replicated state.
@@ -180,13 +157,6 @@ impl Session {
     #[must_use]
     pub fn is_host(&self) -> bool {
         self.room.view().role.is_host()
-    }
-
-    /// Whether the session has ended because its invitation leads to a room of another application. The snapshot then
-    /// shows [`Ending::Refused`](crate::Ending::Refused).
-    #[must_use]
-    pub fn met_other_application(&self) -> bool {
-        self.room.ending() == Some(seesaw_room::Ending::OtherApplication)
     }
 
     /// Whether the result or the podium of the [snapshot](Self::snapshot) may differ from what other pages show,

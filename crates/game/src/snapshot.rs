@@ -10,13 +10,12 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::RoundId;
+use seesaw_room::Connection;
 
 use crate::rules::{Outcome, Tally};
 
-mod connection;
 mod party;
 
-pub use connection::{Connection, Ending};
 pub use party::LateStart;
 
 /// A snapshot of a session at one instant.
@@ -41,10 +40,12 @@ pub struct Snapshot {
     /// The rounds of the match that have a result, in order. A count that arrives late may still
     /// change an outcome.
     pub outcomes: Vec<(RoundId, Outcome)>,
-    /// The players to show: those who are connected, and those who have counts or points in the
-    /// match, without displays. They are in order of arrival in the lobby, and in order of rank in a
+    /// The players to show: those who are connected or away, and those who have counts or points
+    /// in the match, without displays. They are in order of arrival in the lobby, and in order of rank in a
     /// round, at its result and on the podium; those without a rank come last.
     pub players: Vec<PlayerSnapshot>,
+    /// Those among the players who have lost their connection, and may come back.
+    pub away: Away,
     /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a final, the [double pot](crate::party::pot).
     pub pot: u64,
     /// The players whose presses in this round are excluded, because their pages have contradicted themselves. On the
@@ -74,6 +75,15 @@ pub struct Snapshot {
     pub teams: Option<[TeamSnapshot; 2]>,
 }
 
+/// The players who are away from the lobby or the podium. Unlike those who have left, they may come back.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Away {
+    /// The players, in order of arrival.
+    pub players: Vec<PlayerId>,
+    /// The one among them who hosts again on returning.
+    pub host: Option<PlayerId>,
+}
+
 impl Snapshot {
     /// Whether this player is the host.
     #[must_use]
@@ -91,6 +101,12 @@ impl Snapshot {
     #[must_use]
     pub fn round_length(&self) -> Duration {
         self.settings.round_length()
+    }
+
+    /// The players who are [away](Self::away).
+    #[must_use]
+    pub fn away_players(&self) -> Vec<&PlayerSnapshot> {
+        self.away.players.iter().filter_map(|&id| self.player(id)).collect()
     }
 
     /// A player of the snapshot.

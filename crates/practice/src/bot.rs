@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use game::{Config, Input, Opening, Output, Session};
+use game::{Action, Config, Direction, GameEvent, Opening, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
@@ -11,16 +11,17 @@ use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::{Driven, Task};
 
 use crate::attention::Attention;
 use crate::opponent::{Hands, Opponent};
 use crate::pacer::Pacer;
 use crate::random::Rng;
 
-/// A session and the hands at its keys. It is driven as a [`Session`] is: [`Bot::handle_input`],
-/// [`Bot::poll_output`], [`Bot::next_wake`].
+/// A session and the hands at its keys. It is driven as a [`Session`] is.
 #[derive(Debug)]
-pub struct Bot {
+pub(crate) struct Bot {
     session: Session,
     key: PublicKey,
     hands: Hands,
@@ -35,7 +36,7 @@ pub struct Bot {
 impl Bot {
     /// A bot that joins the game as a new player, with an id made from the seed.
     #[must_use]
-    pub fn new(game: RoomId, opponent: Opponent, seed: u64, now: Instant) -> Self {
+    pub(crate) fn new(game: RoomId, opponent: Opponent, seed: u64, now: Instant) -> Self {
         Self::with_hands(game, |seed| opponent.into_parts(seed), seed, now)
     }
 
@@ -88,19 +89,24 @@ impl Bot {
     }
 
     /// Passes the input on to the session, and presses a key if one is due.
-    pub fn handle_input(&mut self, now: Instant, input: Input) {
+    pub(crate) fn handle_input(&mut self, now: Instant, input: Input) {
         self.session.handle_input(now, input);
         self.play(now);
     }
 
-    /// The session's next output, as [`Session::poll_output`].
-    pub fn poll_output(&mut self) -> Option<Output> {
-        self.session.poll_output()
+    /// Passes on a press of the person at the bot's keys.
+    pub(crate) fn press(&mut self, now: Instant, direction: Direction, at: Instant) {
+        self.session.act(now, Action::Press { direction, at });
+    }
+
+    /// The session's next task.
+    pub(crate) fn poll_task(&mut self) -> Option<Task<GameEvent>> {
+        self.session.poll_task()
     }
 
     /// When the bot next wants an [`Input::Tick`].
     #[must_use]
-    pub fn next_wake(&self) -> Option<Instant> {
+    pub(crate) fn next_wake(&self) -> Option<Instant> {
         [self.session.next_wake(), self.press_at].into_iter().flatten().min()
     }
 
@@ -140,7 +146,7 @@ impl Bot {
                 self.press_at = None;
                 return;
             };
-            self.session.handle_input(now, Input::Press { direction, at });
+            self.press(now, direction, at);
             self.press_at = self.paced(round, since_start).or(pause).map(|pause| at + pause);
         }
     }

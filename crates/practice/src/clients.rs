@@ -23,7 +23,7 @@
 use core::time::Duration;
 use std::collections::BTreeSet;
 
-use game::{Config, Control, Direction, Event, Input, LinkId, Opening, Session, Snapshot};
+use game::{Action, Config, Control, Direction, GameEvent, LinkId, Opening, Session, Snapshot};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
@@ -31,6 +31,9 @@ use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::{Driven, Queued};
+use seesaw_room::transport::Incoming;
 
 use crate::loopback::Loopback;
 use crate::signatures::{IDEAL, Signatures};
@@ -103,7 +106,7 @@ pub enum LiveDelivery {
 struct Client {
     config: Config,
     session: Session,
-    events: Vec<Event>,
+    events: Vec<GameEvent>,
     saved: Option<Vec<u8>>,
     sent: Vec<Sent>,
     /// Links that the session asked for and that neither side has closed.
@@ -113,8 +116,8 @@ struct Client {
     /// How far this client's clock is ahead of [`Clients::now`].
     clock_offset: Duration,
     vanished: bool,
-    /// The inputs that wait while its page sleeps; `None` while it is awake.
-    asleep: Option<Vec<Input>>,
+    /// The inputs and actions that wait while its page sleeps; `None` while it is awake.
+    asleep: Option<Vec<Queued<Action>>>,
     mute: bool,
     /// The protocol version that a test makes this client's hellos claim.
     version: Option<u32>,
@@ -269,7 +272,7 @@ impl Clients {
 
     /// The events of a client since the last [`Self::forget`].
     #[must_use]
-    pub fn events(&self, client: usize) -> &[Event] {
+    pub fn events(&self, client: usize) -> &[GameEvent] {
         &self.clients[client].events
     }
 
@@ -312,22 +315,37 @@ impl Clients {
         self.settle();
     }
 
-    /// Delivers only this input. The inputs that follow from it stay queued until [`Self::deliver`].
+    /// Lets a client's player act, and then delivers all inputs that follow from it.
+    pub fn act(&mut self, client: usize, action: Action) {
+        self.handle(client, Queued::Action(action));
+        self.settle();
+    }
+
+    /// Delivers only this input or action. The inputs that follow from it stay queued until [`Self::deliver`].
     ///
     /// # Panics
     /// If the session sends an invalid message, or produces outputs without end.
-    pub fn handle(&mut self, client: usize, input: Input) {
-        if self.clients[client].vanished {
+    pub fn handle(&mut self, client: usize, queued: impl Into<Queued<Action>>) {
+        let now = self.local(client);
+        let record = &mut self.clients[client];
+        if record.vanished {
             return;
         }
-        if let Some(waiting) = &mut self.clients[client].asleep {
-            return waiting.push(input);
+        if let Some(waiting) = &mut record.asleep {
+            return waiting.push(queued.into());
         }
-        if let Input::LinkDown { link } = input {
-            self.clients[client].open_links.remove(&link);
+
+        match queued.into() {
+            Queued::Action(action) => record.session.act(now, action),
+            Queued::Incoming(Incoming::Input(input)) => {
+                if let Input::LinkDown { link } = input {
+                    record.open_links.remove(&link);
+                }
+                record.session.handle_input(now, input);
+            }
+            // This network has no relay.
+            Queued::Incoming(Incoming::Frame { .. }) => {}
         }
-        let now = self.local(client);
-        self.clients[client].session.handle_input(now, input);
         self.carry_out_all(client);
     }
 
@@ -352,20 +370,14 @@ impl Clients {
 
     /// Delivers a player's `Control` to its session.
     pub fn control(&mut self, client: usize, control: Control) {
-        self.input(client, Input::Control(control));
-    }
-
-    /// See [`Session::set_busy`].
-    pub fn set_busy(&mut self, client: usize, is_busy: bool) {
-        self.clients[client].session.set_busy(is_busy);
-        self.input(client, Input::Tick);
+        self.act(client, Action::Control(control));
     }
 
     /// Presses a key `times` times, now.
     pub fn press(&mut self, client: usize, direction: Direction, times: usize) {
         for _ in 0..times {
             let at = self.local(client);
-            self.input(client, Input::Press { direction, at });
+            self.act(client, Action::Press { direction, at });
         }
     }
 }

@@ -7,19 +7,21 @@
 //!
 //! ```
 //! use core::time::Duration;
-//! use game::{Config, Control, Input, Opening, Output, Phase, Session};
+//! use game::{Action, Config, Control, Opening, Phase, Session};
 //! use practice::{Opponent, Practice};
 //! use seesaw_proof::key::Secret;
 //! use seesaw_protocol::id::RoomId;
 //! use seesaw_protocol::invitation::Invitation;
 //! use seesaw_protocol::time::Instant;
+//! use seesaw_room::Input;
+//! use seesaw_room::engine::{Driven, Task};
 //!
 //! /// Carries out what the session asks for, and delivers what that brings about, as the app's
 //! /// driver does.
 //! fn settle(session: &mut Session, practice: &mut Practice, now: Instant) {
 //!     loop {
-//!         while let Some(output) = session.poll_output() {
-//!             if let Output::Command(command) = output {
+//!         while let Some(task) = session.poll_task() {
+//!             if let Task::Command(command) = task {
 //!                 practice.carry_out(command);
 //!             }
 //!         }
@@ -51,7 +53,7 @@
 //! settle(&mut session, &mut practice, now);
 //! assert_eq!(session.snapshot(now).players.len(), 4);
 //!
-//! session.handle_input(now, Input::Control(Control::Start));
+//! session.act(now, Action::Control(Control::Start));
 //! settle(&mut session, &mut practice, now);
 //! // Virtual time: it jumps from one wake-up to the next until the result is there.
 //! while !matches!(session.snapshot(now).phase, Phase::Result { .. }) {
@@ -85,7 +87,6 @@ mod signatures;
 mod user;
 
 pub use attention::Attention;
-pub use bot::Bot;
 pub use clients::Clients;
 pub use ghost::{GHOST_LETTERS, Ghost, GhostError};
 pub use loopback::Loopback;

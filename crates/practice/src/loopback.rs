@@ -7,9 +7,10 @@
 
 use std::collections::VecDeque;
 
-use game::{Command, Input, LinkId, SocketId};
+use game::{Command, LinkId, SocketId};
 use seesaw_protocol::id::Address;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_room::Input;
 
 /// One client's end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -36,7 +36,7 @@ pub(crate) enum Hands {
         /// The index of the next press.
         next: usize,
     },
-    /// A person presses the keys, and the bot's owner passes the presses on as inputs.
+    /// A person presses the keys, and the bot's owner passes the presses on.
     Person,
 }
 

@@ -1,10 +1,12 @@
 //! A practice game: the bots around a player's session, and the network that connects them.
 
-use game::{Command, Direction, Input, Output};
+use game::{Command, Direction};
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::Task;
 
 use crate::bot::Bot;
 use crate::loopback::Loopback;
@@ -68,11 +70,12 @@ impl Practice {
         Self::with_bots(key, vec![Bot::with_hands(game, |_| (partner, Hands::Person), seed, now)])
     }
 
-    /// Takes a press that the second person of a [duel](Self::duel) made at `at`. Its session handles the press in the
-    /// next [`Self::poll_input`].
-    pub fn press_for_partner(&mut self, direction: Direction, at: Instant) {
-        if !self.bots.is_empty() {
-            self.loopback.post(PLAYER + 1, Input::Press { direction, at });
+    /// Handles a press that the second person of a [duel](Self::duel) made at `at`. The player's session hears of it in
+    /// the next [`Self::poll_input`].
+    pub fn press_for_partner(&mut self, now: Instant, direction: Direction, at: Instant) {
+        if let Some(partner) = self.bots.first_mut() {
+            partner.press(now, direction, at);
+            self.carry_out_for(0);
         }
     }
 
@@ -120,8 +123,8 @@ impl Practice {
 
     fn carry_out_for(&mut self, index: usize) {
         let bot = &mut self.bots[index];
-        while let Some(output) = bot.poll_output() {
-            if let Output::Command(command) = output {
+        while let Some(task) = bot.poll_task() {
+            if let Task::Command(command) = task {
                 carry_out(&mut self.loopback, PLAYER + 1 + index, bot.key(), command);
             }
         }

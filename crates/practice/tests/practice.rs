@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Opening, Output, Phase, Session, Snapshot, StartGate};
+use game::{Action, Control, Direction, Opening, Phase, Session, Snapshot, StartGate};
 use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::{Driven, Task};
 
 /// A player's tab: a session in a practice, driven as the app's driver does it.
 struct Tab {
@@ -35,8 +37,8 @@ impl Tab {
 
     fn settle(&mut self) {
         loop {
-            while let Some(output) = self.session.poll_output() {
-                if let Output::Command(command) = output {
+            while let Some(task) = self.session.poll_task() {
+                if let Task::Command(command) = task {
                     self.practice.carry_out(command);
                 }
             }
@@ -50,8 +52,13 @@ impl Tab {
         self.settle();
     }
 
+    fn act(&mut self, action: Action) {
+        self.session.act(self.now, action);
+        self.settle();
+    }
+
     fn control(&mut self, control: Control) {
-        self.input(Input::Control(control));
+        self.act(Action::Control(control));
     }
 
     fn pass(&mut self, span: Duration) {
@@ -90,7 +97,7 @@ fn adaptive_bots_make_a_close_round_for_a_child_and_for_a_fast_player() {
             tab.pass(Duration::from_millis(3_600));
             let keys = [Direction::Left, Direction::Right].into_iter().cycle();
             for direction in keys.take(15 * presses_a_second) {
-                tab.input(Input::Press { direction, at: tab.now });
+                tab.act(Action::Press { direction, at: tab.now });
                 tab.pass(Duration::from_millis(1_000 / presses_a_second as u64));
             }
             tab.pass(Duration::from_secs(3));
@@ -115,10 +122,10 @@ fn the_partner_of_a_duel_counts_in_a_replica_of_its_own() {
     for (direction, own, partners) in [(Direction::Right, 2, 5), (Direction::Left, 4, 4)] {
         for press in 0..partners {
             tab.pass(Duration::from_millis(100));
-            tab.practice.press_for_partner(direction, tab.now);
+            tab.practice.press_for_partner(tab.now, direction, tab.now);
             tab.settle();
             if press < own {
-                tab.input(Input::Press { direction, at: tab.now });
+                tab.act(Action::Press { direction, at: tab.now });
             }
         }
     }
@@ -150,7 +157,7 @@ fn a_player_plays_a_whole_match_against_bots() {
         // Ten balanced presses in a second. For the rest of the round only the bots press.
         for direction in [Direction::Left, Direction::Right].into_iter().cycle().take(20) {
             tab.pass(Duration::from_millis(50));
-            tab.input(Input::Press { direction, at: tab.now });
+            tab.act(Action::Press { direction, at: tab.now });
         }
         tab.pass(Duration::from_secs(15));
 

@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 
-use crate::input::{Input, LinkId, SocketId};
+use crate::input::{Input, SocketId};
 use crate::output::{Command, Event, Output};
 use crate::room::Application;
 use crate::session::Session;
-use crate::transport::{self, Incoming, Report, Transport};
+use crate::transport::{self, Incoming, Transport};
 
 /// A session as an [`Engine`] drives it. The methods are those of [`Session`], but the events may be of any type.
 pub trait Driven {
@@ -19,12 +19,6 @@ pub trait Driven {
     /// See [`Session::handle_input`].
     fn handle_input(&mut self, now: Instant, input: Input);
 
-    /// See [`Room::handle_path_change`](crate::Room::handle_path_change). The default serves implementations that were
-    /// written without this method.
-    fn handle_path_change(&mut self, now: Instant, link: LinkId, is_relayed: bool) {
-        self.handle_input(now, Input::path_changed(link, is_relayed));
-    }
-
     /// See [`Session::poll_output`].
     fn poll_task(&mut self) -> Option<Task<Self::Event>>;
 
@@ -32,16 +26,12 @@ pub trait Driven {
     #[doc(alias = "poll_timeout")]
     fn next_wake(&self) -> Option<Instant>;
 
-    /// See [`Room::is_behind`](crate::Room::is_behind). The default serves implementations that were written without
-    /// this method.
-    #[doc(hidden)]
-    fn is_behind(&self) -> bool {
-        false
-    }
+    /// See [`Room::is_behind`](crate::Room::is_behind).
+    fn is_behind(&self) -> bool;
 }
 
 /// Something that has happened, and waits for an [`Engine`].
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved into the queue, and out of it")]
 pub enum Queued<A> {
     /// An input for the transport.
@@ -77,17 +67,9 @@ pub enum Task<E> {
 
 /// Something on its way between a session, its transport and the shell.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum Transfer<E> {
     /// From the transport to the session.
     Input(Input),
-    /// From the transport to the session: the peer of a link is heard on another path.
-    PathChanged {
-        /// The link.
-        link: LinkId,
-        /// Whether the path leads through the server's relay.
-        is_relayed: bool,
-    },
     /// From the session to the transport.
     Command(Command),
     /// From the session or the transport to the shell.
@@ -156,7 +138,7 @@ impl<S: Driven> Engine<S> {
             Some(task) => Some(Transfer::Task(task)),
             None => {
                 let transport = self.transport.as_mut()?;
-                transport.poll_report().map(Transfer::from)
+                transport.poll_output().map(Transfer::from)
             }
         }
     }
@@ -171,9 +153,6 @@ impl<S: Driven> Engine<S> {
     ) -> Option<Task<S::Event>> {
         match transfer {
             Transfer::Input(input) => self.session.handle_input(now, input),
-            Transfer::PathChanged { link, is_relayed } => {
-                self.session.handle_path_change(now, link, is_relayed);
-            }
             Transfer::Command(command) => match &mut self.transport {
                 Some(transport) => transport.carry_out(now, command),
                 None => return Some(Task::Command(command)),
@@ -213,15 +192,13 @@ impl<S: Driven> Engine<S> {
     }
 }
 
-impl<E> From<Report> for Transfer<E> {
+impl<E> From<transport::Output> for Transfer<E> {
     #[inline]
-    fn from(report: Report) -> Self {
-        use transport::Output;
-        match report {
-            Report::PathChanged { link, is_relayed } => Self::PathChanged { link, is_relayed },
-            Report::Output(Output::Input(input)) => Self::Input(input),
-            Report::Output(Output::Command(command)) => Self::Task(Task::Command(command)),
-            Report::Output(Output::Frame { socket, channel, bytes }) => {
+    fn from(output: transport::Output) -> Self {
+        match output {
+            transport::Output::Input(input) => Self::Input(input),
+            transport::Output::Command(command) => Self::Task(Task::Command(command)),
+            transport::Output::Frame { socket, channel, bytes } => {
                 Self::Task(Task::Frame { socket, channel, bytes })
             }
         }
@@ -233,11 +210,6 @@ impl<A: Application> Driven for Session<A> {
 
     fn handle_input(&mut self, now: Instant, input: Input) {
         self.handle_input(now, input);
-    }
-
-    fn handle_path_change(&mut self, now: Instant, link: LinkId, is_relayed: bool) {
-        let (application, room) = self.parts_mut();
-        room.handle_path_change(application, now, link, is_relayed);
     }
 
     fn poll_task(&mut self) -> Option<Task<Event>> {

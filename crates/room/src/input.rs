@@ -65,6 +65,14 @@ pub enum Input {
         /// The link.
         link: LinkId,
     },
+    /// The peer of a link is now heard through the server's relay, or directly again. A relay holds messages back when
+    /// packets are lost, so the session waits longer for such a peer. Only a [transport](crate::transport) reports this.
+    PathChanged {
+        /// The link.
+        link: LinkId,
+        /// Whether the path leads through the relay.
+        is_relayed: bool,
+    },
     /// A peer sent a message.
     Received {
         /// The link that it arrived on.
@@ -114,6 +122,9 @@ impl Input {
     /// Whether this is a timer or a message, which a [stalled](crate::StallDetector) page does not get.
     #[must_use]
     pub const fn shows_listening(&self) -> bool {
-        matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })
+        matches!(
+            self,
+            Self::Tick | Self::PathChanged { .. } | Self::Received { .. } | Self::Signalled { .. }
+        )
     }
 }

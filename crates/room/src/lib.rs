@@ -72,7 +72,6 @@
 extern crate alloc;
 
 mod clock;
-mod compat;
 mod conditions;
 mod config;
 mod connections;
@@ -134,10 +133,9 @@ pub use {
     state::{RoomKeys, RoomState},
 };
 
-// These serve the game's released interface and the tests.
+// These serve the game and the tests.
 #[doc(hidden)]
 pub use {
-    compat::Deafness,
     persistence::Saved,
     stall::StallDetector,
     statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics},

@@ -153,48 +153,19 @@ impl Room {
 
     /// Handles an input that happened at `now`. The time must not decrease from one call to the next.
     pub fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
-        // A shell without an engine reports a change of path as a special live message; see `compat`.
-        if let Some((link, is_relayed)) = input.as_path_change() {
-            self.handle_path_change(app, now, link, is_relayed);
-            return;
-        }
         if self.ending().is_some() {
             return;
         }
 
         self.handle_time(app, now, Some(&input));
-        let is_live = matches!(input, Input::Received { channel: Channel::Live, .. });
+        let is_live = matches!(
+            input,
+            Input::Received { channel: Channel::Live, .. } | Input::PathChanged { .. }
+        );
         self.route_input(app, input);
 
         // Live messages are frequent, so the application may put off the work that follows them until the next wake-up.
         let can_wait = is_live && self.lost_links.is_empty() && app.can_wait(self);
-        if !can_wait {
-            self.settle(app);
-        }
-    }
-
-    /// Records that the peer of a link is now heard through the server's relay, or directly again. A relay holds
-    /// messages back when packets are lost, so the room waits longer for such a peer.
-    pub fn handle_path_change(
-        &mut self,
-        app: &mut dyn Application,
-        now: Instant,
-        link: LinkId,
-        is_relayed: bool,
-    ) {
-        if self.ending().is_some() {
-            return;
-        }
-
-        // Like a tick, the change shows that this page is not stalled.
-        self.handle_time(app, now, Some(&Input::Tick));
-        // A peer can cause changes at will, so they count against its rate limit.
-        match self.peers.charge_message(now, link, &self.connections) {
-            Ok(()) => self.peers.set_relayed(link, is_relayed),
-            Err(reason) => self.refuse(app, link, reason),
-        }
-
-        let can_wait = self.lost_links.is_empty() && app.can_wait(self);
         if !can_wait {
             self.settle(app);
         }
@@ -241,6 +212,13 @@ impl Room {
             }
             Input::LinkUp { link } => self.handle_link_up(app, link),
             Input::LinkDown { link } => self.handle_link_down(link),
+            Input::PathChanged { link, is_relayed } => {
+                // A peer can cause changes at will, so they count against its rate limit.
+                match self.peers.charge_message(now, link, &self.connections) {
+                    Ok(()) => self.peers.set_relayed(link, is_relayed),
+                    Err(reason) => self.refuse(app, link, reason),
+                }
+            }
             Input::Received { link, channel, bytes } => {
                 self.handle_received(app, link, channel, &bytes);
             }
@@ -310,7 +288,7 @@ impl Room {
         self.peers.compensate_stall(self.now, span);
         self.membership.extend_deadlines(span);
         self.election.extend_deadlines(span);
-        app.handle_change(self, Change::WasDeaf(span));
+        app.handle_change(self, Change::WasStalled(span));
     }
 
     /// Finishes the handling of an input: does all work that is due, and computes the next wake-up.

@@ -92,28 +92,7 @@ impl Application for Plain {
     }
 }
 
-/// [`Subject::step`] for the session of any application.
-pub(crate) fn step(
-    session: &mut Session<impl Application>,
-    now: Instant,
-    input: Input,
-    events: &mut Vec<Event>,
-) -> Vec<Command> {
-    session.handle_input(now, input);
-    let mut commands = Vec::new();
-    while let Some(output) = session.poll_output() {
-        match output {
-            Output::Command(command) => commands.push(command),
-            Output::Event(event) => events.push(event),
-        }
-    }
-    commands
-}
-
 impl Subject for Session<Plain> {
-    type Input = Input;
-    type Event = Event;
-
     fn start(config: Config, now: Instant) -> Self {
         Self::new(config, ApplicationId::SEESAW, now, |saved| {
             let mut plain = Plain::default();
@@ -122,10 +101,6 @@ impl Subject for Session<Plain> {
             }
             plain
         })
-    }
-
-    fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
-        step(self, now, input, events)
     }
 
     fn refusal(event: &Event) -> Option<RefusalReason> {

@@ -52,6 +52,5 @@ mod stream;
 mod tests;
 mod webrtc_only;
 
-pub(crate) use io::Report;
 pub use io::{Incoming, Output, WebRtc};
 pub use routing::Transport;

@@ -53,7 +53,7 @@ pub(crate) fn WhoMayJoin(ControlProps { snapshot, on_control }: &ControlProps) -
         <fieldset class="group door">
             <legend>{ words.who_may_join() }</legend>
             { for [Admission::Everybody, Admission::AskAboutCode, Admission::Nobody].map(radio) }
-            <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words.replace_link() }</button>
+            <button onclick={on_control.reform(|_| Control::ReplaceInvitation)}>{ words.replace_link() }</button>
         </fieldset>
     }
 }

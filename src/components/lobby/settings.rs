@@ -27,8 +27,7 @@ const TEAMS: usize = 4;
 #[component]
 pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     let words = use_words();
-    let room = use_room();
-    let warning = text::without_host(words, words.starts_without(), snapshot, &room.away);
+    let warning = text::without_host(words, words.starts_without(), snapshot);
     let now = snapshot.settings;
     let try_out = |name| text::fill(words.try_twist(), &[name]);
     let mut offers = vec![(now.with_party(true), try_out(words.party()), Some(words.party_rule()))];

@@ -15,16 +15,16 @@ pub(crate) const CHALLENGE_FIELD: &str = "challenge";
 
 /// A link that the player can pass on, and what can be done with it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SharedLink {
+pub(crate) struct SharedLink {
     /// The link itself.
-    pub url: String,
+    pub(crate) url: String,
     /// Whether the link works on this machine only.
-    pub local: bool,
+    pub(crate) local: bool,
     /// Called when the player wants to copy the link's field to the clipboard.
-    pub on_copy: Callback<MouseEvent>,
+    pub(crate) on_copy: Callback<MouseEvent>,
     /// Called when the player wants to share the link. The argument is the text before the link, and may be empty.
     /// `None` where the system has no share sheet.
-    pub on_share: Option<Callback<String>>,
+    pub(crate) on_share: Option<Callback<String>>,
 }
 
 impl SharedLink {

@@ -5,8 +5,6 @@ use std::rc::Rc;
 use seesaw_protocol::join_code::JoinCode;
 use yew::prelude::*;
 
-use crate::view_model::Away;
-
 /// The surroundings of a page.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Room {
@@ -20,7 +18,6 @@ pub(crate) struct Room {
     pub(crate) caveats: Option<String>,
     /// Who has ended the last match early.
     pub(crate) early_end: Option<String>,
-    pub(crate) away: Away,
     /// Whether a round runs, and the keys go to another window.
     pub(crate) presses_are_lost: bool,
 }

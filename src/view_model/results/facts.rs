@@ -11,11 +11,11 @@ const HANDS_TENTHS: u64 = 220;
 
 /// This person's best balanced count of rounds of one length.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Best {
+pub(crate) struct Best {
     /// The balanced count.
-    pub balanced: u64,
+    pub(crate) balanced: u64,
     /// Whether the last round beat an earlier best count that was above zero.
-    pub new: bool,
+    pub(crate) new: bool,
 }
 
 impl Best {

@@ -146,6 +146,7 @@ fn result(
         outcomes: Vec::new(),
         players,
         pot: 0,
+        away: game::Away::default(),
         contradicted: Vec::new(),
         late: 0,
         pressed: Tally::default(),

@@ -35,11 +35,6 @@ pub(crate) struct Show {
 }
 
 impl Show {
-    /// A show that goes on from these highlights.
-    pub(crate) fn new(highlights: Highlights) -> Self {
-        Self { highlights, ..Self::default() }
-    }
-
     pub(crate) const fn snapshot(&self) -> Option<&Rc<Snapshot>> {
         self.snapshot.as_ref()
     }

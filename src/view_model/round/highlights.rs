@@ -13,7 +13,7 @@ const GLOWS: [u64; 3] = [10, 25, 45];
 
 /// What a round shows besides its snapshot: how the player's own score stands out, and the race so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Highlights {
+pub(crate) struct Highlights {
     /// The balanced presses since the player last leaned to one side.
     streak: u64,
     /// Whether the score is enlarged: from a balanced press until the next press that does not score.

@@ -16,7 +16,7 @@ const MOMENTS_PER_SECOND: u64 = 10;
 
 /// The counts of a round over time. It takes every snapshot, and reads the time from it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Recording {
+pub(crate) struct Recording {
     round: Option<RoundId>,
     tracks: Vec<Track>,
 }
@@ -45,7 +45,7 @@ pub(crate) fn moments(span: Duration) -> u16 {
 
 impl Recording {
     /// Takes in a snapshot.
-    pub fn observe(&mut self, snapshot: &Snapshot) {
+    pub(crate) fn observe(&mut self, snapshot: &Snapshot) {
         let round = Some(snapshot.round_id());
         if self.round != round {
             *self = Self { round, tracks: Vec::new() };

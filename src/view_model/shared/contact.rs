@@ -53,7 +53,7 @@ impl Contact {
 fn reaches_anybody(snapshot: &Snapshot) -> bool {
     match snapshot.connection {
         Connection::Connected { server } => server || !is_alone(snapshot),
-        Connection::FindingHost | Connection::HostAbsent => true,
+        Connection::FindingHost | Connection::CatchingUp | Connection::HostAbsent => true,
         Connection::ReachingServer | Connection::Reconnecting | Connection::Ended(_) => false,
     }
 }

@@ -197,6 +197,7 @@ pub(crate) mod tests {
             round: 1,
             outcomes: Vec::new(),
             players: (0..).zip(players).map(player).collect(),
+            away: game::Away::default(),
             contradicted: Vec::new(),
             late: 0,
             pot: 0,

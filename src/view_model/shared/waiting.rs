@@ -5,21 +5,6 @@ use seesaw_protocol::id::PlayerId;
 
 use super::player::waited_for;
 
-/// The players who have lost their connection, and may come back. A snapshot alone does not tell them from those who
-/// have left, because the podium lists both.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Away {
-    pub(crate) players: Vec<PlayerId>,
-    /// The one among them who hosts again on returning.
-    pub(crate) host: Option<PlayerId>,
-}
-
-impl Away {
-    pub(crate) fn players_in<'a>(&self, snapshot: &'a Snapshot) -> Vec<&'a PlayerSnapshot> {
-        self.players.iter().filter_map(|&id| snapshot.player(id)).collect()
-    }
-}
-
 #[must_use]
 pub(crate) const fn is_between_matches(snapshot: &Snapshot) -> bool {
     matches!(snapshot.phase, Phase::Lobby | Phase::Podium { .. })

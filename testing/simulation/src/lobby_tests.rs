@@ -109,7 +109,7 @@ fn a_returning_host_sees_neither_an_empty_lobby_nor_that_of_a_guest() {
             let now = observation.now();
             let tab = observation.scene().tabs.iter().nth(ANA).unwrap();
             let Some(session) = tab.running() else { return };
-            let page = session.snapshot_for_page(tab.local(now));
+            let page = session.snapshot(tab.local(now));
             let shows_lobby = matches!(page.connection, Connection::Connected { .. });
             if shows_lobby && now > Moment::default() + secs(15) {
                 assert_eq!(page.start, StartGate::Ready, "{kind:?} at {now:?}");

@@ -316,7 +316,7 @@ impl Users {
             _ if !is_host => None,
             0..2 if !others.is_empty() => Some(Control::CloseDoor(true)),
             2..4 if !others.is_empty() => Some(Control::HandOver(self.rng.pick(&others))),
-            4..6 if met_all => Some(Control::ReplaceLink),
+            4..6 if met_all => Some(Control::ReplaceInvitation),
             _ => None,
         }
     }

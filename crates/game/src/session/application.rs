@@ -112,7 +112,7 @@ impl Application for Game {
                     replication.flush_all_control(&view, out);
                 }
             }
-            Change::WasDeaf(stalled_for) => {
+            Change::WasStalled(stalled_for) => {
                 self.with_rounds(room, |rounds, context, _| {
                     rounds.extend_deadlines(stalled_for, context);
                 });

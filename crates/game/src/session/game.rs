@@ -49,12 +49,8 @@ impl Game {
                 self.run_rounds(room, |rounds, context, _| rounds.press(direction, at, context));
             }
             Action::Control(control) => self.handle_control(room, control),
-            Action::Busy(is_busy) => self.set_busy(is_busy),
+            Action::Busy(is_busy) => self.rounds.set_busy(is_busy),
         }
-    }
-
-    pub(crate) const fn set_busy(&mut self, is_busy: bool) {
-        self.rounds.set_busy(is_busy);
     }
 
     /// The next command or event for the shell. The queued tasks come first, because they are older than the room's.
@@ -79,7 +75,7 @@ impl Game {
     pub(super) fn handle_control(&mut self, room: &mut Room, control: Control) {
         match control {
             Control::HandOver(player) => room.hand_over(self, player),
-            Control::ReplaceLink => {
+            Control::ReplaceInvitation => {
                 room.replace_invitation();
                 // The invite codes reach the guests as a part of the stage.
                 self.call_again(room);

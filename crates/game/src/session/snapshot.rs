@@ -9,15 +9,14 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
-use seesaw_room::Presence;
+use seesaw_room::{Connection, Presence};
 
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
 use crate::party;
 use crate::rules::{self, Standing, Tally};
-use crate::snapshot::Connection;
-use crate::snapshot::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use crate::snapshot::{Away, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::state::GameState;
 
 /// The room and the game's owners at one instant.
@@ -27,7 +26,7 @@ pub(super) struct View<'a> {
     pub(super) replication: &'a Replication,
     pub(super) rounds: &'a Rounds,
     /// The players who are listed even while not connected.
-    pub(super) away: &'a [PlayerId],
+    pub(super) away: &'a Away,
 }
 
 impl View<'_> {
@@ -63,6 +62,7 @@ impl View<'_> {
                 self.team_snapshots(record, &players, &phase, &teams, scores.per_head())
             }),
             players,
+            away: self.away.clone(),
             phase,
             outcomes: scores.outcomes,
         }
@@ -269,7 +269,7 @@ impl View<'_> {
         let is_shown = |player: &PlayerId| {
             let takes_part = self.presence().contains(*player)
                 || *player == self.me()
-                || self.away.contains(player)
+                || self.away.players.contains(player)
                 || tallies.contains_key(player)
                 || standings.contains_key(player);
             takes_part && !self.state().room().is_display(*player)

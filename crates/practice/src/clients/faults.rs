@@ -1,11 +1,12 @@
 //! Faults that a test asks for: forged messages, and networks, servers and players that fail.
 
-use game::{Input, LinkId, SocketId};
+use game::{LinkId, SocketId};
 use seesaw_protocol::handshake::{Side, Transcript, hash_description, hash_hello};
 use seesaw_protocol::id::{Address, PlayerId};
 use seesaw_protocol::invitation::InviteCodes;
 use seesaw_protocol::peer::{self, Channel, Hello, Message};
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
+use seesaw_room::Input;
 
 use super::{Clients, GAME, LiveDelivery};
 use crate::loopback::Loopback;
@@ -98,8 +99,9 @@ impl Clients {
     /// Wakes a sleeping client. It first gets the overdue tick, and then the inputs that arrived while it slept.
     pub fn wake_up(&mut self, client: usize) {
         let waiting = self.clients[client].asleep.take().unwrap_or_default();
-        for input in core::iter::once(Input::Tick).chain(waiting) {
-            self.handle(client, input);
+        self.handle(client, Input::Tick);
+        for queued in waiting {
+            self.handle(client, queued);
         }
         self.settle();
     }

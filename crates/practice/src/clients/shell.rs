@@ -1,8 +1,10 @@
 //! The shell of the sessions: it carries out their commands on the loopback network.
 
-use game::{Command, Input, LinkId, Output};
+use game::{Command, LinkId};
 use seesaw_protocol::peer::{self, Channel, Hello, Message};
 use seesaw_protocol::signalling::{Envelope, Payload};
+use seesaw_room::Input;
+use seesaw_room::engine::{Driven, Task};
 
 use super::{Clients, DELIVERIES, LiveDelivery, OUTPUTS, Sent};
 
@@ -20,9 +22,10 @@ impl Clients {
 
     pub(super) fn carry_out_all(&mut self, client: usize) {
         for _ in 0..OUTPUTS {
-            match self.clients[client].session.poll_output() {
-                Some(Output::Event(event)) => self.clients[client].events.push(event),
-                Some(Output::Command(command)) => self.carry_out(client, command),
+            match self.clients[client].session.poll_task() {
+                Some(Task::Event(event)) => self.clients[client].events.push(event),
+                Some(Task::Command(command)) => self.carry_out(client, command),
+                Some(Task::Frame { .. }) => unreachable!("only a transport makes frames"),
                 None => return,
             }
         }

@@ -172,8 +172,7 @@ pub enum Change<'a> {
         left: &'a [PlayerId],
     },
     /// The page was stalled for this long. Every wait for a peer should be extended by this time.
-    #[doc(alias = "WasStalled")]
-    WasDeaf(Duration),
+    WasStalled(Duration),
     /// The shell has signed a statement for which the room has no use.
     Signed(Statement, SignedBy),
     /// The session ends, or the page is hidden. `Leaving` follows for each link.

@@ -41,15 +41,8 @@ type Page = Session<Shared<Board, String>>;
 type Script = testing::Script<Page>;
 
 impl Subject for Page {
-    type Input = Input;
-    type Event = Event;
-
     fn start(config: Config, now: Instant) -> Self {
         Self::open_as(config, ApplicationId::SEESAW, &Setup::default(), now)
-    }
-
-    fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
-        tests::step(self, now, input, events)
     }
 
     fn refusal(event: &Event) -> Option<RefusalReason> {

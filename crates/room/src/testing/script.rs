@@ -17,30 +17,18 @@ use super::{ROOM, SECOND, config, founding, hello, player, term};
 use crate::config::{Config, Opening};
 use crate::connections::Link;
 use crate::election::{self, Via};
+use crate::engine::{Driven, Task};
 use crate::input::{Input, LinkId, SocketId};
-use crate::output::{Command, Event, RefusalReason};
+use crate::output::{Command, RefusalReason};
 use crate::room::{Application, Room};
 use crate::status::Ending;
 
-/// A session as a [`Script`] drives it. An application may have types of its own for inputs and events.
-pub trait Subject {
-    /// The session's inputs.
-    type Input: From<Input>;
-    /// The session's events.
-    type Event: From<Event>;
-
+/// A session as a [`Script`] drives it.
+pub trait Subject: Driven {
     /// Starts the session of an application whose hello has no tag.
     fn start(config: Config, now: Instant) -> Self;
 
-    /// Hands the session an input. Returns its commands, and adds its events to `events`.
-    fn step(
-        &mut self,
-        now: Instant,
-        input: Self::Input,
-        events: &mut Vec<Self::Event>,
-    ) -> Vec<Command>;
-
-    /// The reason in an [`Event::Refused`].
+    /// The reason in an [`Event::Refused`](crate::Event::Refused).
     fn refusal(event: &Self::Event) -> Option<RefusalReason>;
 
     /// The session's room.
@@ -90,7 +78,7 @@ impl<S: Subject> Script<S> {
             verifies: true,
             has_server,
         };
-        script.input(Input::Tick.into());
+        script.input(Input::Tick);
         script
     }
 
@@ -128,12 +116,26 @@ impl<S: Subject> Script<S> {
 /// Inputs.
 impl<S: Subject> Script<S> {
     /// Hands an input to the session, and then the answers to its commands.
-    pub fn input(&mut self, input: S::Input) {
-        let commands = self.session.step(self.now, input, &mut self.events);
+    pub fn input(&mut self, input: Input) {
+        self.session.handle_input(self.now, input);
+        self.settle();
+    }
+
+    /// Records the session's commands and events, and hands it the answers to the commands.
+    pub fn settle(&mut self) {
+        let mut commands = Vec::new();
+        while let Some(task) = self.session.poll_task() {
+            match task {
+                Task::Command(command) => commands.push(command),
+                Task::Event(event) => self.events.push(event),
+                Task::Frame { .. } => unreachable!("only a transport makes frames"),
+            }
+        }
+
         let answers: Vec<_> = commands.iter().filter_map(|command| self.answer(command)).collect();
         self.commands.extend(commands);
         for answer in answers {
-            self.input(answer.into());
+            self.input(answer);
         }
     }
 
@@ -175,20 +177,20 @@ impl<S: Subject> Script<S> {
 
     /// The server sends a message without content.
     pub fn signal(&mut self, socket: SocketId, kind: Kind) {
-        self.input(Input::Signalled { socket, envelope: Envelope::bare(kind) }.into());
+        self.input(Input::Signalled { socket, envelope: Envelope::bare(kind) });
     }
 
     /// A peer sends a message.
     #[expect(clippy::needless_pass_by_value, reason = "the tests are shorter")]
     pub fn receive(&mut self, link: LinkId, message: Message) {
-        self.input(received(link, &message).into());
+        self.input(received(link, &message));
     }
 
     /// Merges a delta without any check.
     pub fn merge(&mut self, delta: &Delta) {
         let (application, room) = self.session.parts();
         room.merge(application, delta);
-        self.input(Input::Tick.into());
+        self.input(Input::Tick);
     }
 
     /// This host hears of a higher term in the hello of a guest, and goes on in the term after it.
@@ -206,7 +208,7 @@ impl<S: Subject> Script<S> {
 
     /// The link to a player is lost.
     pub fn lose(&mut self, index: u64) {
-        self.input(Input::LinkDown { link: self.link(index) }.into());
+        self.input(Input::LinkDown { link: self.link(index) });
     }
 
     /// Lets time pass, with the ticks that the session asks for.
@@ -215,7 +217,7 @@ impl<S: Subject> Script<S> {
         while let Some(at) = self.room().next_wake().filter(|&at| at <= end) {
             assert!(at > self.now, "the session asks to be woken now or in the past");
             self.now = at;
-            self.input(Input::Tick.into());
+            self.input(Input::Tick);
         }
         self.now = end;
     }
@@ -238,7 +240,7 @@ impl<S: Subject> Script<S> {
     pub fn connect_with(&mut self, side: Side, hello: &Hello, codes: InviteCodes) -> LinkId {
         let link =
             self.attempt(side, Address::Player { game: ROOM, player: hello.replica().player });
-        self.input(Input::LinkUp { link }.into());
+        self.input(Input::LinkUp { link });
         self.receive(link, Message::Hello(hello.clone()));
         if let Some(statement) = self.room().peers.awaited_proof(link) {
             self.receive(
@@ -257,10 +259,10 @@ impl<S: Subject> Script<S> {
         let dials =
             |script: &Self| Vec::from_iter(script.room().connections.iter().map(|(link, _)| link));
         let link = dials(self)[0];
-        self.input(Input::LinkUp { link }.into());
+        self.input(Input::LinkUp { link });
         self.receive(link, Message::Hello(hello.clone()));
         for link in dials(self) {
-            self.input(Input::LinkDown { link }.into());
+            self.input(Input::LinkDown { link });
         }
     }
 

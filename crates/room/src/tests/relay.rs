@@ -15,7 +15,7 @@ use crate::{Command, Input, LinkId, SocketId, limits};
 
 /// The peer of a link is heard through the relay once more, and then falls silent.
 fn stall(script: &mut Script, link: LinkId) {
-    script.input(Input::path_changed(link, true));
+    script.input(Input::PathChanged { link, is_relayed: true });
     script.receive(link, Message::Ping { nonce: 0, round_trip_ms: None });
     script.silent.push(link);
     script.clear();
@@ -36,7 +36,7 @@ fn signals(script: &Script, from: Address) -> Vec<(SocketId, Input)> {
 /// A host of this many players, a second after it has last heard its successor on this path.
 fn host(players: u64, is_relayed: bool) -> Script {
     let mut host = Script::incumbent(players);
-    host.input(Input::path_changed(host.link(1), is_relayed));
+    host.input(Input::PathChanged { link: host.link(1), is_relayed });
     host.clear();
     host.pass(SECOND);
     host
@@ -81,7 +81,7 @@ fn a_handshake_has_more_time_on_the_relay() {
         let mut script = Script::host(1);
         let link = script.attempt(Side::Answerer, address(1));
         script.input(Input::LinkUp { link });
-        script.input(Input::path_changed(link, is_relayed));
+        script.input(Input::PathChanged { link, is_relayed });
         script.pass(limits::HANDSHAKE_TIMEOUT);
         assert_eq!(script.is_open(link), is_relayed);
     }
@@ -193,7 +193,7 @@ fn a_relayed_witness_counts_only_after_many_lost_pings_of_the_successor() {
     let mut script = Script::guest(1, 3).urgent();
     let host = script.link(0);
     let witness = script.connect_guest(2);
-    script.input(Input::path_changed(witness, true));
+    script.input(Input::PathChanged { link: witness, is_relayed: true });
     script.silent.push(host);
 
     for takes_over in [false, true] {

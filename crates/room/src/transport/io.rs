@@ -57,14 +57,6 @@ pub enum Output {
     },
 }
 
-/// What a transport has for its engine.
-#[derive(Debug)]
-#[allow(clippy::large_enum_variant, reason = "nearly all are outputs, which must not allocate")]
-pub(crate) enum Report {
-    Output(Output),
-    PathChanged { link: LinkId, is_relayed: bool },
-}
-
 /// Whether WebRTC works in a shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WebRtc {

@@ -9,7 +9,7 @@ use crate::output::Command;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 
-use super::io::{Output, Report, WebRtc};
+use super::io::{Output, WebRtc};
 
 /// Ids from here on name sockets and peer connections that the transport opens itself. A session counts from 1.
 const FIRST_TRANSPORT_ID: u32 = 1 << 31;
@@ -19,7 +19,7 @@ const FIRST_TRANSPORT_ID: u32 = 1 << 31;
 #[derive(Debug)]
 pub(super) struct Outbox {
     /// The outputs of one call to the transport. The engine drains the queue after each call.
-    outputs: VecDeque<Report>,
+    outputs: VecDeque<Output>,
     next_id: u32,
     pub(super) webrtc: WebRtc,
     /// Whether the session is a host whose messages reach most guests late.
@@ -64,24 +64,24 @@ impl Outbox {
 
     /// Queues a command for the shell.
     pub(super) fn command(&mut self, command: Command) {
-        self.outputs.push_back(Report::Output(Output::Command(command)));
+        self.outputs.push_back(Output::Command(command));
     }
 
     /// Queues an input for the session.
     pub(super) fn notify_session(&mut self, input: Input) {
-        self.outputs.push_back(Report::Output(Output::Input(input)));
+        self.outputs.push_back(Output::Input(input));
     }
 
     pub(super) fn report_path(&mut self, link: LinkId, is_relayed: bool) {
-        self.outputs.push_back(Report::PathChanged { link, is_relayed });
+        self.notify_session(Input::PathChanged { link, is_relayed });
     }
 
     /// Queues a binary message for the shell to send on `socket`.
     pub(super) fn send_frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
-        self.outputs.push_back(Report::Output(Output::Frame { socket, channel, bytes }));
+        self.outputs.push_back(Output::Frame { socket, channel, bytes });
     }
 
-    pub(super) fn poll(&mut self) -> Option<Report> {
+    pub(super) fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 

@@ -17,7 +17,7 @@ use seesaw_protocol::transport::{Introduction, Record};
 use super::candidates::Candidates;
 use super::cipher::KeyPair;
 use super::clock::Clock;
-use super::io::{Incoming, Report, WebRtc};
+use super::io::{Incoming, Output, WebRtc};
 use super::limits;
 use super::link::{Context, Link};
 use super::opening::OpeningLink;
@@ -143,7 +143,7 @@ impl Transport {
 
     /// Records that the page's user did something which goes straight to the session. An overloaded page still gets
     /// such calls while its timers wait, and the transport then extends its timeouts.
-    pub fn record_action(&mut self, now: Instant) {
+    pub(crate) fn record_action(&mut self, now: Instant) {
         self.clock.record(now, self.next_wake(), false);
     }
 
@@ -152,7 +152,8 @@ impl Transport {
         self.outbox.is_behind = is_behind;
     }
 
-    pub(crate) fn poll_report(&mut self) -> Option<Report> {
+    /// The next output. Call this until it returns `None`, after every command and input.
+    pub fn poll_output(&mut self) -> Option<Output> {
         self.outbox.poll()
     }
 

@@ -17,7 +17,7 @@ use seesaw_protocol::time::Instant;
 use seesaw_protocol::transport::{Content, Header, Introduction, Note, Packet};
 
 use super::cipher::{Cipher, KeyPair};
-use super::{Incoming, Output, Report, Transport, WebRtc, limits};
+use super::{Incoming, Output, Transport, WebRtc, limits};
 use crate::testing::{SECOND, address, config, player};
 use crate::{Command, Input, LinkId, Opening, SocketId, count};
 
@@ -124,12 +124,14 @@ impl Page {
     }
 
     fn collect(&mut self) {
-        while let Some(report) = self.transport.poll_report() {
-            match report {
-                Report::Output(Output::Command(command)) => self.commands.push(command),
-                Report::Output(Output::Input(input)) => self.inputs.push(input),
-                Report::Output(Output::Frame { socket, .. }) => self.frames.push(socket),
-                Report::PathChanged { is_relayed, .. } => self.is_relayed = is_relayed,
+        while let Some(output) = self.transport.poll_output() {
+            match output {
+                Output::Command(command) => self.commands.push(command),
+                Output::Input(Input::PathChanged { is_relayed, .. }) => {
+                    self.is_relayed = is_relayed
+                }
+                Output::Input(input) => self.inputs.push(input),
+                Output::Frame { socket, .. } => self.frames.push(socket),
             }
         }
     }

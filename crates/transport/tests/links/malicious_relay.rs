@@ -1,6 +1,6 @@
 //! The server can neither read, change, replay nor reorder what is played.
 
-use game::{Config, Input, LinkId, SocketId};
+use game::{Config, LinkId, SocketId};
 use proptest::prelude::*;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::peer::{self, Channel, Message};
@@ -8,7 +8,8 @@ use seesaw_protocol::relay::Frame;
 use seesaw_protocol::signalling::Description;
 use seesaw_protocol::time::Instant;
 use seesaw_protocol::transport::Introduction;
-use transport::{Incoming, Output, Transport, WebRtc};
+use seesaw_room::Input;
+use seesaw_room::transport::{Incoming, Output, Transport, WebRtc};
 
 use crate::world::{CODE, GUEST, HOST, NAMES, World, config};
 

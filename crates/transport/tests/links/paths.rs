@@ -1,12 +1,14 @@
 //! A link takes the best path that there is, and loses nothing when that changes.
 
-use game::{Connection, Control, Ending, Input, LinkId, SocketId};
+use game::{Action, Connection, Control, Ending, LinkId, SocketId};
 use seesaw_protocol::signalling::{Envelope, Kind};
+use seesaw_room::Input;
 
 use crate::world::{GUEST, HOST, World};
 
 fn is_relayed(world: &World) -> bool {
-    world.pages[GUEST].transport.is_relayed(world.now, LinkId(1))
+    let transport = world.pages[GUEST].engine.transport().expect("each page has one");
+    transport.is_relayed(world.now, LinkId(1))
 }
 
 /// Whether the server gets a record in the next seconds.
@@ -96,7 +98,7 @@ fn a_reaction_that_takes_both_paths_is_shown_once() {
     world.has_direct_path = true;
     let records = world.records;
     let reaction = 1.try_into().expect("there are several");
-    world.feed(GUEST, Input::Control(Control::React(reaction)));
+    world.act(GUEST, Action::Control(Control::React(reaction)));
     world.pass_ms(200);
     assert!(world.records > records, "both paths are in use");
     assert!(!is_relayed(&world), "both paths are in use");
@@ -121,7 +123,7 @@ fn a_spare_that_was_given_up_is_not_taken_for_another_tab() {
         world.pass_ms(100);
     }
     world.feed(GUEST, Input::Signalled { socket: old, envelope: Envelope::bare(Kind::IdTaken) });
-    let connection = world.pages[GUEST].session.snapshot(world.now).connection;
+    let connection = world.pages[GUEST].engine.session().snapshot(world.now).connection;
     assert_ne!(connection, Connection::Ended(Ending::Replaced));
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{Command, Config, Connection, Event, Input, LinkId, Opening, Session, SocketId};
+use game::{Action, Command, Config, Connection, GameEvent, LinkId, Opening, Session, SocketId};
 use practice::IDEAL;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::{Address, RoomId};
@@ -12,7 +12,9 @@ use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::{self, Frame};
 use seesaw_protocol::signalling::{Description, Envelope, Payload};
 use seesaw_protocol::time::Instant;
-use transport::{Incoming, Output, Transport, WebRtc};
+use seesaw_room::Input;
+use seesaw_room::engine::{Engine, Task, Transfer};
+use seesaw_room::transport::{Incoming, Transport, WebRtc};
 
 pub(crate) const HOST: usize = 0;
 pub(crate) const GUEST: usize = 1;
@@ -30,8 +32,7 @@ pub(crate) type Rewrite = Box<dyn FnMut(usize, &mut String)>;
 
 /// A session with its transport.
 pub(crate) struct Page {
-    pub(crate) session: Session,
-    pub(crate) transport: Transport,
+    pub(crate) engine: Engine<Session>,
     config: Config,
     /// The control messages that the session has sent, and those that it has got.
     pub(crate) sent: Vec<Vec<u8>>,
@@ -84,9 +85,9 @@ pub(crate) fn config(at: usize) -> Config {
 impl Page {
     fn new(at: usize, now: Instant) -> Self {
         let config = config(at);
+        let transport = Transport::new(&config, WebRtc::Available);
         Self {
-            transport: Transport::new(&config, WebRtc::Available),
-            session: Session::new(config.clone(), now),
+            engine: Engine::new(Session::new(config.clone(), now), Some(transport)),
             config,
             sent: Vec::new(),
             received: Vec::new(),
@@ -96,6 +97,21 @@ impl Page {
             sockets: 0,
             connection: None,
             dead_sockets: 0,
+        }
+    }
+
+    /// Counts or keeps what passes between the session and its transport.
+    fn record(&mut self, transfer: &Transfer<GameEvent>) {
+        match transfer {
+            Transfer::Command(Command::Send { channel: Channel::Control, bytes, .. }) => {
+                self.sent.push(bytes.to_vec());
+            }
+            Transfer::Input(Input::Received { channel: Channel::Control, bytes, .. }) => {
+                self.received.push(bytes.clone());
+            }
+            Transfer::Input(Input::LinkUp { .. }) => self.links += 1,
+            Transfer::Task(Task::Event(GameEvent::Reacted { .. })) => self.reactions += 1,
+            _ => {}
         }
     }
 
@@ -142,14 +158,14 @@ impl World {
                 if to == at { self.send(to, incoming) } else { self.feed(to, incoming) }
             }
             self.feed(1 - at, Input::Tick);
-            self.feed(at, Input::Press { direction: game::Direction::Left, at: self.now });
+            self.act(at, Action::Press { direction: game::Direction::Left, at: self.now });
         }
         self.feed(at, Input::Tick);
     }
 
     pub(crate) fn is_joined(&self) -> bool {
         matches!(
-            self.pages[GUEST].session.snapshot(self.now).connection,
+            self.pages[GUEST].engine.session().snapshot(self.now).connection,
             Connection::Connected { .. }
         )
     }
@@ -161,30 +177,23 @@ impl World {
     }
 
     pub(crate) fn feed(&mut self, at: usize, incoming: impl Into<Incoming>) {
+        self.pages[at].engine.handle_input(self.now, incoming.into());
+        self.settle(at);
+    }
+
+    pub(crate) fn act(&mut self, at: usize, action: Action) {
         let now = self.now;
-        self.pages[at].transport.handle_input(now, incoming.into());
-        loop {
-            let page = &mut self.pages[at];
-            while let Some(output) = page.session.poll_output() {
-                let is_reaction = matches!(output, game::Output::Event(Event::Reacted { .. }));
-                page.reactions += usize::from(is_reaction);
-                let game::Output::Command(command) = output else { continue };
-                if let Command::Send { channel: Channel::Control, bytes, .. } = &command {
-                    page.sent.push(bytes.to_vec());
-                }
-                page.transport.carry_out(now, command);
-            }
-            match page.transport.poll_output() {
-                Some(Output::Input(input)) => {
-                    page.links += usize::from(matches!(input, Input::LinkUp { .. }));
-                    if let Input::Received { channel: Channel::Control, bytes, .. } = &input {
-                        page.received.push(bytes.clone());
-                    }
-                    page.session.handle_input(now, input);
-                }
-                Some(Output::Command(command)) => self.carry_out(at, command),
-                Some(Output::Frame { socket, bytes, .. }) => self.relay(at, socket, &bytes),
-                None => return,
+        self.pages[at].engine.act(now, |session| session.act(now, action));
+        self.settle(at);
+    }
+
+    fn settle(&mut self, at: usize) {
+        while let Some(transfer) = self.pages[at].engine.poll_transfer() {
+            self.pages[at].record(&transfer);
+            match self.pages[at].engine.complete(self.now, transfer) {
+                Some(Task::Command(command)) => self.carry_out(at, command),
+                Some(Task::Frame { socket, bytes, .. }) => self.relay(at, socket, &bytes),
+                Some(Task::Event(_)) | None => {}
             }
         }
     }
@@ -267,7 +276,7 @@ impl World {
     /// Lets the host send a control message every 50 ms for this long.
     pub(crate) fn talk_ms(&mut self, millis: u64) {
         for step in 0..millis / 50 {
-            self.feed(HOST, Input::Control(game::Control::CloseDoor(step % 2 == 0)));
+            self.act(HOST, Action::Control(game::Control::CloseDoor(step % 2 == 0)));
             self.pass_ms(50);
         }
     }

@@ -73,3 +73,7 @@ impl KeyPair {
 fn bytes<const N: usize>(array: &JsValue) -> Option<[u8; N]> {
     array.dyn_ref::<Uint8Array>()?.to_vec().try_into().ok()
 }
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests;

@@ -127,3 +127,7 @@ impl Memory {
         storage?.ok_or(JsValue::NULL)
     }
 }
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests;

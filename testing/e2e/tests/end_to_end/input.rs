@@ -1,4 +1,4 @@
-//! Keys and touches: those that count as presses, and those that must do nothing. `tests/web` checks the
+//! Keys and touches: those that count as presses, and those that must do nothing. `src/input` checks the
 //! keyboard by itself, and `devices` has matches with each set of input devices.
 
 use anyhow::{Result, ensure};

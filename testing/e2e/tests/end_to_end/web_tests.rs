@@ -1,4 +1,4 @@
-//! Runs the app's own tests that need a browser: those with `#[wasm_bindgen_test]` in `src/` and `tests/web/`.
+//! Runs the unit tests that need a browser: those with `#[wasm_bindgen_test]` in the app and in `seesaw-yew`.
 //!
 //! This test takes the place of wasm-bindgen's test runner, which would be 166 more crates to compile.
 

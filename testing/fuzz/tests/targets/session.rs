@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bolero::check;
 use game::{
-    Config, Control, Direction, Event, GameState, Input, LinkId, Opening, SocketId, limits,
+    Action, Config, Control, Direction, GameEvent, GameState, LinkId, Opening, SocketId, limits,
 };
 use practice::clients::{self, Clients, GAME};
 use seesaw_proof::hash::Purpose;
@@ -22,6 +22,8 @@ use seesaw_protocol::settings::{Settings, Twist};
 use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
+use seesaw_room::Input;
+use seesaw_room::engine::Queued;
 
 /// Bytes as a source of choices. When there are no more bytes, every choice is the first.
 struct Choices<'a>(&'a [u8]);
@@ -155,16 +157,18 @@ fn reaction(choices: &mut Choices) -> Reaction {
     Reaction::try_from(choices.below(REACTIONS)).expect("in bounds")
 }
 
-fn input(choices: &mut Choices, now: Instant) -> Input {
-    let link = LinkId(u32::from(choices.below(6)));
-    let socket = SocketId(u32::from(choices.below(5)));
-    match choices.below(18) {
-        0 => Input::Tick,
-        1 | 2 => {
+fn input_or_action(choices: &mut Choices, now: Instant) -> Queued<Action> {
+    if choices.below(6) == 5 { Queued::Action(action(choices, now)) } else { input(choices).into() }
+}
+
+fn action(choices: &mut Choices, now: Instant) -> Action {
+    match choices.below(7) {
+        0 => Action::Busy(choices.below(2) == 0),
+        1..=4 => {
             let direction = if choices.below(2) == 0 { Direction::Left } else { Direction::Right };
-            Input::Press { direction, at: now - Duration::from_millis(u64::from(choices.byte())) }
+            Action::Press { direction, at: now - Duration::from_millis(u64::from(choices.byte())) }
         }
-        3 => Input::Control(match choices.below(13) {
+        _ => Action::Control(match choices.below(13) {
             0 => Control::Start,
             1 => Control::Next,
             2 => Control::ToLobby,
@@ -179,23 +183,32 @@ fn input(choices: &mut Choices, now: Instant) -> Input {
             11 => Control::Rematch(settings(choices)),
             _ => Control::Profile(game::profile("Cat", 2).expect("a name")),
         }),
-        4 | 5 => Input::Signalled { socket, envelope: envelope(choices) },
-        6 => Input::SocketClosed { socket },
-        7 => {
+    }
+}
+
+fn input(choices: &mut Choices) -> Input {
+    let link = LinkId(u32::from(choices.below(6)));
+    let socket = SocketId(u32::from(choices.below(5)));
+    match choices.below(16) {
+        0 => Input::Tick,
+        1 => Input::PathChanged { link, is_relayed: choices.below(2) == 0 },
+        2 | 3 => Input::Signalled { socket, envelope: envelope(choices) },
+        4 => Input::SocketClosed { socket },
+        5 => {
             let description = Description { kind: "offer".into(), sdp: String::new() };
             Input::Described { link, description }
         }
-        8 => Input::Gathered { link, candidate: Candidate::default() },
-        9 => Input::LinkUp { link },
-        10 => match choices.below(4) {
+        6 => Input::Gathered { link, candidate: Candidate::default() },
+        7 => Input::LinkUp { link },
+        8 => match choices.below(4) {
             0 => Input::LinkDown { link },
             1 => Input::Congested { link },
             2 => Input::Drained { link },
             _ => Input::Unloading,
         },
-        11 => Input::Resumed,
-        12 => Input::Verified { link, are_valid: choices.below(2) == 0 },
-        13 => {
+        9 => Input::Resumed,
+        10 => Input::Verified { link, are_valid: choices.below(2) == 0 },
+        11 => {
             let statement = Statement::new(Purpose::Handshake, &[]);
             Input::Signed { statement, signature: Signature::from([0; 64]) }
         }
@@ -287,10 +300,10 @@ fn session_inputs() {
             let before = clients.session(subject).state().clone();
             clients.forget(subject);
             // `Clients` panics at too many outputs, and at a message that can't be decoded.
-            clients.handle(subject, input(&mut choices, clients.local(subject)));
+            clients.handle(subject, input_or_action(&mut choices, clients.local(subject)));
             clients.deliver(DELIVERIES);
             // A guest that has given its state up for its host's has yet to get the counts.
-            if !clients.events(subject).contains(&Event::StartedOver) {
+            if !clients.events(subject).contains(&GameEvent::StartedOver) {
                 assert_no_count_fell(&before, clients.session(subject).state());
             }
             for client in 0..clients.count() {

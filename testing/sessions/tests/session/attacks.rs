@@ -21,7 +21,7 @@ mod terms;
 
 use std::time::Duration;
 
-use game::{Event, GameState, Opening, RefusalReason};
+use game::{GameEvent, GameState, Opening, RefusalReason};
 use practice::clients::{GAME, config};
 use practice::entries::counts;
 use practice::{Clients, entries};
@@ -33,6 +33,7 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::peer::{Channel, Hello, Message, Nonce, Refusal};
 use seesaw_protocol::stage::Term;
+use seesaw_room::Event;
 
 use crate::{ROUND, playing, replica};
 
@@ -124,8 +125,8 @@ fn presses(clients: &Clients, client: usize, player: PlayerId) -> u64 {
 
 /// The reasons for which a client refused messages since the last [`Clients::forget`].
 fn refusals(clients: &Clients, client: usize) -> Vec<RefusalReason> {
-    let reason = |event: &Event| match event {
-        Event::Refused { reason, .. } => Some(*reason),
+    let reason = |event: &GameEvent| match event {
+        GameEvent::Room(Event::Refused { reason, .. }) => Some(*reason),
         _ => None,
     };
     clients.events(client).iter().filter_map(reason).collect()

@@ -1,11 +1,12 @@
 //! Whom the pages show as away while a group waits: for each kind of person, each place, and each way to go.
 
-use game::{Control, Direction, Input, Opening, Phase, StartGate};
+use game::{Away, Control, Direction, Opening, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::delta::Participation;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::settings::Settings;
+use seesaw_room::Input;
 
 use crate::{SECOND, await_result, ready};
 
@@ -66,9 +67,8 @@ fn assert_away(clients: &Clients, except: &[usize], expected: &[usize]) {
     let players: Vec<PlayerId> = expected.iter().copied().map(player).collect();
     let host = expected.contains(&HOST).then(|| player(HOST));
     for client in (0..clients.count()).filter(|client| !except.contains(client)) {
-        let session = clients.session(client);
-        assert_eq!(session.away(), (players.clone(), host), "on client {client}");
-        let page = session.snapshot_for_page(clients.local(client));
+        let page = clients.snapshot(client);
+        assert_eq!(page.away, Away { players: players.clone(), host }, "on client {client}");
         for &away in &players {
             assert_eq!(page.player(away).map(|it| it.connected), Some(false), "on client {client}");
         }
@@ -227,12 +227,12 @@ fn an_away_guest_delays_no_start_has_no_team_and_is_forgotten_with_the_match() {
     let mut clients = group(Place::Lobby);
     clients.control(HOST, Control::Settings(Settings::default().with_teams(true)));
     lock_phone(&mut clients, SUCCESSOR);
-    let lobby = clients.session(HOST).snapshot_for_page(clients.local(HOST));
+    let lobby = clients.snapshot(HOST);
     assert_eq!(lobby.start, StartGate::Ready);
     assert_eq!(lobby.player(player(SUCCESSOR)).map(|it| it.team), Some(None));
 
     start_round(&mut clients);
-    let round = clients.session(HOST).snapshot_for_page(clients.local(HOST));
+    let round = clients.snapshot(HOST);
     assert!(matches!(round.phase, Phase::Playing { .. }));
     assert_eq!(round.player(player(SUCCESSOR)), None);
 

@@ -1,6 +1,6 @@
 //! What the pages of a lobby show while its host, player 0, is away, and when that host returns.
 
-use game::{Connection, Control, Opening, Snapshot};
+use game::{Connection, Control, Opening};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::id::PlayerId;
@@ -10,17 +10,13 @@ use crate::SECOND;
 
 const CONNECTED: Connection = Connection::Connected { server: true };
 
-fn page(clients: &Clients, client: usize) -> Snapshot {
-    clients.session(client).snapshot_for_page(clients.local(client))
-}
-
 /// Lets a newcomer join, and checks whom it and the clients 1 and 2 show as away.
 #[track_caller]
 fn assert_away(clients: &mut Clients, expected: &[PlayerId]) {
     let newcomer = clients.join(config(clients.count(), Opening::Join), SECOND);
     clients.pass(15 * SECOND);
     for client in [1, 2, newcomer] {
-        let page = page(clients, client);
+        let page = clients.snapshot(client);
         let away: Vec<_> = page.players.iter().filter(|it| !it.connected).map(|it| it.id).collect();
         assert_eq!(page.connection, CONNECTED, "client {client}");
         assert_eq!(away, expected, "client {client}");
@@ -59,7 +55,7 @@ fn nobody_waits_for_a_host_who_has_left_or_handed_over() {
 
         assert_away(&mut clients, away.as_slice());
         for client in 1..clients.count() {
-            let (_, away_host) = clients.session(client).away();
+            let away_host = clients.snapshot(client).away.host;
             assert_eq!(away_host, None, "client {client}");
         }
     }
@@ -112,10 +108,10 @@ fn a_host_whose_guests_have_gone_meanwhile_gets_an_empty_lobby_after_some_second
 
     clients.wake_up(0);
     clients.pass(SECOND);
-    assert_eq!(page(&clients, 0).connection, Connection::Reconnecting);
+    assert_eq!(clients.snapshot(0).connection, Connection::Reconnecting);
 
     clients.pass(5 * SECOND);
-    assert_eq!(page(&clients, 0).connection, CONNECTED);
+    assert_eq!(clients.snapshot(0).connection, CONNECTED);
 }
 
 #[test]
@@ -128,5 +124,5 @@ fn a_host_whose_page_has_only_stalled_keeps_the_lobby_before_a_guest_answers() {
     clients.wake_up(0);
     clients.pass(SECOND / 10);
 
-    assert_eq!(page(&clients, 0).connection, CONNECTED);
+    assert_eq!(clients.snapshot(0).connection, CONNECTED);
 }

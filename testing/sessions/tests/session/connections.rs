@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Ending, Event, Input, Opening, SocketId};
+use game::{Connection, Control, Ending, GameEvent, Opening, SocketId};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::peer::Message;
+use seesaw_room::{Event, Input};
 
 use crate::SECOND;
 
@@ -62,7 +63,8 @@ fn a_link_whose_path_dies_goes_on_after_a_restart_of_ice() {
 
         assert_eq!(clients.link(guest, host), link, "the link was made again");
         assert_eq!(clients.snapshot(guest).connection, CONNECTED);
-        let changed = |event: &Event| matches!(event, Event::HostChanged { .. });
+        let changed =
+            |event: &GameEvent| matches!(event, GameEvent::Room(Event::HostChanged { .. }));
         assert!(!clients.events(guest).iter().any(changed), "the host changed");
         let answered = clients.sent(host).iter().rev().take(20);
         let pongs = answered.filter(|sent| matches!(sent.message, Message::Pong { .. }));

@@ -1,10 +1,11 @@
 //! A peer of a later version plays along, although it sends what this version does not know.
 
-use game::{Event, Opening, RefusalReason, limits};
+use game::{GameEvent, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::config;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::wire::EXTENSION;
+use seesaw_room::Event;
 
 use crate::{await_result, playing};
 
@@ -14,7 +15,7 @@ const FRAME: [u8; 6] = [EXTENSION, 0xe8, 0x07, 1, 2, 3];
 
 fn refusal(clients: &Clients, client: usize) -> Option<RefusalReason> {
     clients.events(client).iter().find_map(|event| match event {
-        Event::Refused { reason, .. } => Some(*reason),
+        GameEvent::Room(Event::Refused { reason, .. }) => Some(*reason),
         _ => None,
     })
 }

@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use game::Direction::{Left, Right};
-use game::{Control, Direction, Event, Opening, Phase};
+use game::{Action, Control, Direction, GameEvent, Opening, Phase};
 use practice::Clients;
 use practice::clients::player;
+use seesaw_room::Event;
+use seesaw_room::engine::Queued;
 
 use crate::{SECOND, started};
 
@@ -30,7 +32,10 @@ fn count(clients: &Clients, client: usize, of: usize) -> (u64, u64) {
 fn assert_prompt_result(clients: &mut Clients, pages: &[usize]) {
     clients.pass(SECOND / 4);
     for &page in pages {
-        let refusal = clients.events(page).iter().find(|it| matches!(it, Event::Refused { .. }));
+        let refusal = clients
+            .events(page)
+            .iter()
+            .find(|it| matches!(it, GameEvent::Room(Event::Refused { .. })));
         assert_eq!(refusal, None);
         assert!(matches!(clients.snapshot(page).phase, Phase::Result { .. }));
         assert!(!clients.session(page).is_result_provisional());
@@ -124,7 +129,8 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
     let config = game::Config { incarnation: 1, saved, saved_age: SECOND, ..config };
     let guest = clients.open(config, Duration::ZERO);
     for direction in [Left, Right].repeat(100) {
-        clients.handle(guest, game::Input::Press { direction, at: clients.local(guest) });
+        clients
+            .handle(guest, Queued::Action(Action::Press { direction, at: clients.local(guest) }));
     }
     assert_eq!(count(&clients, guest, 1), (13, 13));
 

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Event, Opening, Phase, limits};
+use game::{Control, Direction, GameEvent, Opening, Phase, limits};
 use practice::Clients;
 use practice::clients::{LiveDelivery, config, player};
 use seesaw_protocol::gesture::Reaction;
+use seesaw_room::Event;
 
 use crate::SECOND;
 
@@ -15,8 +16,8 @@ fn reaction(index: u8) -> Reaction {
 
 /// The reactions that a client was told of, up to now from the last `Clients::forget`.
 fn reacted(clients: &Clients, client: usize) -> Vec<(seesaw_protocol::id::PlayerId, u8)> {
-    let shown = |event: &Event| match *event {
-        Event::Reacted { player, reaction } => Some((player, reaction.into())),
+    let shown = |event: &GameEvent| match *event {
+        GameEvent::Reacted { player, reaction } => Some((player, reaction.into())),
         _ => None,
     };
     clients.events(client).iter().filter_map(shown).collect()
@@ -107,6 +108,6 @@ fn a_player_who_reacts_all_the_time_is_not_refused_if_the_network_repeats_messag
         clients.control(1, Control::React(reaction(0)));
         clients.pass(SECOND);
     }
-    let is_refusal = |event: &Event| matches!(event, Event::Refused { .. });
+    let is_refusal = |event: &GameEvent| matches!(event, GameEvent::Room(Event::Refused { .. }));
     assert!(!clients.events(0).iter().any(is_refusal));
 }

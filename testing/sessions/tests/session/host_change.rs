@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use game::{Connection, Control, Direction, Event, Input, Opening, Phase};
+use game::{Connection, Control, Direction, GameEvent, Opening, Phase};
 use practice::clients::{config, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::{Delta, Participation, RoundDelta};
@@ -11,6 +11,7 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::RoundId;
+use seesaw_room::{Event, Input};
 
 use crate::{SECOND, await_result, started};
 
@@ -46,7 +47,7 @@ fn the_longest_present_player_hosts_at_once_when_the_host_leaves() {
         assert_eq!(snapshot.host, Some(player(1)), "client {client}, at the same instant");
         assert_eq!(snapshot.connection, Connection::Connected { server: true });
         assert!(matches!(snapshot.phase, Phase::Playing { .. }));
-        let changed = Event::HostChanged { host: player(1) };
+        let changed = GameEvent::Room(Event::HostChanged { host: player(1) });
         assert!(clients.events(client).contains(&changed));
     }
 
@@ -189,7 +190,12 @@ fn a_host_that_is_reloaded_in_the_lobby_hosts_again_and_nobody_is_said_to_have_l
 
     for client in [1, 2, 3, reloaded] {
         assert_eq!(clients.snapshot(client).host, Some(player(0)), "client {client}");
-        let moves = |event: &&Event| matches!(event, Event::Left { .. } | Event::Joined { .. });
+        let moves = |event: &&GameEvent| {
+            matches!(
+                event,
+                GameEvent::Room(Event::Left { .. }) | GameEvent::Room(Event::Joined { .. })
+            )
+        };
         assert_eq!(clients.events(client).iter().find(moves), None, "client {client}");
     }
 }
@@ -216,7 +222,7 @@ fn a_player_without_a_network_does_not_end_the_match_of_the_others() {
             assert!(matches!(snapshot.phase, Phase::Playing { .. }), "client {client} of {away}");
             assert_eq!(counts(&clients, client)[host], (1, 0), "client {client} of {away}");
         }
-        assert!(!clients.events(away).contains(&Event::StartedOver), "client {away}");
+        assert!(!clients.events(away).contains(&GameEvent::StartedOver), "client {away}");
     }
 }
 
@@ -268,7 +274,7 @@ fn a_host_that_stays_away_for_long_does_not_get_its_place_back() {
     clients.forget(2);
     clients.input(0, Input::Unloading);
     clients.pass(31 * SECOND);
-    let left = |event: &&Event| matches!(event, Event::Left { .. });
+    let left = |event: &&GameEvent| matches!(event, GameEvent::Room(Event::Left { .. }));
     assert_eq!(clients.events(2).iter().filter(left).count(), 1);
     let reloaded = clients.reload(0, Opening::Create, Duration::ZERO);
     clients.pass(5 * SECOND);

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Phase};
+use game::{Action, Control, Direction, Phase};
 use practice::clients::{LiveDelivery, player};
+use seesaw_room::Input;
+use seesaw_room::engine::Queued;
 
 use crate::{SECOND, await_result, started};
 
@@ -45,7 +47,7 @@ fn the_last_presses_of_a_page_count_although_its_link_closes_while_they_are_veri
     clients.press(1, Direction::Left, 4);
     let renamed = game::profile("P1 again", 0).expect("letters are a name");
 
-    clients.handle(1, Input::Control(Control::Profile(renamed)));
+    clients.handle(1, Queued::Action(Action::Control(Control::Profile(renamed))));
     clients.deliver(1);
     clients.handle(1, Input::Unloading);
     clients.deliver(usize::MAX);

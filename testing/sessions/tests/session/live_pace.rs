@@ -3,12 +3,13 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Phase};
+use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{Sent, player};
 use practice::entries::bytes_without_proofs;
 use seesaw_protocol::limits::PRESSES_PER_SECOND;
 use seesaw_protocol::peer::{self, Message};
+use seesaw_room::Input;
 
 use crate::{SECOND, await_result, started};
 

@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
-use game::{Config, Connection, Control, Direction, Ending, Event, Input, Opening, Phase};
+use game::{Config, Connection, Control, Direction, Ending, GameEvent, Opening, Phase};
 use practice::clients::{LiveDelivery, Sent, config, player};
 use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::{Channel, Message, Refusal};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::RoundId;
+use seesaw_room::{Event, Input};
 
 use crate::{SECOND, started};
 
@@ -209,7 +210,9 @@ fn one_of_two_links_to_the_same_player_is_closed() {
     clients.forget(0);
     clients.pass(SECOND);
     assert_eq!(clients.snapshot(reloaded).connection, Connection::Connected { server: true });
-    assert!(!clients.events(0).iter().any(|event| matches!(event, Event::Left { .. })));
+    assert!(
+        !clients.events(0).iter().any(|event| matches!(event, GameEvent::Room(Event::Left { .. })))
+    );
     let links = clients.session(0).statistics(clients.now()).links;
     let to_it = links.iter().filter(|link| link.peer.is_some_and(|it| it.player == player(1)));
     assert_eq!(to_it.count(), 1, "{links:?}");
@@ -249,7 +252,8 @@ fn a_guest_that_loses_its_network_does_not_take_the_host_s_place() {
                 assert_eq!(clients.snapshot(client).host, Some(player(0)), "{what}");
                 assert!(clients.snapshot(client).players.iter().all(|it| it.connected), "{what}");
             }
-            let is_change = |event: &Event| matches!(event, Event::HostChanged { .. });
+            let is_change =
+                |event: &GameEvent| matches!(event, GameEvent::Room(Event::HostChanged { .. }));
             let mut events = others.flat_map(|it| clients.events(it));
             assert!(!events.any(is_change), "{what}: the others don't notice");
         }
@@ -317,7 +321,7 @@ fn a_page_whose_session_ends_has_saved_the_last_presses() {
 #[test]
 fn a_host_that_crashes_after_it_has_replaced_the_invitation_comes_back_with_the_new_one() {
     let mut clients = Clients::connected(2);
-    clients.control(0, Control::ReplaceLink);
+    clients.control(0, Control::ReplaceInvitation);
     let invitation = clients.snapshot(0).invitation;
     clients.vanish(0);
     let saved = clients.saved(0).map(<[u8]>::to_vec);

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Event, Phase};
+use game::{Control, Direction, GameEvent, Phase};
 use practice::Clients;
 use practice::clients::player;
 use seesaw_protocol::settings::Settings;
+use seesaw_room::Event;
 
 use crate::SECOND;
 
@@ -74,8 +75,11 @@ fn two_groups_that_meet_in_the_same_round_both_finish_it_and_every_press_counts(
             let presses: Vec<_> = snapshot.players.iter().map(|it| it.total_presses).collect();
             assert_eq!(presses, [300; 4], "client {client}, {what}");
             assert!(!clients.session(client).is_result_provisional(), "client {client}, {what}");
-            let is_too_fast = |event: &Event| {
-                matches!(event, Event::Refused { reason: game::RefusalReason::TooFast, .. })
+            let is_too_fast = |event: &GameEvent| {
+                matches!(
+                    event,
+                    GameEvent::Room(Event::Refused { reason: game::RefusalReason::TooFast, .. })
+                )
             };
             assert!(!clients.events(client).iter().any(is_too_fast), "client {client}, {what}");
         }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
+use game::{Action, Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::delta::{Participation, Profile};
@@ -110,11 +110,11 @@ fn the_lobby_waits_for_an_idle_host_only_so_long() {
 #[test]
 fn no_match_starts_while_the_host_is_busy() {
     let mut clients = Clients::connected(2);
-    clients.set_busy(0, true);
+    clients.act(0, Action::Busy(true));
     ready(&mut clients, &[1]);
     clients.pass(3 * limits::HOST_PATIENCE);
     assert_eq!(clients.snapshot(1).phase, Phase::Lobby);
-    clients.set_busy(0, false);
+    clients.act(0, Action::Busy(false));
     assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE));
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::{
-    Config, Connection, Control, Ending, Event, GameState, Input, Opening, Phase, RefusalReason,
+    Config, Connection, Control, Ending, GameEvent, GameState, Opening, Phase, RefusalReason,
     limits,
 };
 use practice::clients::{GAME, config, key, player};
@@ -15,6 +15,7 @@ use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal}
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::{Event, Input};
 
 use crate::{ROUND, SECOND, playing, removed_by, replica};
 
@@ -33,7 +34,8 @@ fn assert_refused(
     let before = hosts_state(clients);
     clients.forget(0);
     clients.forge(2, 0, channel, message);
-    let expected = Event::Refused { player: Some(player(2)), refusal: None, reason };
+    let expected =
+        GameEvent::Room(Event::Refused { player: Some(player(2)), refusal: None, reason });
     assert_eq!(clients.events(0), [expected], "{message:?}");
     assert_eq!(hosts_state(clients), before, "{message:?}");
     assert!(clients.link(0, 2).is_some(), "the first refusal does not close the link");
@@ -199,7 +201,7 @@ fn undecodable_bytes_close_the_link() {
 
         let reason = RefusalReason::Undecodable(error);
         let refusal = Some(Refusal::Malformed);
-        let expected = Event::Refused { player: Some(player(2)), refusal, reason };
+        let expected = GameEvent::Room(Event::Refused { player: Some(player(2)), refusal, reason });
         assert_eq!(clients.events(0)[0], expected);
         assert!(clients.link(0, 2).is_none());
         let mut after = hosts_state(&clients);
@@ -241,8 +243,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
     change(&mut hello);
     let newcomer = clients.join_mute(config(3, Opening::Join));
     clients.forge(newcomer, 0, Channel::Control, &Message::Hello(hello));
-    let is_refusal =
-        |event: &Event| matches!(event, Event::Refused { reason: of, .. } if *of == reason);
+    let is_refusal = |event: &GameEvent| matches!(event, GameEvent::Room(Event::Refused { reason: of, .. }) if *of == reason);
     assert!(clients.events(0).iter().any(is_refusal), "{reason}: {:?}", clients.events(0));
     assert!(clients.link(0, newcomer).is_none());
     assert_eq!(hosts_state(&clients), before);

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Phase, limits};
+use game::{Control, Direction, Phase, limits};
 use practice::Clients;
 use practice::clients::player;
+use seesaw_room::Input;
 
 use crate::{SECOND, await_result};
 

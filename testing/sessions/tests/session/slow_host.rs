@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
-use game::{Direction, Input, Phase};
+use game::{Direction, Phase};
 use practice::Clients;
 use practice::clients::{Sent, player};
 use seesaw_protocol::peer::{Channel, Message};
+use seesaw_room::Input;
 
 use crate::{SECOND, await_result, started};
 

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Direction, Ending, Event, Input, Opening, Phase, StartGate};
+use game::{Action, Connection, Control, Direction, Ending, GameEvent, Opening, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::settings::Settings;
+use seesaw_room::{Event, Input};
 
 use crate::{SECOND, started};
 
@@ -116,7 +117,7 @@ fn every_client_sees_every_player_in_the_lobby() {
         assert_eq!(snapshot.start, start);
     }
 
-    let joined = |event: &&Event| matches!(event, Event::Joined { .. });
+    let joined = |event: &&GameEvent| matches!(event, GameEvent::Room(Event::Joined { .. }));
     assert_eq!(clients.events(1).iter().filter(joined).count(), 2);
 }
 
@@ -222,7 +223,7 @@ fn a_press_counts_if_its_own_time_stamp_is_within_the_round() {
     assert!(matches!(clients.snapshot(1).phase, Phase::Tally { .. }));
     clients.press(1, Direction::Right, 1);
     // A key event that waited in the browser's queue.
-    clients.input(1, Input::Press { direction: Direction::Left, at: in_time });
+    clients.act(1, Action::Press { direction: Direction::Left, at: in_time });
     clients.pass(SECOND);
 
     assert_eq!(row(&clients, 0, 1), Row { positive: 1, negative: 1, balanced: 1, points: 1 });
@@ -275,7 +276,12 @@ fn a_player_that_leaves_is_shown_as_gone_and_keeps_its_count() {
 
     clients.pass(5 * SECOND);
     for client in 0..2 {
-        assert!(clients.events(client).iter().any(|event| matches!(event, Event::Left { .. })));
+        assert!(
+            clients
+                .events(client)
+                .iter()
+                .any(|event| matches!(event, GameEvent::Room(Event::Left { .. })))
+        );
     }
 }
 
@@ -286,7 +292,12 @@ fn a_removed_player_cannot_rejoin() {
     clients.control(0, Control::Remove(player(2)));
     assert_eq!(clients.snapshot(2).connection, Connection::Ended(Ending::Removed));
     assert!(clients.snapshot(1).player(player(2)).is_none());
-    assert!(clients.events(1).iter().any(|event| matches!(event, Event::Removed { .. })));
+    assert!(
+        clients
+            .events(1)
+            .iter()
+            .any(|event| matches!(event, GameEvent::Room(Event::Removed { .. })))
+    );
 
     let mut config = config(2, Opening::Join);
     config.incarnation = 1;

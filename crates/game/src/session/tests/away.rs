@@ -7,14 +7,15 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::wire;
+use seesaw_room::Input;
 
 use super::{Play, ROUND, Script, player};
-use crate::{Command, Control, Input, LinkId, Phase};
+use crate::{Command, Control, LinkId, Phase};
 
 const LOBBY: RoundId = RoundId { round_no: 0, ..ROUND };
 
 fn away(script: &Script) -> Vec<PlayerId> {
-    let (players, _) = script.session.away();
+    let players = script.snapshot().away.players;
     players
 }
 

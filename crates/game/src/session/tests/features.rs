@@ -5,9 +5,10 @@ use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{self, Channel, Message};
 use seesaw_protocol::stage::Stage;
 use seesaw_protocol::wire;
+use seesaw_room::Input;
 
 use super::{Script, calling, config, hello, player, record, replica, term, writer};
-use crate::{Command, Input, LinkId, Opening, RefusalReason};
+use crate::{Command, LinkId, Opening, RefusalReason};
 
 #[test]
 fn a_guest_gets_an_extension_only_after_it_has_announced_the_feature() {

@@ -7,11 +7,11 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{Hello, Message};
-use seesaw_room::count;
+use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
 use crate::session::rounds::Rounds;
-use crate::{Control, Direction, Event, Input, Opening, limits};
+use crate::{Control, Direction, GameEvent, Opening, limits};
 
 fn may_call_automatically(script: &mut Script) -> bool {
     let crate::Session { game, room } = &mut script.session;
@@ -42,7 +42,8 @@ fn the_invitation_of_another_application_is_told_apart_from_a_refusal() {
     let mut script = Script::new(config(1, Opening::Join), true);
     let nonce = seesaw_protocol::application::ApplicationId::named("quiz").nonce([0; 16]);
     script.answer_dials(&Hello { nonce, ..hello(0, Some(term(1, 0))) });
-    assert!(script.session.met_other_application());
+    let ending = crate::Ending::OtherApplication;
+    assert_eq!(script.snapshot().connection, crate::Connection::Ended(ending));
 }
 
 #[test]
@@ -65,7 +66,7 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
 fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     let mut script = Script::host(3).in_round();
     for _ in 0..2 {
-        script.input(Input::Press { direction: Direction::Right, at: script.now });
+        script.press(Direction::Right);
     }
     script.clear();
 
@@ -84,7 +85,7 @@ fn a_host_that_leaves_sends_its_own_last_presses_by_themselves() {
     let mut script = Script::host(3).in_round();
     let peer = script.link(1);
     script.merge(&writer(replica(2), 1).entries());
-    script.input(Input::Press { direction: Direction::Right, at: script.now });
+    script.press(Direction::Right);
     script.clear();
 
     script.control(Control::Leave);
@@ -115,7 +116,7 @@ fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
         script.connect(Side::Answerer, &hello(newcomer, None));
 
         assert_eq!(script.snapshot().door_closed, closes, "{remembered} players");
-        assert_eq!(script.events.contains(&Event::Crowded), closes);
+        assert_eq!(script.events.contains(&GameEvent::Crowded), closes);
     }
 }
 
@@ -136,7 +137,6 @@ fn a_session_knows_which_replica_is_on_which_link() {
     let session = &script.session;
     assert_eq!(session.linked_replica(link), Some(replica(1)));
     assert_eq!([1, 2].map(|it| session.is_linked_with(replica(it))), [true, false]);
-    assert!(!session.met_other_application());
 }
 
 #[test]

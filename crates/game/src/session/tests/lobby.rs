@@ -3,15 +3,15 @@
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::{RoundId, Stage};
-use seesaw_room::count;
+use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, hello, term};
-use crate::{Control, Input};
+use crate::Control;
 
 /// Player 0 returns through the relay. Returns whether the scripted session, player 1, asks it to host.
 fn hands_back(script: &mut Script) -> bool {
     let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
-    script.input(Input::path_changed(link, true));
+    script.input(Input::PathChanged { link, is_relayed: true });
     script.receive(link, Message::Claim(claim(term(2, 1))));
     script.pass(SECOND);
     script.sent(link).contains(&Message::HandOver)
@@ -19,12 +19,16 @@ fn hands_back(script: &mut Script) -> bool {
 
 #[test]
 fn a_host_that_leaves_hands_over_and_one_that_reloads_does_not() {
-    for (input, hand_overs) in [(Input::Control(Control::Leave), 1), (Input::Unloading, 0)] {
+    for (leaves, hand_overs) in [(true, 1), (false, 0)] {
         let mut script = Script::host(3);
         let successor = script.link(1);
         let other = script.link(2);
 
-        script.input(input);
+        if leaves {
+            script.control(Control::Leave);
+        } else {
+            script.input(Input::Unloading);
+        }
 
         assert_eq!(count!(script.sent(successor), Message::HandOver), hand_overs);
         assert_eq!(count!(script.sent(other), Message::HandOver), 0);

@@ -12,7 +12,7 @@ use super::{
     NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, calling, claim, player, presses, record,
     term,
 };
-use crate::{Command, Control, Direction, Input, limits};
+use crate::{Command, Control, Direction, limits};
 
 fn finish_round(script: &mut Script) {
     script.pass(script.snapshot().round_length() + limits::TALLY);
@@ -36,7 +36,7 @@ fn presses_are_not_late_because_a_guest_has_revealed_its_count_of_an_earlier_rou
         script.merge(&presses(NEXT_ROUND, 0, 3));
         script.pass(script.snapshot().round_length() - limits::HIDDEN_FINISH);
         if has_hidden_press {
-            script.input(Input::Press { direction: Direction::Left, at: script.now });
+            script.press(Direction::Left);
         }
 
         script.merge(&calling(StageRecord { presses: 4, step: 9, ..record(2, Stage::Result) }));

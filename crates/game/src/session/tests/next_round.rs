@@ -10,7 +10,7 @@ use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_room::count;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, hello, player, presses, replica};
-use crate::{Control, Direction, Input, RefusalReason, limits, pace};
+use crate::{Control, Direction, RefusalReason, limits, pace};
 
 #[test]
 fn the_unproved_counts_of_a_round_are_not_shown_in_the_next() {
@@ -51,7 +51,7 @@ fn the_guests_of_a_round_with_fewer_players_no_longer_hear_of_a_press_in_turns()
         script.skip_to_round(round, players);
         script.pass(SECOND / 10);
         script.clear();
-        script.input(Input::Press { direction: Direction::Left, at: script.now });
+        script.press(Direction::Left);
         let hears = |it| count!(script.sent(script.link(it)), Message::Broadcast { .. }) > 0;
         assert_eq!((1..players).all(hears), at_once);
     }
@@ -118,7 +118,7 @@ fn a_match_without_teams_puts_nobody_into_a_team() {
 #[test]
 fn a_player_who_has_missed_a_whole_match_sees_no_warm_ups_of_the_lobby_before() {
     let mut script = Script::guest(1, 2);
-    script.input(Input::Press { direction: Direction::Left, at: script.now });
+    script.press(Direction::Left);
     for (match_no, warm_up) in [(1, (0, 1)), (2, (0, 0))] {
         script.skip_to(RoundId { match_no, round_no: 0 }, Stage::Lobby);
         assert_eq!(script.snapshot().players[1].warm_up, warm_up);

@@ -13,7 +13,7 @@ use seesaw_protocol::stage::{Stage, StageRecord};
 use super::{Play, Script, calling, hello, player, record};
 use crate::party::{self, CROWD, RoundKind};
 use crate::rules::Tally;
-use crate::{Control, Direction, Input, Phase, limits};
+use crate::{Control, Direction, Phase, limits};
 
 const UPDATE: Message = Message::Refused(Refusal::Version { ours: PARTY_VERSION });
 
@@ -150,7 +150,7 @@ fn the_pot_of_a_final_is_not_doubled_again_at_its_result() {
     let mut script = script.in_round();
 
     for direction in [Direction::Left, Direction::Right] {
-        script.input(Input::Press { direction, at: script.now });
+        script.press(direction);
     }
     assert_eq!(script.snapshot().pot, 2);
 

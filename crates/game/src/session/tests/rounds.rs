@@ -17,7 +17,7 @@ use super::{
 };
 use crate::rules::{self, Tally};
 use crate::session::rounds::{scores, stages};
-use crate::{Connection, Control, Direction, Input, Phase, TeamSnapshot, limits};
+use crate::{Action, Connection, Control, Direction, Phase, TeamSnapshot, limits};
 use seesaw_room::count;
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
@@ -115,7 +115,7 @@ fn a_player_whose_other_page_has_sealed_neither_presses_nor_seals() {
     other.reveal();
     script.merge(&other.entries());
 
-    script.input(Input::Press { direction: Direction::Left, at: script.now });
+    script.press(Direction::Left);
     script.pass(15 * SECOND + limits::SEAL_GRACE);
 
     let own = script.session.writer(ROUND).unwrap();
@@ -128,7 +128,7 @@ fn presses_are_hidden_from_the_first_instant_of_the_finish() {
     let mut script = Script::guest(1, 2).in_round();
     script.pass(15 * SECOND - limits::HIDDEN_FINISH);
     for at in [script.now - MICRO, script.now] {
-        script.input(Input::Press { direction: Direction::Right, at });
+        script.act(Action::Press { direction: Direction::Right, at });
     }
     assert_eq!(script.session.state().count(ROUND, replica(1)), (1, 0));
     script.control(Control::Leave);

@@ -1,7 +1,5 @@
 //! The room's script, for a session of the game.
 
-use alloc::vec::Vec;
-
 use seesaw_protocol::delta::Delta;
 use seesaw_protocol::extension::Notice;
 use seesaw_protocol::peer::{Channel, Message};
@@ -9,39 +7,25 @@ use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::Instant;
 use seesaw_protocol::wire;
 use seesaw_room::testing::Subject;
-use seesaw_room::{Application, Room};
+use seesaw_room::{Application, Event, Input, Room};
 
 use super::{calling, player, record};
 use crate::session::replication::Replication;
 use crate::{
-    Command, Config, Control, Event, Input, Output, RefusalReason, Session, Snapshot, limits,
+    Action, Config, Control, Direction, GameEvent, RefusalReason, Session, Snapshot, limits,
 };
 
 /// A session whose peers say what the test lets them say. Its game begins in the lobby.
 pub(super) type Script = seesaw_room::testing::Script<Session>;
 
 impl Subject for Session {
-    type Input = Input;
-    type Event = Event;
-
     fn start(config: Config, now: Instant) -> Self {
         Self::new(config, now)
     }
 
-    fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
-        self.handle_input(now, input);
-        let mut commands = Vec::new();
-        while let Some(output) = self.poll_output() {
-            match output {
-                Output::Command(command) => commands.push(command),
-                Output::Event(event) => events.push(event),
-            }
-        }
-        commands
-    }
-
-    fn refusal(event: &Event) -> Option<RefusalReason> {
-        if let Event::Refused { reason, .. } = event { Some(*reason) } else { None }
+    fn refusal(event: &GameEvent) -> Option<RefusalReason> {
+        let GameEvent::Room(Event::Refused { reason, .. }) = event else { return None };
+        Some(*reason)
     }
 
     fn room(&self) -> &Room {
@@ -72,6 +56,11 @@ pub(super) trait Play {
     fn notice(&mut self, from: u64, notice: &Notice);
 
     fn control(&mut self, control: Control);
+
+    /// The player presses a key now.
+    fn press(&mut self, direction: Direction);
+
+    fn act(&mut self, action: Action);
 
     fn snapshot(&self) -> Snapshot;
 
@@ -113,7 +102,16 @@ impl Play for Script {
     }
 
     fn control(&mut self, control: Control) {
-        self.input(Input::Control(control));
+        self.act(Action::Control(control));
+    }
+
+    fn press(&mut self, direction: Direction) {
+        self.act(Action::Press { direction, at: self.now });
+    }
+
+    fn act(&mut self, action: Action) {
+        self.session.act(self.now, action);
+        self.settle();
     }
 
     fn snapshot(&self) -> Snapshot {

@@ -7,8 +7,9 @@ use seesaw_protocol::peer::Message;
 use seesaw_protocol::stage::Stage;
 
 use super::{NEXT_ROUND, Play, SECOND, Script, address, calling, record, replica, writer};
-use crate::{Command, Control, Direction, Input, Output, Phase, limits};
-use seesaw_room::count;
+use crate::{Action, Command, Control, Direction, Phase, limits};
+use seesaw_room::engine::{Driven, Task};
+use seesaw_room::{Input, count};
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
 fn stall_page(script: &mut Script, secs: u32) {
@@ -16,10 +17,10 @@ fn stall_page(script: &mut Script, secs: u32) {
         script.now = script.now + SECOND / 10;
         script
             .session
-            .handle_input(script.now, Input::Press { direction: Direction::Left, at: script.now });
+            .act(script.now, Action::Press { direction: Direction::Left, at: script.now });
         assert!(script.session.next_wake() > Some(script.now), "a wake-up is always ahead");
-        while let Some(output) = script.session.poll_output() {
-            if let Output::Command(command) = output {
+        while let Some(task) = script.session.poll_task() {
+            if let Task::Command(command) = task {
                 script.commands.push(command);
             }
         }

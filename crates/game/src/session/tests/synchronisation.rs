@@ -14,11 +14,11 @@ use super::{
     replica, term, writer,
 };
 use crate::session::replication::live_interval;
-use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
-use seesaw_room::{View, count};
+use crate::{Command, Control, Direction, LinkId, RefusalReason, limits};
+use seesaw_room::{Input, View, count};
 
 fn press(script: &mut Script) {
-    script.input(Input::Press { direction: Direction::Left, at: script.now });
+    script.press(Direction::Left);
 }
 
 #[test]

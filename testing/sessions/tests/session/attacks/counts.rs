@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Opening, RefusalReason, Writer};
+use game::{Action, Control, Direction, Opening, RefusalReason, Writer};
 use practice::Clients;
 use practice::clients::{config, key, player};
 use practice::entries::{self, live};
@@ -12,6 +12,7 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::stage::RoundId;
+use seesaw_room::Input;
 
 use super::{
     ROUND, bring, count, counts, hello, impostor, playing, presses, refusals, replica,
@@ -246,7 +247,7 @@ fn a_press_at_the_very_end_of_a_round() {
     let starts = clients.local(0);
     let press = |clients: &mut Clients, at| {
         let direction = Direction::Left;
-        clients.input(0, Input::Press { direction, at });
+        clients.act(0, Action::Press { direction, at });
         clients.snapshot(0).player(player(0)).expect("it plays").negative
     };
     let micro = Duration::from_micros(1);
@@ -264,7 +265,7 @@ fn a_press_at_the_very_end_of_a_round() {
 fn a_press_that_is_dated_into_the_round() {
     let mut clients = started(2, 3_000);
     let at = clients.local(0) + SECOND;
-    clients.input(0, Input::Press { direction: Direction::Left, at });
+    clients.act(0, Action::Press { direction: Direction::Left, at });
     assert_eq!(presses(&clients, 0, player(0)), 0, "the round has not begun");
 }
 

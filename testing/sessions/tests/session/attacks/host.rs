@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::{
-    Connection, Control, Direction, Event, Input, Opening, Phase, RefusalReason, Writer, limits,
+    Connection, Control, Direction, GameEvent, Opening, Phase, RefusalReason, Writer, limits,
 };
 use practice::clients::{LiveDelivery, config, key, player};
 use practice::{Clients, entries};
@@ -21,6 +21,7 @@ use seesaw_protocol::peer::{self, Channel, Message, Refusal};
 use seesaw_protocol::settings::Settings;
 use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::Input;
 
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,
@@ -244,7 +245,7 @@ fn the_host_tells_one_guest_another_stage_than_the_others() {
     assert_eq!(clients.session(1).state().stage(), Some(&record));
 
     clients.pass(10 * SECOND);
-    assert!(clients.events(1).contains(&Event::StartedOver), "it is shown");
+    assert!(clients.events(1).contains(&GameEvent::StartedOver), "it is shown");
     assert_eq!(state(&clients, 1), state(&clients, 0));
     for other in 0..3 {
         assert_eq!(presses(&clients, 1, player(other)), 1, "it has everybody's presses");

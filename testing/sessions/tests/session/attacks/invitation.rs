@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use game::{Config, Connection, Control, Ending, Event, Opening, RefusalReason, limits};
+use game::{Config, Connection, Control, Ending, GameEvent, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
 use seesaw_protocol::delta::Section;
@@ -35,7 +35,7 @@ fn connection(clients: &Clients, client: usize) -> Connection {
 /// The host replaces the game's invitation. Returns the old code and the new one.
 fn replace_invitation(clients: &mut Clients) -> (InviteCode, InviteCode) {
     let old = clients.snapshot(0).invitation.code;
-    clients.control(0, Control::ReplaceLink);
+    clients.control(0, Control::ReplaceInvitation);
     clients.pass(SECOND);
     let new = clients.snapshot(0).invitation.code;
     assert_ne!(new, old);
@@ -77,7 +77,7 @@ fn to_use_up_the_places_by_joining_again_and_again() {
     let old = clients.snapshot(0).invitation.code;
     assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
     assert_eq!(state(&clients, 0).remembered(), limits::CROWDED);
-    assert!(clients.events(0).contains(&Event::Crowded), "the host is told");
+    assert!(clients.events(0).contains(&GameEvent::Crowded), "the host is told");
 
     clients.control(0, Control::CloseDoor(false));
     assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
@@ -168,7 +168,7 @@ fn to_stay_after_a_removal_on_a_second_link() {
 fn to_replace_the_invitation_as_a_guest() {
     let mut clients = Clients::connected(2);
     let before = [0, 1].map(|client| clients.snapshot(client).invitation);
-    clients.control(1, Control::ReplaceLink);
+    clients.control(1, Control::ReplaceInvitation);
     clients.pass(SECOND);
     assert_eq!([0, 1].map(|client| clients.snapshot(client).invitation), before);
 }

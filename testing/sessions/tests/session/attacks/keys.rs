@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Event, GameState, Input, LinkId, Opening, RefusalReason, limits};
+use game::{Connection, Control, GameEvent, GameState, LinkId, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{Sent, config, key, player};
 use seesaw_proof::key::{Signature, SignedBy};
 use seesaw_protocol::invitation::InviteProof;
 use seesaw_protocol::limits::MESSAGE_BYTES;
 use seesaw_protocol::peer::{Channel, Hello, Message, Refusal};
+use seesaw_room::{Event, Input};
 
 use super::hello;
 use crate::SECOND;
@@ -19,8 +20,7 @@ const MALLORY: usize = 66;
 /// The host refuses something on its link to a client for this reason, and closes the link. Its state
 /// stays as it was before.
 fn assert_refused(clients: &Clients, client: usize, reason: RefusalReason, before: &GameState) {
-    let is_refusal =
-        |event: &Event| matches!(event, Event::Refused { reason: of, .. } if *of == reason);
+    let is_refusal = |event: &GameEvent| matches!(event, GameEvent::Room(Event::Refused { reason: of, .. }) if *of == reason);
     assert!(clients.events(0).iter().any(is_refusal), "{reason}: {:?}", clients.events(0));
     assert_eq!(clients.link(0, client), None, "the link is closed");
     assert_eq!(clients.session(0).state(), before);

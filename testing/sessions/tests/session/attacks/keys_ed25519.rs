@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
-use game::{Config, Connection, Event, Opening, RefusalReason};
+use game::{Config, Connection, GameEvent, Opening, RefusalReason};
 use practice::clients::config;
 use practice::{Clients, Signatures};
 use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
+use seesaw_room::Event;
 
 const ED25519: Signatures = Signatures { sign, verify };
 
@@ -62,8 +63,11 @@ fn to_be_another_with_a_real_signature_of_ones_own_key() {
 
     let attacker = clients.join_with_key_of(page(1, Opening::Join), public(66));
 
-    let is_refusal = |event: &Event| {
-        matches!(event, Event::Refused { reason: RefusalReason::FalseSignature, .. })
+    let is_refusal = |event: &GameEvent| {
+        matches!(
+            event,
+            GameEvent::Room(Event::Refused { reason: RefusalReason::FalseSignature, .. })
+        )
     };
     assert!(clients.events(0).iter().any(is_refusal));
     assert_eq!(clients.link(0, attacker), None);

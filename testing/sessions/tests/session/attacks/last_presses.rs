@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Input, Phase, limits};
+use game::{Control, Direction, Phase, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
 use seesaw_protocol::commitment::SealHash;
 use seesaw_protocol::delta::{Delta, RoundDelta, Seal};
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_room::Input;
 
 use super::{ROUND, count, playing, presses, replica, state};
 use crate::SECOND;

@@ -1,11 +1,12 @@
 //! Members and removals: each needs the signature of the player who wanted it.
 
-use game::{Control, Event, Opening, RefusalReason};
+use game::{Control, GameEvent, Opening, RefusalReason};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::Delta;
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{Channel, Hello, Message};
+use seesaw_room::Event;
 
 use super::{bring, hello, playing, refusals, returning_guest, state, term};
 use crate::{SECOND, removed_by};
@@ -14,7 +15,9 @@ use crate::{SECOND, removed_by};
 fn shown_removals(clients: &Clients, client: usize) -> Vec<(&str, &str)> {
     let events = clients.events(client).iter();
     let removals = events.filter_map(|event| match event {
-        Event::Removed { name, by: Some(by) } => Some((by.as_str(), name.as_str())),
+        GameEvent::Room(Event::Removed { name, by: Some(by) }) => {
+            Some((by.as_str(), name.as_str()))
+        }
         _ => None,
     });
     removals.collect()

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Event, Phase, Writer, limits};
+use game::{Control, Direction, GameEvent, Phase, Writer, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
 use seesaw_proof::key::Secret;
@@ -214,7 +214,7 @@ fn the_host_shows_an_honest_guest_another_match_and_takes_it_back() {
 
         tells_of_match(&mut clients, 2, Duration::ZERO);
         clients.pass(10 * SECOND);
-        assert!(clients.events(1).contains(&Event::StartedOver));
+        assert!(clients.events(1).contains(&GameEvent::StartedOver));
 
         clients.press(1, Direction::Left, 1);
         tells_of_match(&mut clients, 1, 16 * SECOND);
@@ -240,7 +240,7 @@ fn the_host_shows_an_honest_guest_the_end_of_a_round_that_nobody_else_plays() {
         let mut clients = playing();
         tells_of_match(&mut clients, 2, ago * SECOND);
         clients.pass(10 * SECOND);
-        assert!(clients.events(1).contains(&Event::StartedOver));
+        assert!(clients.events(1).contains(&GameEvent::StartedOver));
         assert_eq!(state(&clients, 1).digest(), state(&clients, 0).digest(), "{ago} s");
     }
 }
@@ -255,7 +255,7 @@ fn an_honest_guest_plays_a_round_that_it_has_played_with_another_group() {
     assert!(state(&clients, 1).is_sealed(again, player(1)), "it has played it");
 
     clients.pass(10 * SECOND);
-    assert!(clients.events(1).contains(&Event::StartedOver));
+    assert!(clients.events(1).contains(&GameEvent::StartedOver));
 
     for control in [Control::EndMatch, Control::ToLobby, Control::Start, Control::EndMatch] {
         clients.control(0, control);

@@ -1,11 +1,12 @@
 //! The signalling server, and who takes an address there: neither ends a game that stands.
 
-use game::{Connection, Direction, Input, Opening, Phase, SocketId, limits};
+use game::{Connection, Direction, Opening, Phase, SocketId, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, player};
 use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
+use seesaw_room::Input;
 
 use super::{playing, presses};
 use crate::SECOND;

@@ -1,12 +1,13 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0003).
 
-use game::{Connection, Control, Ending, Event, Input, Opening, limits};
+use game::{Connection, Control, Ending, GameEvent, Opening, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::{Delta, Digest, Section};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::{self, Channel, Message, Refusal};
 use seesaw_protocol::stage::{StageRecord, Term};
+use seesaw_room::{Event, Input};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
 use crate::{SECOND, removed_by};
@@ -37,7 +38,8 @@ fn assert_undisturbed(clients: &mut Clients, guest: usize) {
         let snapshot = clients.snapshot(client);
         assert_eq!(snapshot.host, Some(player(0)), "client {client}");
         assert!(matches!(snapshot.connection, Connection::Connected { .. }), "client {client}");
-        let is_change = |event: &Event| matches!(event, Event::HostChanged { .. });
+        let is_change =
+            |event: &GameEvent| matches!(event, GameEvent::Room(Event::HostChanged { .. }));
         assert!(!clients.events(client).iter().any(is_change), "client {client}");
     }
     assert_eq!(clients.session(0).state(), clients.session(guest).state());

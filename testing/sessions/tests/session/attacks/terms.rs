@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Event, Opening, RefusalReason, limits};
+use game::{Connection, Control, GameEvent, Opening, RefusalReason, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::Digest;
@@ -10,6 +10,7 @@ use seesaw_protocol::gesture::{Gesture, Reaction};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::{Channel, Hello, Message, Vote};
 use seesaw_protocol::stage::{Claim, StageRecord, Term};
+use seesaw_room::Event;
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
 use crate::SECOND;
@@ -81,7 +82,7 @@ fn a_guest_says_what_only_the_host_may_say() {
         let snapshot = clients.snapshot(to);
         assert_eq!(snapshot.host, Some(player(0)), "client {to}");
         assert!(snapshot.players.iter().all(|player| player.connected), "client {to}");
-        let reacted = |event: &Event| matches!(event, Event::Reacted { .. });
+        let reacted = |event: &GameEvent| matches!(event, GameEvent::Reacted { .. });
         assert!(!clients.events(to).iter().any(reacted), "client {to}");
     }
 }
@@ -100,7 +101,7 @@ fn a_guest_treats_another_guest_as_its_host() {
     clients.forge(2, 1, Channel::Live, &Message::Gesture(reaction));
 
     assert!(clients.snapshot(1).players.iter().all(|player| !player.ready));
-    assert!(!clients.events(1).iter().any(|event| matches!(event, Event::Reacted { .. })));
+    assert!(!clients.events(1).iter().any(|event| matches!(event, GameEvent::Reacted { .. })));
 }
 
 #[test]
@@ -169,5 +170,5 @@ fn a_host_without_the_first_address_follows_the_host_of_another_group() {
     clients.pass(SECOND);
     let claimed = Term { number: term(&clients).number + 1, host: replica(3) };
     clients.forge(3, 1, Channel::Control, &Message::Claim(entries::claim(claimed)));
-    assert!(clients.events(1).contains(&Event::HostChanged { host: player(3) }));
+    assert!(clients.events(1).contains(&GameEvent::Room(Event::HostChanged { host: player(3) })));
 }

@@ -6,7 +6,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-const SCRIPT: &str = include_str!("../../crates/yew/js/keys.js");
+const SCRIPT: &str = include_str!("../../../js/keys.js");
 
 /// The base point of the curve: the public key that belongs to the scalar 1.
 const BASE: [u8; 32] = {

@@ -4,9 +4,10 @@ use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use game::Direction;
-use seesaw::browser::keyboard::Keyboard;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Event, EventTarget, KeyboardEvent, KeyboardEventInit};
+
+use super::Keyboard;
 
 /// Sends a key's event to an element, and returns whether its default was prevented.
 fn send(target: &EventTarget, kind: &str, key: &str, repeat: bool) -> bool {

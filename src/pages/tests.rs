@@ -6,8 +6,6 @@ use std::rc::Rc;
 
 use game::{Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate};
 use gloo::timers::future::TimeoutFuture;
-use seesaw::browser::reactions;
-use seesaw::pages::{self, Best, Knocking, KnockingProps, Recording, SharedLink};
 use seesaw_protocol::delta::{Colour, Participation, Profile, Team};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
@@ -18,6 +16,12 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlDocument, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
+
+use super::connecting::KnockingProps;
+use super::{GameMenu, Knocking, Lobby, Podium, Round, RoundResult};
+use crate::browser::{document, reactions};
+use crate::components::{Canvas, Invitation as InvitationCard, SharedLink};
+use crate::view_model::{Best, Recording};
 
 /// The number of tasks after which a test gives up waiting. Yew draws in the next task.
 const TASKS: usize = 100;
@@ -34,23 +38,35 @@ struct PageProps {
 #[component]
 fn Page(props: &PageProps) -> Html {
     let PageProps { snapshot, on_control } = props;
+    let reaction_switch = Html::default();
+    let on_press = Callback::noop();
     match snapshot.phase {
         Phase::Lobby => {
-            let [sounds, reactions] = Default::default();
-            let lobby =
-                pages::lobby(snapshot, &link(), sounds, reactions, on_control, &Callback::noop());
-            html! { <>{ lobby }{ pages::game_menu(snapshot, Html::default(), on_control) }</> }
+            let invitation =
+                html! { <InvitationCard link={link()} is_closed={snapshot.door_closed} /> };
+            html! {
+                <>
+                    <Lobby {snapshot} {invitation} reaction_switch={reaction_switch.clone()} sound_offer={None}
+                        {on_control} {on_press} />
+                    <GameMenu {snapshot} {reaction_switch} {on_control} />
+                </>
+            }
         }
         Phase::Result { .. } => {
             let best = Some(Best { balanced: 2, new: true });
-            let [more, reactions] = Default::default();
-            pages::result(snapshot, &recorded(snapshot), best, more, reactions, on_control)
+            html! {
+                <RoundResult {snapshot} recording={recorded(snapshot)} {best} reaction_switch={Some(reaction_switch)}
+                    {on_control}>{ Html::default() }</RoundResult>
+            }
         }
-        Phase::Podium { .. } => {
-            let [more, reactions] = Default::default();
-            pages::podium(snapshot, Some(&link()), more, reactions, on_control)
+        Phase::Podium { .. } => html! {
+            <Podium {snapshot} reaction_switch={Some(reaction_switch)} challenge={Html::default()} {on_control} />
+        },
+        _ => {
+            let canvas = Canvas::default();
+            canvas.advance(Rc::clone(snapshot));
+            html! { <Round {snapshot} {canvas} {on_press} /> }
         }
-        _ => pages::round(snapshot, pages::Emphasis::default(), &Callback::noop()),
     }
 }
 
@@ -108,6 +124,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         round: 1,
         outcomes: Vec::new(),
         players: vec![player(0, "Ana", 2, 4), player(1, "Ben", 5, 4)],
+        away: game::Away::default(),
         contradicted: vec![],
         late: 0,
         pot: 7,
@@ -135,7 +152,7 @@ impl Shown {
     }
 
     async fn at(snapshot: Snapshot) -> Self {
-        let document = web_sys::window().unwrap().document().unwrap();
+        let document = document();
         let root = document.create_element("div").unwrap();
         document.body().unwrap().append_child(&root).unwrap();
         let wanted: Rc<RefCell<Vec<Control>>> = Rc::default();
@@ -236,9 +253,13 @@ async fn a_lobby_shows_its_link_and_its_players() {
 async fn the_last_three_reactions_of_a_player_stay_when_the_page_is_drawn_again() {
     const OF_BEN: &str = "[data-player-name=Ben] .floating";
     let mut lobby = Shown::of(Phase::Lobby).await;
-    for picture in ["1", "2", "3", "4"] {
-        reactions::show(PlayerId::from_random(1), picture);
+    let drawings = document().create_element("div").unwrap();
+    lobby.root.before_with_node_1(&drawings).unwrap();
+    for number in 1..=4 {
+        drawings.set_inner_html(&format!("<i data-reaction='{number}'>{number}</i>"));
+        reactions::show(PlayerId::from_random(1), number.try_into().unwrap());
     }
+    drawings.remove();
     assert_eq!(lobby.text(OF_BEN), "234");
     let mut changed = snapshot(Phase::Lobby);
     changed.players.insert(1, player(2, "Cat", 0, 0));
@@ -349,7 +370,7 @@ async fn a_name_that_a_guest_is_typing_stays_when_it_becomes_the_host() {
 /// The match may start before the field is left.
 #[wasm_bindgen_test]
 async fn a_number_counts_while_it_is_typed_as_the_nearest_that_is_allowed() {
-    let document = web_sys::window().unwrap().document().unwrap().unchecked_into::<HtmlDocument>();
+    let document = document().unchecked_into::<HtmlDocument>();
     let lobby = Shown::of(Phase::Lobby).await;
     lobby.click("button[aria-label=Settings]");
     let seconds = lobby.input(".settings label:nth-of-type(2) input");
@@ -431,7 +452,7 @@ async fn the_screen_stays_on_while_a_person_waits_to_be_let_in() {
             request: async () => { locks += 1; return { release() { locks -= 1; } }; },
         } });",
     );
-    let root = web_sys::window().unwrap().document().unwrap().create_element("div").unwrap();
+    let root = document().create_element("div").unwrap();
     let code = JoinCode::of(Invitation::public(RoomId::from_random(5)), 0);
     let props = KnockingProps {
         code,

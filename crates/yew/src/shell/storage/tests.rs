@@ -1,7 +1,8 @@
 //! The browser's storage.
 
-use seesaw::browser::storage::Memory;
 use wasm_bindgen_test::wasm_bindgen_test;
+
+use super::Memory;
 
 #[wasm_bindgen_test]
 fn a_stored_text_is_found_until_it_is_removed() {

@@ -6,11 +6,12 @@ use core::task::{Poll, Waker};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use game::{Command, Input, LinkId};
-use seesaw::net::Network;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::signalling::{Candidate, Description};
+use seesaw_room::{Command, Input, LinkId};
 use wasm_bindgen_test::wasm_bindgen_test;
+
+use super::Network;
 
 /// An end of the link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
