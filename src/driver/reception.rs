@@ -1,4 +1,4 @@
-//! Runs a [side of the reception](transport::reception) on a signalling socket of its own.
+//! Runs a [side of the reception](game::reception) on a signalling socket of its own.
 //!
 //! The reception is the way into a game by its join code. A *side* is the sans-IO state machine of one participant,
 //! such as a newcomer who knocks, or the host who answers.
@@ -6,9 +6,9 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
+use game::reception::{Action, Heard, Side};
 use seesaw_room::{Input, SocketId};
 use seesaw_yew::shell::net::Socket;
-use transport::reception::{Action, Heard, Side};
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;

@@ -1,10 +1,10 @@
 //! The page of a person who has a game's join code, and *knocks*: asks the host for the invitation.
 
+use game::reception::{Answer, Knocker, Side};
 use log::Level;
 use seesaw_protocol::delta::Profile;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
-use transport::reception::{Answer, Knocker, Side};
 use yew::prelude::*;
 
 use super::copy_details::CopyDetailsAfterWait;

@@ -1,8 +1,8 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
 use game::Connection;
+use game::reception::{Keeper, Member, Policy, Situation};
 use seesaw_protocol::join_code::JoinCode;
-use transport::reception::{Keeper, Member, Policy, Situation};
 use yew::Callback;
 
 use super::playing::Playing;

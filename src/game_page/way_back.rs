@@ -1,7 +1,7 @@
 //! The landing page's way back into a game whose tab was closed.
 
+use game::reception::Finder;
 use seesaw_protocol::invitation::Invitation;
-use transport::reception::Finder;
 use yew::prelude::*;
 
 use crate::browser::{clock, random};

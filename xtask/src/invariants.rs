@@ -20,7 +20,6 @@ const SANS_IO: [&str; 10] = [
     "seesaw-protocol",
     "seesaw-room",
     "game",
-    "transport",
     "broker",
     "counter",
     "counter-store",

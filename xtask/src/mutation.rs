@@ -27,7 +27,7 @@ const SURVIVORS: &str = "xtask/survivors.toml";
 const MUTATED: &str = "--package delta-crdt --package seesaw-room --package game";
 
 /// The packages whose tests may catch a mutant.
-const TESTED: &str = "delta-crdt seesaw-room game transport practice sessions micro simulation";
+const TESTED: &str = "delta-crdt seesaw-room game practice sessions micro simulation";
 
 /// Property tests try the same cases in every run, and stop at the first failure.
 const PROPTEST: [(&str, &str); 3] = [

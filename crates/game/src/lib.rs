@@ -53,6 +53,7 @@
 //! - [`Session`]: who sends what to whom, and when; [`Clock`] is its estimate of the game's time.
 //! - [`Action`] and [`GameEvent`]: what a player does, and what a shell may show as it happens.
 //! - [`Snapshot`]: what there is to show at one instant.
+//! - [`reception`]: the way into a game by its join code.
 //! - [`limits`]: the bounds and the intervals.
 #![no_std]
 
@@ -70,6 +71,7 @@ pub mod mutants;
 mod pace;
 pub mod party;
 mod plausible;
+pub mod reception;
 pub mod rules;
 mod session;
 mod snapshot;

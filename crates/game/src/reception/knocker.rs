@@ -3,7 +3,6 @@
 use alloc::string::String;
 use core::time::Duration;
 
-use game::LinkId;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::handshake;
 use seesaw_protocol::invitation::Invitation;
@@ -12,6 +11,7 @@ use seesaw_protocol::name::Name;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
 use seesaw_protocol::time::Instant;
 use seesaw_protocol::transport::Record;
+use seesaw_room::LinkId;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};

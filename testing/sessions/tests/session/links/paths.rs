@@ -4,7 +4,7 @@ use game::{Action, Connection, Control, Ending, LinkId, SocketId};
 use seesaw_protocol::signalling::{Envelope, Kind};
 use seesaw_room::Input;
 
-use crate::world::{GUEST, HOST, World};
+use super::world::{GUEST, HOST, World};
 
 fn is_relayed(world: &World) -> bool {
     let transport = world.pages[GUEST].engine.transport().expect("each page has one");

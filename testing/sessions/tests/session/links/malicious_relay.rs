@@ -11,7 +11,7 @@ use seesaw_protocol::transport::Introduction;
 use seesaw_room::Input;
 use seesaw_room::transport::{Incoming, Output, Transport, WebRtc};
 
-use crate::world::{CODE, GUEST, HOST, NAMES, World, config};
+use super::world::{CODE, GUEST, HOST, NAMES, World, config};
 
 fn contains(bytes: &[u8], part: &[u8]) -> bool {
     bytes.windows(part.len()).any(|window| window == part)

@@ -3,6 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use game::reception::{
+    Action, Answer, Finder, Heard, Keeper, Knocker, Member, Policy, Side, Situation,
+};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
@@ -10,9 +13,6 @@ use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::signalling::{Envelope, Kind};
 use seesaw_protocol::time::Instant;
-use transport::reception::{
-    Action, Answer, Finder, Heard, Keeper, Knocker, Member, Policy, Side, Situation,
-};
 
 const START: Instant = Instant::from_micros(0);
 

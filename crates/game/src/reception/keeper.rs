@@ -9,7 +9,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use game::LinkId;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::handshake;
 use seesaw_protocol::invitation::Invitation;
@@ -17,6 +16,7 @@ use seesaw_protocol::join_code::{self, Call, JoinCode, Reply};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
+use seesaw_room::LinkId;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};

@@ -9,6 +9,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
 use broker::{Broker, CloseReason, Command, Config, ConnectParams, Input, Output, SocketId};
+use game::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
 use practice::random::Rng;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::PlayerId;
@@ -18,7 +19,6 @@ use seesaw_protocol::limits::SIGNAL_LEASE;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
-use transport::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
 
 const STEP: Duration = Duration::from_millis(100);
 const PAGES: usize = 4;

@@ -1,6 +1,0 @@
-//! Joining a game by its code.
-#![no_std]
-
-extern crate alloc;
-
-pub mod reception;
