@@ -160,7 +160,7 @@ pub(crate) fn event(words: &Words, event: &GameEvent, snapshot: &Snapshot) -> Op
         GameEvent::Room(event) => room_event(words, event, snapshot),
         GameEvent::StartedOver => Some(words.started_over().into()),
         GameEvent::Crowded => Some(words.crowded().into()),
-        _ => None,
+        GameEvent::Reacted { .. } => None,
     }
 }
 

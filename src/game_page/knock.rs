@@ -121,8 +121,8 @@ fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let name = profile.name.clone();
     // If the code belongs to the game that this browser last played in, the host need not decide again.
     let last_invitation = last_game::recent();
-    let knocker = Knocker::returning(clock::now(), *code, name, last_invitation, random::secret());
-    ReceptionDriver::start(knocker.patient(), ctx.link().callback(|()| Msg::EventQueued))
+    let knocker = Knocker::new(clock::now(), *code, name, last_invitation, random::secret());
+    ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::EventQueued))
 }
 
 fn log_answer(answer: Answer) {

@@ -37,23 +37,19 @@ pub struct Finder {
 }
 
 impl Finder {
-    /// Asks for the game's first code. `secret` is new for each finder.
-    #[must_use]
-    pub fn new(now: Instant, invitation: Invitation, secret: Secret) -> Self {
-        Self::with_code(now, invitation, None, secret)
-    }
-
     /// Asks only for the game's first code, to see whether the game still runs. If the game has ended, asking for the
     /// other codes would count as wrong guesses.
     #[must_use]
     pub fn glance(now: Instant, invitation: Invitation, secret: Secret) -> Self {
-        let mut finder = Self::new(now, invitation, secret);
+        let mut finder = Self::new(now, invitation, None, secret);
         finder.candidates.truncate(1);
         finder
     }
 
-    /// Starts a search with `known`, the code that the game had before, if there is one.
-    pub(super) fn with_code(
+    /// Starts a search with `known`, the code that the game had before, if there is one. `secret` is new for each
+    /// finder.
+    #[must_use]
+    pub fn new(
         now: Instant,
         invitation: Invitation,
         known: Option<JoinCode>,

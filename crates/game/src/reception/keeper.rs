@@ -95,14 +95,10 @@ pub struct Keeper {
 }
 
 impl Keeper {
-    /// Asks the server for the game's code. `secret` is new for each keeper.
+    /// Asks the server for `known`, the code that the game had before, or else for the game's first code. `secret`
+    /// is new for each keeper.
     #[must_use]
-    pub fn new(now: Instant, invitation: Invitation, secret: Secret) -> Self {
-        Self::with_code(now, invitation, None, secret)
-    }
-
-    /// Asks the server for `known`, the code that the game had before, or else for the game's first code.
-    pub(super) fn with_code(
+    pub fn new(
         now: Instant,
         invitation: Invitation,
         known: Option<JoinCode>,

@@ -20,10 +20,10 @@ use seesaw_room::transport::cipher::KeyPair;
 /// The interval of the knocks. Two may be lost before the host forgets the newcomer.
 const REPEAT: Duration = Duration::from_millis(2_500);
 
-/// The time without a reply after which the newcomer gives up. A new host has taken the code over by then.
+/// The time without a reply after which the newcomer is told so. A new host has taken the code over by then.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// How long a patient newcomer goes on knocking without a reply. The host may be sending the code from a chat.
+/// How long a newcomer goes on knocking without a reply. The host may be sending the code from a chat.
 const PATIENCE: Duration = Duration::from_mins(5);
 
 /// What has become of a knock.
@@ -45,7 +45,9 @@ pub enum Answer {
     Unreachable,
 }
 
-/// Knocks until the answer is final.
+/// Knocks until the answer is final. Without a reply it knocks for five minutes, so [`Answer::Unknown`] and
+/// [`Answer::Unreachable`] are final only once there is no [next wake](Side::next_wake). Our server counts the repeated
+/// knocks as one guess.
 #[derive(Debug)]
 pub struct Knocker {
     code: JoinCode,
@@ -61,8 +63,7 @@ pub struct Knocker {
     /// Whether the host has said since its last `wait` that it is in a round.
     has_heard_of_round: bool,
     waits_for_round: bool,
-    /// Whether the knocks go on while the answer is [`Answer::Unknown`] or [`Answer::Unreachable`].
-    is_patient: bool,
+    has_given_up: bool,
     /// [`PATIENCE`] after the host's last reply, or after the first knock.
     patient_until: Instant,
     next_knock: Instant,
@@ -71,16 +72,12 @@ pub struct Knocker {
 
 impl Knocker {
     /// Knocks under a name. `secret` is new for each knocker.
-    #[must_use]
-    pub fn new(now: Instant, code: JoinCode, name: Name, secret: Secret) -> Self {
-        Self::returning(now, code, name, None, secret)
-    }
-
-    /// Knocks for a player who has played in the game with the invitation `former`. If the code belongs to that game,
+    ///
+    /// `former` is the invitation of the game that this browser has last played in. If the code belongs to that game,
     /// the answer is `former`, even if the door is closed. The host need not decide, because its session recognises
     /// players by their keys.
     #[must_use]
-    pub fn returning(
+    pub fn new(
         now: Instant,
         code: JoinCode,
         name: Name,
@@ -98,22 +95,13 @@ impl Knocker {
             answer: Answer::NotYet,
             has_heard_of_round: false,
             waits_for_round: false,
-            is_patient: false,
+            has_given_up: false,
             patient_until: now + PATIENCE,
             next_knock: now,
             gives_up_at: now + REPLY_TIMEOUT,
         };
         knocker.knock(now);
         knocker
-    }
-
-    /// Keeps knocking for five minutes without a reply. [`Answer::Unknown`] and [`Answer::Unreachable`] are then final
-    /// only once there is no [next wake](Side::next_wake). Our server counts the repeated knocks as one guess.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn patient(mut self) -> Self {
-        self.is_patient = true;
-        self
     }
 
     /// The answer so far.
@@ -131,7 +119,7 @@ impl Knocker {
     const fn waits(&self) -> bool {
         match self.answer {
             Answer::NotYet | Answer::Heard => true,
-            Answer::Unknown | Answer::Unreachable => self.is_patient,
+            Answer::Unknown | Answer::Unreachable => !self.has_given_up,
             _ => false,
         }
     }
@@ -150,7 +138,7 @@ impl Knocker {
 
     fn time_out(&mut self, now: Instant) {
         if self.has_failed() {
-            self.is_patient = false;
+            self.has_given_up = true;
         } else if self.connection.is_open() {
             self.set_answer(now, Answer::Unknown);
         } else {

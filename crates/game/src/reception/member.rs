@@ -99,11 +99,11 @@ impl Member {
             return;
         }
         if is_host {
-            let keeper = Keeper::with_code(now, self.invitation, self.known, secret());
+            let keeper = Keeper::new(now, self.invitation, self.known, secret());
             self.duty = Duty::Keeps(keeper.into());
         } else if !is_in_round {
             // Ask a new host even if the code is known: a host of an older version may hold a different code.
-            let finder = Finder::with_code(now, self.invitation, self.known, secret()).into();
+            let finder = Finder::new(now, self.invitation, self.known, secret()).into();
             self.duty = Duty::Finds { finder, host, since: now };
         }
     }

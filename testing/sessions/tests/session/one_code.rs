@@ -132,7 +132,7 @@ impl World {
 
     fn knock(&mut self) {
         let name = Name::clean("Newcomer").expect("it is visible");
-        self.newcomer = Some(Knocker::new(self.now, self.code, name, secret(&mut self.rng)));
+        self.newcomer = Some(Knocker::new(self.now, self.code, name, None, secret(&mut self.rng)));
     }
 
     fn run(&mut self, span: Duration) {

@@ -21,12 +21,12 @@ fn link() -> Invitation {
 }
 
 fn keeper() -> Keeper {
-    Keeper::new(START, link(), Secret([1; 32]))
+    Keeper::new(START, link(), None, Secret([1; 32]))
 }
 
 fn knocker(now: Instant, number: u8) -> Knocker {
     let name = Name::clean(&format!("Guest {number}")).expect("the name is visible");
-    Knocker::new(now, JoinCode::of(link(), 0), name, Secret([number; 32]))
+    Knocker::new(now, JoinCode::of(link(), 0), name, None, Secret([number; 32]))
 }
 
 #[derive(Default)]
@@ -153,7 +153,7 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
         host.set_policy(policy);
         let code = JoinCode::of(link(), 0);
         let name = Name::clean("Ben").unwrap();
-        let mut player = Knocker::returning(START, code, name, Some(former), Secret([2; 32]));
+        let mut player = Knocker::new(START, code, name, Some(former), Secret([2; 32]));
         server.run(1, &mut [&mut host, &mut player]);
         assert_eq!(player.answer(), expected, "{policy:?}");
         assert_eq!(host.waiting().count(), usize::from(expected == Answer::Heard));
@@ -161,23 +161,15 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
 }
 
 #[test]
-fn a_code_without_a_game_is_unknown() {
-    let mut lost = knocker(START, 2);
-    Server::default().run(1, &mut [&mut lost]);
-    assert_eq!(lost.answer(), Answer::Unknown);
-    assert_eq!(lost.next_wake(), None);
-}
-
-#[test]
-fn a_patient_friend_hears_at_once_that_nobody_answers_and_gets_in_when_the_host_is_back() {
+fn a_friend_hears_at_once_that_nobody_answers_and_gets_in_when_the_host_is_back() {
     let mut server = Server::default();
-    let mut friend = knocker(START, 2).patient();
+    let mut friend = knocker(START, 2);
     server.run(1, &mut [&mut friend]);
     assert_eq!(friend.answer(), Answer::Unknown);
     friend.handle_input(server.now(), Heard::Closed);
     server.run(280, &mut [&mut friend]);
 
-    let mut host = Keeper::new(server.now(), link(), Secret([1; 32]));
+    let mut host = Keeper::new(server.now(), link(), None, Secret([1; 32]));
     server.run(60, &mut [&mut friend, &mut host]);
     assert_eq!(host.waiting().count(), 1);
     host.decide(1, true);
@@ -187,9 +179,9 @@ fn a_patient_friend_hears_at_once_that_nobody_answers_and_gets_in_when_the_host_
 }
 
 #[test]
-fn a_patient_friend_gives_up_after_five_minutes() {
+fn a_friend_gives_up_after_five_minutes() {
     let mut server = Server::default();
-    let mut friend = knocker(START, 2).patient();
+    let mut friend = knocker(START, 2);
 
     server.run(301, &mut [&mut friend]);
 
@@ -204,7 +196,7 @@ fn a_friend_who_returns_from_a_chat_knocks_again_without_seeing_a_failure() {
         let case = format!("after {absence_secs} s, without the socket: {loses_socket}");
         let mut server = Server::default();
         let mut host = keeper();
-        let mut friend = knocker(START, 2).patient();
+        let mut friend = knocker(START, 2);
         server.run(3, &mut [&mut host, &mut friend]);
         server.run(absence_secs, &mut [&mut host]);
         assert_eq!(host.waiting().count(), 0, "{case}");
@@ -231,15 +223,15 @@ fn stay_offline(server: &mut Server, friend: &mut Knocker, secs: u64) {
 }
 
 #[test]
-fn a_patient_friend_knocks_again_when_the_network_is_back() {
+fn a_friend_knocks_again_when_the_network_is_back() {
     for (has_host, expected) in [(true, Answer::Heard), (false, Answer::Unknown)] {
         let mut server = Server::default();
-        let mut friend = knocker(START, 2).patient();
+        let mut friend = knocker(START, 2);
         stay_offline(&mut server, &mut friend, 60);
         assert_eq!(friend.answer(), Answer::Unreachable);
 
         if has_host {
-            let mut host = Keeper::new(server.now(), link(), Secret([1; 32]));
+            let mut host = Keeper::new(server.now(), link(), None, Secret([1; 32]));
             server.run(3, &mut [&mut host, &mut friend]);
         } else {
             server.run(3, &mut [&mut friend]);
@@ -250,8 +242,8 @@ fn a_patient_friend_knocks_again_when_the_network_is_back() {
 }
 
 #[test]
-fn a_patient_friend_gives_up_after_five_minutes_without_the_server() {
-    let mut friend = knocker(START, 2).patient();
+fn a_friend_gives_up_after_five_minutes_without_the_server() {
+    let mut friend = knocker(START, 2);
 
     stay_offline(&mut Server::default(), &mut friend, 302);
 
@@ -273,7 +265,7 @@ fn a_host_who_wakes_up_is_asked_only_about_those_who_still_knock() {
     for (_, knock) in queued {
         host.handle_input(server.now(), knock);
     }
-    let mut friend = knocker(server.now(), 3).patient();
+    let mut friend = knocker(server.now(), 3);
     server.run(4, &mut [&mut host, &mut friend]);
 
     let waiting: Vec<_> = host.waiting().map(|(_, name)| name.as_str()).collect();
@@ -285,7 +277,7 @@ fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
     let mut server = Server::default();
     let mut host = keeper();
     server.ids.insert(JoinCode::of(link(), 0).to_peer_id(), ("of another game".into(), 9));
-    let mut guest = Finder::new(START, link(), Secret([2; 32]));
+    let mut guest = Finder::new(START, link(), None, Secret([2; 32]));
     server.run(10, &mut [&mut host, &mut guest]);
     assert_eq!([host.code(), guest.code()], [Some(JoinCode::of(link(), 1)); 2]);
     assert_eq!(guest.next_wake(), None);
@@ -293,7 +285,7 @@ fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
 
 #[test]
 fn no_code_is_shown_if_the_host_holds_none() {
-    let mut guest = Finder::new(START, link(), Secret([2; 32]));
+    let mut guest = Finder::new(START, link(), None, Secret([2; 32]));
     Server::default().run(60, &mut [&mut guest]);
     assert_eq!(guest.code(), None);
     assert_eq!(guest.next_wake(), None);
@@ -302,7 +294,7 @@ fn no_code_is_shown_if_the_host_holds_none() {
 #[test]
 fn a_glance_at_a_game_that_has_ended_tries_one_code() {
     let mut server = Server::default();
-    let mut visitor = Finder::glance(START, link(), Secret([2; 32]));
+    let mut visitor = Finder::glance(START, link(), None, Secret([2; 32]));
     server.run(60, &mut [&mut visitor]);
     let tried =
         JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));
@@ -315,7 +307,7 @@ fn a_new_host_takes_over_the_code_and_those_who_wait() {
     let mut server = Server::default();
     let mut friend = knocker(START, 2);
     server.run(1, &mut [&mut keeper(), &mut friend]);
-    let mut successor = Keeper::new(server.now(), link(), Secret([9; 32]));
+    let mut successor = Keeper::new(server.now(), link(), None, Secret([9; 32]));
     successor.set_policy(Policy::Open);
     server.run(5, &mut [&mut successor, &mut friend]);
     assert_eq!(friend.answer(), Answer::Admitted(link()));
