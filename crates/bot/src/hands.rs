@@ -4,7 +4,7 @@
 use core::ops::Range;
 use core::time::Duration;
 
-use game::{Action, Direction, Session};
+use game::{Direction, Session};
 use practice::Attention;
 use practice::random::Rng;
 use seesaw_protocol::stage::{RoundId, StageRecord};
@@ -94,7 +94,7 @@ impl Hands {
 
 #[cfg(test)]
 mod tests {
-    use game::{Control, Input, limits};
+    use game::{Action, Control, limits};
     use practice::Clients;
     use practice::clients::player;
     use seesaw_protocol::settings::Settings;

@@ -22,8 +22,6 @@ mod snapshot;
 #[cfg(test)]
 mod tests;
 
-use alloc::vec::Vec;
-
 use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::name::Name;

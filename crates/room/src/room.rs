@@ -35,7 +35,7 @@ use crate::config::Config;
 use crate::connections::{self, Connections};
 use crate::election::{self, Election, Lost};
 use crate::identity::Identity;
-use crate::input::{Input, LinkId};
+use crate::input::Input;
 use crate::logging::player_name;
 use crate::membership::{self, Membership};
 use crate::outbox::Outbox;

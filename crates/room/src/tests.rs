@@ -26,8 +26,8 @@ use seesaw_protocol::time::Instant;
 use crate::terms::Terms;
 use crate::testing::{self, Owners, Subject};
 use crate::{
-    Application, Change, Command, Conditions, Config, Event, Input, LinkId, Output, Received,
-    RefusalReason, Relation, Room, RoomState, Session, Step, election, membership,
+    Application, Change, Conditions, Config, Event, Input, LinkId, Received, RefusalReason,
+    Relation, Room, RoomState, Session, Step, election, membership,
 };
 
 /// An application that merges what it gets, except for the removals of guests, and sends nothing.

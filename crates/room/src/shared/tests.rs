@@ -27,7 +27,7 @@ use serde::Deserialize;
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
 use super::*;
 use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, term};
-use crate::{Command, Config, Connection, Event, Input, Opening, Session, tests};
+use crate::{Command, Config, Connection, Event, Input, Opening, Session};
 
 lattice! {
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::input::{Input, LinkId, SocketId};
+use crate::input::{Input, SocketId};
 use crate::output::Command;
 use seesaw_protocol::peer::Channel;
 

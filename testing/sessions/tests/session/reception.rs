@@ -294,7 +294,7 @@ fn no_code_is_shown_if_the_host_holds_none() {
 #[test]
 fn a_glance_at_a_game_that_has_ended_tries_one_code() {
     let mut server = Server::default();
-    let mut visitor = Finder::glance(START, link(), None, Secret([2; 32]));
+    let mut visitor = Finder::glance(START, link(), Secret([2; 32]));
     server.run(60, &mut [&mut visitor]);
     let tried =
         JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));

@@ -114,9 +114,7 @@ fn a_stalled_new_host_still_waits_for_the_other_guests() {
 #[test]
 fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
     assert!(Input::Tick.shows_listening());
-    assert!(seesaw_room::Input::Tick.shows_listening());
     assert!(!Input::Unloading.shows_listening());
-    assert!(!seesaw_room::Input::Unloading.shows_listening());
 }
 
 #[test]

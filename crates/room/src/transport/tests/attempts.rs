@@ -62,8 +62,8 @@ fn a_new_offer_of_the_peer_closes_the_connection_of_its_former_offer() {
     let mut direct = Direct::new(LINK, Side::Answerer, now);
     direct.receive_description(now, 1, "first".into(), outbox);
     direct.receive_description(now + limits::ATTEMPT_INTERVAL, 2, "second".into(), outbox);
-    let reports = Vec::from_iter(core::iter::from_fn(|| outbox.poll()));
-    assert_eq!(count!(reports, Report::Output(Output::Command(Command::Close { link: LINK }))), 1);
+    let outputs = Vec::from_iter(core::iter::from_fn(|| outbox.poll()));
+    assert_eq!(count!(outputs, Output::Command(Command::Close { link: LINK })), 1);
 }
 
 #[test]
