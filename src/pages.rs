@@ -20,7 +20,7 @@ mod tests;
 mod tv;
 mod undecided;
 
-pub(crate) use connecting::{Connecting, Door, Knocking};
+pub(crate) use connecting::{Connecting, Door, KnockingProps};
 pub(crate) use duel::Duel;
 pub(crate) use failure::FailurePage;
 pub(crate) use game_menu::GameMenu;

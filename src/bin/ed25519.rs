@@ -16,21 +16,21 @@ fn main() {}
 /// The public key of 32 bytes that belongs to a private key of 32 random bytes.
 #[wasm_bindgen(js_name = publicKeyOf)]
 #[must_use]
-pub(crate) fn public_key_of(private_key: &[u8]) -> Vec<u8> {
+pub fn public_key_of(private_key: &[u8]) -> Vec<u8> {
     key_pair(private_key).map_or_else(Vec::new, |pair| pair.verifying_key().to_bytes().to_vec())
 }
 
 /// The signature of 64 bytes that the holder of a private key makes of a statement.
 #[wasm_bindgen]
 #[must_use]
-pub(crate) fn sign(private_key: &[u8], statement: &[u8]) -> Vec<u8> {
+pub fn sign(private_key: &[u8], statement: &[u8]) -> Vec<u8> {
     key_pair(private_key).map_or_else(Vec::new, |pair| pair.sign(statement).to_bytes().to_vec())
 }
 
 /// Whether the holder of a key has signed a statement.
 #[wasm_bindgen]
 #[must_use]
-pub(crate) fn verify(public_key: &[u8], statement: &[u8], signature: &[u8]) -> bool {
+pub fn verify(public_key: &[u8], statement: &[u8], signature: &[u8]) -> bool {
     let key = public_key.try_into().ok().and_then(|key| VerifyingKey::from_bytes(key).ok());
     match (key, Signature::from_slice(signature)) {
         (Some(key), Ok(signature)) => key.verify_strict(statement, &signature).is_ok(),

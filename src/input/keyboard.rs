@@ -234,7 +234,7 @@ impl Keyboard {
 
     /// Like `listen`, but for the events that `accepts_event` accepts. Tests need this for their synthetic events.
     #[must_use]
-    fn listen_to(
+    pub(super) fn listen_to(
         in_round: Rc<Cell<bool>>,
         accepts_event: fn(&Event) -> bool,
         wants_a_and_d: fn() -> bool,

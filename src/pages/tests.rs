@@ -17,8 +17,8 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlDocument, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
-use super::connecting::KnockingProps;
-use super::{GameMenu, Knocking, Lobby, Podium, Round, RoundResult};
+use super::connecting::{Knocking, KnockingProps};
+use super::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::browser::{document, reactions};
 use crate::components::{Canvas, Invitation as InvitationCard, SharedLink};
 use crate::view_model::{Best, Recording};

@@ -1,7 +1,6 @@
 //! A group that waits for a match, in the lobby or on the podium: who is away, and who waits for the host.
 
 use game::{Connection, Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::id::PlayerId;
 
 use super::player::waited_for;
 
