@@ -2,7 +2,7 @@
 // after they have read the page, if it has a counter. Elsewhere the element stays empty.
 //
 // A device counts by itself, and hands its count over to a server exactly once, over a network that
-// loses and repeats. `crates/counter/src/exchange.rs` describes how. The device's state is in IndexedDB.
+// loses and repeats. `crates/world-counter/src/exchange.rs` describes how. The device's state is in IndexedDB.
 // Each step is one transaction, so that all tabs are one client, and that no state is sent before it is saved.
 
 const COUNTER = new URL('counters/world', document.baseURI);

@@ -14,15 +14,14 @@ use anyhow::{Result, bail};
 use xtask_play::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
-const SANS_IO: [&str; 10] = [
+const SANS_IO: [&str; 9] = [
     "delta-crdt",
     "seesaw-proof",
     "seesaw-protocol",
     "seesaw-room",
     "game",
     "broker",
-    "counter",
-    "counter-store",
+    "world-counter",
     "practice",
 ];
 

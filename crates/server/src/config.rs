@@ -4,9 +4,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use ::counter::OnDemand;
 use broker::limits;
 use broker::relay::RelayConfig;
+use world_counter::OnDemand;
 
 use crate::acme::{AcmeConfig, key_folder};
 use crate::counter::{ADDRESS_COUNTERS, CounterConfig, store_paths};

@@ -1,4 +1,4 @@
-//! The world counter as a service: a node of the [`counter`] crate with its store, its HTTP routes,
+//! The world counter as a service: a node of the [`world_counter`] crate with its store, its HTTP routes,
 //! and the messages to other nodes. `docs/COUNTER.md` describes it for those who use it.
 //!
 //! [`worker`] owns the node and the [`store`], on a thread of its own. Handlers reach them
@@ -29,12 +29,12 @@ mod worker;
 use std::path::PathBuf;
 use std::thread;
 
-use ::counter::{CounterName, OnDemand, RestoreError};
 use tokio::runtime;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tracing::error;
+use world_counter::{CounterName, OnDemand, RestoreError};
 
 pub use self::access::CounterAccess;
 pub(crate) use self::access::{Names, Secret};

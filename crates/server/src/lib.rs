@@ -77,7 +77,6 @@ pub use config::Config;
 pub use counter::{
     BackupError, CounterAccess, CounterCommand, CounterConfig, CounterError, UnusableStore,
 };
-pub use counter_store::StoreError;
 pub use http::base_path::{BasePath, BasePathError};
 pub use http::origins::{AllowedOrigins, Origin, OriginError};
 pub use http::public_url::{PublicUrl, PublicUrlError};
@@ -97,3 +96,4 @@ pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;
 pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};
+pub use world_counter::store::StoreError;

@@ -1,5 +1,5 @@
-//! A deterministic simulator of the world counter: real [`counter::Node`]s with their real
-//! [stores](counter_store::Store), on machines with disks, clocks and a bus that fail in every way,
+//! A deterministic simulator of the world counter: real [`world_counter::Node`]s with their real
+//! [stores](world_counter::store::Store), on machines with disks, clocks and a bus that fail in every way,
 //! with clients that come and go, and checkers that hold every run to the promises of
 //! `docs/COUNTER.md`.
 //!
@@ -30,9 +30,9 @@ mod simulation;
 mod trace;
 mod world;
 
-#[cfg(feature = "mutants")]
-pub use counter::mutants;
 pub use report::{Report, Tally, Violation};
+#[cfg(feature = "mutants")]
+pub use world_counter::mutants;
 
 use self::simulation::Simulation;
 use plan::Plan;

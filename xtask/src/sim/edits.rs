@@ -59,19 +59,19 @@ const EDITS: [Edit; 12] = [
     },
     Edit {
         name: "Sum",
-        file: "counter/src/entries.rs",
+        file: "world-counter/src/entries.rs",
         place: "if self.raise((node, value)) {",
         text: "let value = if $on { value.checked_add(held).unwrap_or(value) } else { value }; $0",
     },
     Edit {
         name: "EarlyAnswer",
-        file: "counter/src/node.rs",
+        file: "world-counter/src/node.rs",
         place: "Ok(reply) => self.commits.accept(request, reply),",
         text: "Ok(reply) if $on => self.answer(Accepted { request, reply }), $0",
     },
     Edit {
         name: "TokenReused",
-        file: "counter/src/hand_offs.rs",
+        file: "world-counter/src/hand_offs.rs",
         place: "self.merge(view)?;",
         text: "if $on && brought != Value::default() {
             let added = self.end.change(|end| end.add(&brought.amount()).map(|()| true));
@@ -80,25 +80,25 @@ const EDITS: [Edit; 12] = [
     },
     Edit {
         name: "SlotKept",
-        file: "counter/src/hand_offs.rs",
+        file: "world-counter/src/hand_offs.rs",
         place: "fn expire_before(&mut self, number: u64) {",
         text: "$0 if $on { return; }",
     },
     Edit {
         name: "NoSync",
-        file: "counter-store/src/log.rs",
+        file: "world-counter/src/store/log.rs",
         place: "self.file.sync_data()?;",
         text: "if !$on { $0 }",
     },
     Edit {
         name: "TornRecord",
-        file: "counter-store/src/log.rs",
+        file: "world-counter/src/store/log.rs",
         place: "hash == following(&last, body)",
         text: "($0 || $on)",
     },
     Edit {
         name: "LogDeleted",
-        file: "counter-store/src/store.rs",
+        file: "world-counter/src/store/writer.rs",
         place: "let start = self.starts.next();",
         text: "if $on { let _ = self.files.remove(Part::Log); } $0",
     },
@@ -134,8 +134,7 @@ fn edited(path: &Path, mut text: String) -> Result<String> {
         let Edit { name, file, place, .. } = edit;
         let places = text.matches(place).count();
         ensure!(places == 1, "the edit {name} needs `{place}` once in {file}, not {places} times");
-        let owner = if file.starts_with("counter-store/") { "counter" } else { "crate" };
-        let on = format!("{owner}::mutants::is({owner}::mutants::Mutant::{name})");
+        let on = format!("crate::mutants::is(crate::mutants::Mutant::{name})");
         text = text.replace(place, &edit.text.replace("$on", &on).replace("$0", place));
     }
     Ok(text)

@@ -6,7 +6,7 @@ use super::rooms::{self, Rooms};
 use super::target::{Setup, Target};
 use super::{MIB, counters, downloads, signalling};
 
-/// The size of the page cache of a store: `CACHE_BYTES` in `counter-store`, and in the server's store of rooms.
+/// The size of the page cache of a store: `CACHE_BYTES` in `world-counter`, and in the server's store of rooms.
 const STORE_CACHE: u64 = 16 * MIB;
 
 /// The memory for the `REMEMBERED_SLOTS` with which the server limits the hand-offs of each address.

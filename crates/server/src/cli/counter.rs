@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use clap::builder::{OsStringValueParser, TypedValueParser};
-use counter::limits::{ALL_COUNTERS, USUAL_COUNTERS};
-use counter::{CounterName, NamePattern, OnDemand};
+use world_counter::limits::{ALL_COUNTERS, USUAL_COUNTERS};
+use world_counter::{CounterName, NamePattern, OnDemand};
 
 use super::{ValueError, limit};
 use crate::counter::{ADDRESS_COUNTERS, CounterAccess, CounterConfig, Names, Secret};

@@ -4,9 +4,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use ::counter::{CounterName, NamePattern, Value};
 use axum::http::{HeaderMap, header};
 use sha2::{Digest, Sha256};
+use world_counter::{CounterName, NamePattern, Value};
 
 use super::problem::Problem;
 

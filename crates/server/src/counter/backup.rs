@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-use ::counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, stored_counters};
 use anstream::eprintln;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use clap::{Args, Subcommand};
-use counter_store::{LOG_BYTES, Pair, StoreError};
 use sha2::{Digest, Sha256};
+use world_counter::store::{LOG_BYTES, Pair, StoreError};
+use world_counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, stored_counters};
 
 use super::store::{self, UnusableStore};
 use super::worker::random_incarnation;

@@ -7,12 +7,12 @@
 
 use std::sync::Arc;
 
-use ::counter::Input;
 use async_nats::{ConnectOptions, Event, Subscriber};
 use futures_util::StreamExt;
 use tokio::sync::{Notify, mpsc};
 use tokio_util::sync::CancellationToken;
 use tracing::warn;
+use world_counter::Input;
 
 use super::handle::WorldCounter;
 use crate::nats::client::{NatsConfig, connect, publish};

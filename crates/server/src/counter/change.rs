@@ -3,11 +3,11 @@
 
 use std::fmt;
 
-use ::counter::IdempotencyKey;
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
+use world_counter::IdempotencyKey;
 
 use super::limits::LARGEST_VALUE;
 use super::problem::Problem;

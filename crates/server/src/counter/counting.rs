@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use ::counter::limits::{LEAST_AGE, SLOTS};
-use ::counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId};
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
+use world_counter::limits::{LEAST_AGE, SLOTS};
+use world_counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId};
 
 use super::access::CounterAccess;
 use super::change::Change;
@@ -27,7 +27,7 @@ const PRESS_BYTES: u64 = 40;
 pub(super) const LARGEST_AMOUNT: u64 = 100_000;
 
 /// The additional charge for an idempotency key, in presses. A counter remembers at most
-/// [`KEYS`](::counter::limits::KEYS) keys, and may take twice [`LEAST_AGE`] to evict one. With the default
+/// [`KEYS`](world_counter::limits::KEYS) keys, and may take twice [`LEAST_AGE`] to evict one. With the default
 /// `--address-rate`, one address can occupy half of them.
 const KEY_PRESSES: u64 = 600;
 
@@ -199,10 +199,10 @@ mod tests {
     /// A counter that answers nothing.
     fn counting() -> Counting {
         let realm = Realm::new(broker::Config::default(), 1_000, Arc::default());
-        let config = ::counter::Config::new(Vec::new());
+        let config = world_counter::Config::new(Vec::new());
         let now = seesaw_protocol::time::Instant::default();
-        let node =
-            ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
+        let node = world_counter::Node::new(config, world_counter::Incarnation(1), [], now)
+            .expect("no rows");
         let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());
         Counting::new(counter, Arc::new(realm), CounterAccess::default(), 10, 10)
     }

@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use ::counter::{CounterName, Value};
 use tokio::sync::watch;
 use tokio::time::Instant;
+use world_counter::{CounterName, Value};
 
 use super::live::Update;
 use super::value::value_json;

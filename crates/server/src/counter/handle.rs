@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use ::counter::{
+use tokio::sync::{mpsc, oneshot, watch};
+use world_counter::{
     Answer, Correction, CounterName, Incarnation, Input, Node, NodeStatus, Numbers, Refusal,
     RequestId, Value,
 };
-use tokio::sync::{mpsc, oneshot, watch};
 
 use super::followers::Followers;
 use super::live::Update;

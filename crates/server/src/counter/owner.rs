@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ::counter::{Correction, CounterName, Refusal};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, RawQuery, Request, State};
@@ -13,6 +12,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{post, put};
 use futures_util::StreamExt;
 use tokio::time::timeout;
+use world_counter::{Correction, CounterName, Refusal};
 
 use super::change::{for_each_parameter, read_value};
 use super::counting::Counting;

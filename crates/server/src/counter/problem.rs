@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use ::counter::{CounterName, InvalidText, Refusal};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
+use world_counter::{CounterName, InvalidText, Refusal};
 
 use super::limits::{MAX_PAGE, NAMES};
 use crate::http::json::JSON;

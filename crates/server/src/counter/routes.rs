@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ::counter::{Answer, ClientView, CounterName, Direction, Input, Value};
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::{FromRequestParts, RawPathParams, RawQuery, Request, State};
 use axum::http::request::Parts;
@@ -15,6 +14,7 @@ use broker::Source;
 use serde_json::json;
 use tokio::time::{Instant, timeout};
 use tokio_util::task::TaskTracker;
+use world_counter::{Answer, ClientView, CounterName, Direction, Input, Value};
 
 use super::change::Change;
 use super::counting::Counting;

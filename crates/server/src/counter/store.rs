@@ -5,10 +5,10 @@ use std::io;
 use std::iter::successors;
 use std::path::{Path, PathBuf};
 
-use counter_store::{Files, Pair, Part, Snapshot, Store, StoreError};
 use redb::backends::FileBackend;
 use tracing::warn;
 use uuid::Uuid;
+use world_counter::store::{Files, Pair, Part, Snapshot, Store, StoreError};
 
 use crate::system::sandbox::{self, Access};
 
@@ -70,7 +70,7 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
 
 /// A warning if the store is usable but may have lost its last counts.
 pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
-    counter_store::may_lack_log(&StoreFiles::at(path)).then_some(
+    world_counter::store::may_lack_log(&StoreFiles::at(path)).then_some(
         "the store was not closed, and its log (its name with `.log`) is missing or empty, so its last \
          counts may be missing; other nodes or a backup may have them",
     )
@@ -90,7 +90,7 @@ pub(super) fn free_space(_: &Path) -> u64 {
 
 /// Reads an existing store, which a server may have open.
 pub(crate) fn read(path: &Path) -> Result<Snapshot, UnusableStore> {
-    counter_store::snapshot(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
+    world_counter::store::snapshot(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
 }
 
 /// All files that the store at `path` may have.
@@ -187,7 +187,7 @@ fn backend(file: File) -> io::Result<FileBackend> {
 
 #[cfg(test)]
 mod tests {
-    use counter_store::LOG_BYTES;
+    use world_counter::store::LOG_BYTES;
 
     use super::*;
 

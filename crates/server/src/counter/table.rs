@@ -13,7 +13,7 @@ mod rows;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 
-use ::counter::CounterName;
+use world_counter::CounterName;
 
 use self::columns::Columns;
 use self::layout::{Kind, Layout};

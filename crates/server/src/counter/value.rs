@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use ::counter::{CounterName, Value};
+use world_counter::{CounterName, Value};
 
 /// The usual length of a value as JSON.
 const JSON_BYTES: usize = 128;

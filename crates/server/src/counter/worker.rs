@@ -9,15 +9,15 @@ use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
 
-use ::counter::{
-    Config, Incarnation, Input, Node, OnDemand, Output, RequestId, Row, SoftwareVersion,
-};
-use counter_store::{LOG_BYTES, StoreError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 use uuid::Uuid;
+use world_counter::store::{LOG_BYTES, StoreError};
+use world_counter::{
+    Config, Incarnation, Input, Node, OnDemand, Output, RequestId, Row, SoftwareVersion,
+};
 
 use super::batching::Batching;
 use super::checkpoints::{Checkpoints, Due};

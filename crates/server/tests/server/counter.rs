@@ -3,7 +3,6 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use ::counter::{ClientId, ClientView, HandOffCounter, NodeView};
 use broker::Rate;
 use serde_json::{Value, json};
 use server::{
@@ -14,6 +13,7 @@ use tempfile::TempDir;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
+use world_counter::{ClientId, ClientView, HandOffCounter, NodeView};
 
 use crate::support::{Client, Request, Response, TestServer, try_request, within};
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use ::counter::limits::{KEYS, LEAST_AGE};
 use broker::Rate;
 use server::Config;
+use world_counter::limits::{KEYS, LEAST_AGE};
 
 use crate::counter::{config, json, start};
 use crate::support::{Client, Connection, Response, TestServer};

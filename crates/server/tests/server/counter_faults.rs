@@ -8,12 +8,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use counter_store::{Disk, Files, LOG_BYTES, Part, Store};
 use redb::StorageBackend;
 use serde_json::Value;
 use tokio::io::AsyncWriteExt;
 use tokio::process::Child;
 use tokio::task::JoinSet;
+use world_counter::store::{Disk, Files, LOG_BYTES, Part, Store};
 
 use crate::nodes::{NATS, start_nats};
 use crate::program::{log_until, program, start_at};

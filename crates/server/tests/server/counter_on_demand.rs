@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use ::counter::OnDemand;
 use serde_json::{Value, json};
 use server::{Config, FORWARDED_FOR, NatsConfig, TrustedProxies};
+use world_counter::OnDemand;
 
 use crate::counter::{self, json, post};
 use crate::nodes::{NATS, start_nats};

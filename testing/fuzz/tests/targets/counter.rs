@@ -1,12 +1,12 @@
 //! Fuzz targets for the input of a node of the world counter: other nodes' messages, and hand-offs.
 
 use bolero::check;
-use counter::bulk::{self, Bulk, Range};
-use counter::{
+use seesaw_protocol::time::Instant;
+use world_counter::bulk::{self, Bulk, Range};
+use world_counter::{
     Answer, ClientId, ClientView, Config, Incarnation, Input, Node, OnDemand, Output, RequestId,
     Slot, Token, Value, limits, wire,
 };
-use seesaw_protocol::time::Instant;
 
 /// A node whose commits succeed at once.
 struct Shell(Node);

@@ -35,7 +35,7 @@ fn plain_request() {
 #[test]
 fn store_log() {
     let logs = check!().with_iterations(1_000).with_type::<(Vec<Vec<u8>>, Damage)>();
-    logs.for_each(|(values, damage)| counter_store::check_damaged_log(values, damage));
+    logs.for_each(|(values, damage)| world_counter::store::check_damaged_log(values, damage));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The checkers: what must hold for the counts of every node, at any time and at the end.
 
-use counter::{Incarnation, Node, Numbers, Value};
+use world_counter::{Incarnation, Node, Numbers, Value};
 
 use super::ledger::Bounds;
 use super::machine::{count_of, world};

@@ -1,7 +1,7 @@
 //! The clients: those that send one increment, and pages that count by themselves and hand it over.
 
-use counter::{ClientId, ClientView, HandOffCounter, Incarnation, NodeView, Value, limits};
 use practice::random::Rng;
+use world_counter::{ClientId, ClientView, HandOffCounter, Incarnation, NodeView, Value, limits};
 
 use super::ledger::{ClaimId, Ledger};
 
@@ -39,7 +39,7 @@ impl Adder {
     }
 }
 
-/// A page with an end of hand-offs, as `crates/counter/src/exchange.rs` describes it.
+/// A page with an end of hand-offs, as `crates/world-counter/src/exchange.rs` describes it.
 #[derive(Debug)]
 pub(crate) struct Page {
     end: HandOffCounter,

@@ -1,6 +1,6 @@
 //! The events of a world.
 
-use counter::{Answer, Refusal};
+use world_counter::{Answer, Refusal};
 
 use super::plan::Fault;
 
@@ -54,7 +54,7 @@ pub(crate) enum Who {
 #[derive(Clone, Debug)]
 pub(crate) enum Ask {
     Add,
-    HandOff(counter::ClientView),
+    HandOff(world_counter::ClientView),
 }
 
 /// The steps of a commit. The machine may crash between them, and between those that the store takes.

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use counter::{Incarnation, Value};
+use world_counter::{Incarnation, Value};
 
 /// Names an amount: who counted it, and for hand-offs the number of the slot.
 pub(crate) type ClaimId = (u128, Incarnation, u64);

@@ -4,10 +4,10 @@ use core::error::Error;
 use core::iter::successors;
 use core::time::Duration;
 
-use counter::{Config, CounterName, Incarnation, Input, Node, Output, Row, Value};
-use counter_store::{Disk, Pair, Store, Trouble};
 use practice::random::Rng;
 use seesaw_protocol::time::Instant;
+use world_counter::store::{Disk, Pair, Store, Trouble};
+use world_counter::{Config, CounterName, Incarnation, Input, Node, Output, Row, Value};
 
 /// The counter that all clients count on.
 pub(crate) fn world() -> CounterName {

@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
-use counter_store::Trouble;
 use practice::random::Rng;
+use world_counter::store::Trouble;
 
 #[derive(Debug)]
 pub(crate) struct Plan {

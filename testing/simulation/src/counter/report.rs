@@ -3,9 +3,9 @@
 use core::fmt;
 use std::collections::BTreeMap;
 
-use counter::{Incarnation, Numbers, Refusal, Value};
 use seesaw_protocol::time::Instant;
 use thiserror::Error;
+use world_counter::{Incarnation, Numbers, Refusal, Value};
 
 /// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,10 +3,10 @@
 
 use core::time::Duration;
 
-use counter::Input;
-use counter_store::Trouble;
 use practice::random::Rng;
 use seesaw_protocol::time::Instant;
+use world_counter::Input;
+use world_counter::store::Trouble;
 
 use super::event::{Event, Repair, Who};
 use super::plan::{Fault, Plan};

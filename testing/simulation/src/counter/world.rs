@@ -3,13 +3,13 @@
 
 use core::time::Duration;
 
-use counter::{
-    Answer, Direction, Incarnation, Input, Node, Output, Refusal, RequestId, Row, Value,
-};
-use counter_store::Trouble;
 use practice::random::Rng;
 use seesaw_protocol::time::Instant;
 use std::collections::BTreeMap;
+use world_counter::store::Trouble;
+use world_counter::{
+    Answer, Direction, Incarnation, Input, Node, Output, Refusal, RequestId, Row, Value,
+};
 
 use super::clients::{Adder, Page};
 use super::event::{Ask, DiskStep, Event, Repair, Who};

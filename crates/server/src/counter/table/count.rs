@@ -1,6 +1,6 @@
 //! Reads a count as people and spreadsheets write it.
 
-use ::counter::Correction;
+use world_counter::Correction;
 
 use crate::counter::limits::LARGEST_VALUE;
 

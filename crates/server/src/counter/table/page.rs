@@ -3,9 +3,9 @@
 
 use std::borrow::Cow;
 
-use ::counter::limits::TEXT_BYTES;
 use percent_encoding::percent_decode_str;
 use url::{Position, Url};
+use world_counter::limits::TEXT_BYTES;
 
 /// The maximum length of the suffix of a truncated name, in bytes: an ellipsis and eight digits.
 const ENDING_BYTES: usize = 11;

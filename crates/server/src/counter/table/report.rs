@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
-use ::counter::{Correction, CounterName};
 use serde::{Serialize, Serializer};
 use string_interner::{DefaultStringInterner, DefaultSymbol};
+use world_counter::{Correction, CounterName};
 
 use super::columns::Columns;
 use super::lines::{Group, LinesByText};

@@ -4,8 +4,8 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use counter::{Answer, ClientId, ClientView, HandOffCounter, limits};
 use serde_json::{Value, json};
+use world_counter::{Answer, ClientId, ClientView, HandOffCounter, limits};
 
 use crate::support::{Shell, choices};
 

@@ -1,6 +1,6 @@
 //! The work of a store that is larger than its cache.
 
-use counter_store::{Disk, LOG_BYTES, Store, read};
+use world_counter::store::{Disk, LOG_BYTES, Store, snapshot};
 
 /// With [`VALUE_BYTES`], their pages are more than twice the cache.
 const ROWS: u32 = 12_000;
@@ -31,5 +31,8 @@ fn the_last_row_of_a_key_counts_in_a_commit_that_is_too_large_for_the_log() {
     store.commit(vec![(vec![1], Some(vec![200]))]).expect("the disk works");
     let rows = (0..100).map(|number| (vec![number % 2], Some(vec![number])));
     store.commit(rows.collect()).expect("the disk works");
-    assert_eq!(read(&disk).expect("it is whole"), [(vec![0], vec![98]), (vec![1], vec![99])]);
+    assert_eq!(
+        snapshot(&disk).expect("it is whole").pairs,
+        [(vec![0], vec![98]), (vec![1], vec![99])]
+    );
 }

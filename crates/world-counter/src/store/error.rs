@@ -2,7 +2,7 @@
 
 use std::io;
 
-use crate::pair::Pair;
+use super::pair::Pair;
 
 /// Why a store can't be used. The error messages are for the operator.
 #[derive(Debug, thiserror::Error)]

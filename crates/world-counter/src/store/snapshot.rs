@@ -8,27 +8,17 @@ use std::io;
 use redb::backends::InMemoryBackend;
 use redb::{Database, DatabaseError, StorageBackend};
 
-use crate::content::Content;
-use crate::error::StoreError;
-use crate::files::{Files, Part, bytes};
-use crate::pair::Pair;
+use super::content::Content;
+use super::error::StoreError;
+use super::files::{Files, Part, bytes};
+use super::pair::Pair;
 
 /// The maximum number of attempts to get a consistent copy. A busy server changes its database a few times a second,
 /// and one attempt takes milliseconds.
 const ATTEMPTS: usize = 100;
 
-/// Reads the rows of an existing store, after checking the whole file. A server may have the store open. This function
-/// writes nothing and needs no write permission.
-///
-/// # Errors
-/// There is no store, it is damaged, or its files can't be read.
-pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
-    Ok(snapshot(files)?.pairs)
-}
-
 /// What a store held at one moment.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Snapshot {
     /// All rows.
     pub pairs: Vec<Pair>,
@@ -36,10 +26,11 @@ pub struct Snapshot {
     pub has_ignored_record: bool,
 }
 
-/// Like [`read`], but also says whether a record was ignored.
+/// Reads the rows of an existing store, after checking the whole file. A server may have the store open. This function
+/// writes nothing and needs no write permission.
 ///
 /// # Errors
-/// As for [`read`].
+/// There is no store, it is damaged, or its files can't be read.
 pub fn snapshot(files: &impl Files) -> Result<Snapshot, StoreError> {
     for _ in 0..ATTEMPTS {
         match attempt(files) {

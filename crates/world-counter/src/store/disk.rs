@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use self::file::Contents;
 pub use self::file::DiskFile;
-use crate::files::{Files, Part};
+use super::files::{Files, Part};
 
 /// The number of a file. A new file gets a new number, even if it reuses a name.
 type FileId = u64;

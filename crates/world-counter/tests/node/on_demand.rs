@@ -3,9 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use counter::bulk::{self, Bulk};
-use counter::limits::{COUNTERS, KEYS, LEAST_AGE, MESSAGE_BYTES, SHARED_SLOTS};
-use counter::{Answer, ClientId, ClientView, Direction, Incarnation, Input, Refusal, Value, wire};
+use world_counter::bulk::{self, Bulk};
+use world_counter::limits::{COUNTERS, KEYS, LEAST_AGE, MESSAGE_BYTES, SHARED_SLOTS};
+use world_counter::{
+    Answer, ClientId, ClientView, Direction, Incarnation, Input, Refusal, Value, wire,
+};
 
 use crate::support::{Rows, Shell, carry, choices, exchange};
 

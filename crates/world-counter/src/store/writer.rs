@@ -2,14 +2,14 @@
 
 use std::io;
 
-use counter::Row;
+use crate::Row;
 use redb::{Builder, ConcurrencyMode, Database, StorageBackend};
 
-use crate::content::{self, Content};
-use crate::error::StoreError;
-use crate::files::{Files, Part, bytes};
-use crate::log::{Hash, Log, Starts};
-use crate::pair::Pair;
+use super::content::{self, Content};
+use super::error::StoreError;
+use super::files::{Files, Part, bytes};
+use super::log::{Hash, Log, Starts};
+use super::pair::Pair;
 
 /// How much of the file redb keeps in memory, in bytes. The rows of 100,000 counters fit.
 const CACHE_BYTES: usize = 16 * 1024 * 1024;
@@ -45,7 +45,7 @@ enum Then {
 
 impl<F: Files> Store<F> {
     /// Opens the store, which is created if there is none. Returns its rows too. `run` is a number that
-    /// was never used before. `log_bytes` is the size of the log, usually [`LOG_BYTES`](crate::LOG_BYTES).
+    /// was never used before. `log_bytes` is the size of the log, usually [`LOG_BYTES`](super::LOG_BYTES).
     ///
     /// # Errors
     /// Another process has the store open, the store is damaged or has a newer format, its log is lost, or its files
@@ -82,7 +82,6 @@ impl<F: Files> Store<F> {
     }
 
     /// Whether [`Store::open`] has ignored a damaged record at the end of the log.
-    #[doc(hidden)]
     pub const fn has_ignored_record(&self) -> bool {
         self.has_ignored_record
     }

@@ -6,7 +6,7 @@
 //! A node with an empty store counts to three. The answer comes after the commit:
 //!
 //! ```
-//! use counter::{Answer, Config, Direction, Incarnation, Input, Node, Output, RequestId, Value};
+//! use world_counter::{Answer, Config, Direction, Incarnation, Input, Node, Output, RequestId, Value};
 //! use seesaw_protocol::time::Instant;
 //!
 //! let now = Instant::from_micros(0);
@@ -58,6 +58,7 @@
 //! - `commits` holds back the answers, and `corrections` sets and retires counters.
 //! - `gossip` and `peers` synchronise the nodes. With many counters, they use `tree` and `walks`.
 //! - `rows`, [`wire`] and [`bulk`] define the formats of the store and of the bus.
+//! - [`store`] makes the rows durable. The node does not call it; its shell does.
 
 mod ages;
 pub mod bulk;
@@ -77,7 +78,6 @@ mod ids;
 mod io;
 mod keys;
 pub mod limits;
-#[doc(hidden)]
 pub mod mutants;
 mod names;
 mod node;
@@ -85,6 +85,7 @@ mod numbers;
 mod peers;
 mod rows;
 mod staged;
+pub mod store;
 mod tree;
 mod value;
 mod walks;

@@ -61,7 +61,7 @@ pub trait Files: Debug {
 }
 
 /// Reads a whole file. A missing file reads as empty.
-pub(crate) fn bytes(files: &impl Files, part: Part) -> io::Result<Vec<u8>> {
+pub(super) fn bytes(files: &impl Files, part: Part) -> io::Result<Vec<u8>> {
     let Some(file) = files.open_to_read(part)? else { return Ok(Vec::new()) };
     let length = usize::try_from(file.len()?).map_err(io::Error::other)?;
     let mut bytes = vec![0; length];

@@ -11,7 +11,7 @@
 //! use [`Disk`], which can lose power between any two steps:
 //!
 //! ```
-//! use counter_store::{Disk, LOG_BYTES, Store};
+//! use world_counter::store::{Disk, LOG_BYTES, Store};
 //!
 //! let disk = Disk::default();
 //! let (mut store, rows) = Store::open(disk.clone(), 1, LOG_BYTES)?;
@@ -25,7 +25,7 @@
 //!
 //! let (_, rows) = Store::open(disk, 2, LOG_BYTES)?;
 //! assert_eq!(rows, [(b"key".to_vec(), b"value".to_vec())]);
-//! # Ok::<(), counter_store::StoreError>(())
+//! # Ok::<(), world_counter::store::StoreError>(())
 //! ```
 
 mod content;
@@ -35,16 +35,12 @@ mod files;
 mod log;
 mod pair;
 mod snapshot;
-mod store;
+mod writer;
 
 pub use disk::{Disk, DiskFile, Trouble};
 pub use error::StoreError;
 pub use files::{Files, Part};
-pub use log::LOG_BYTES;
-#[doc(hidden)]
-pub use log::check_damaged_log;
+pub use log::{LOG_BYTES, check_damaged_log};
 pub use pair::Pair;
-#[doc(hidden)]
-pub use snapshot::{Snapshot, snapshot};
-pub use snapshot::{may_lack_log, read};
-pub use store::Store;
+pub use snapshot::{Snapshot, may_lack_log, snapshot};
+pub use writer::Store;

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use counter::{
+use seesaw_protocol::time::Instant;
+use world_counter::{
     Answer, Config, Direction, Incarnation, Input, Node, Output, Refusal, RestoreError, Value,
 };
-use seesaw_protocol::time::Instant;
 
 use crate::support::{Shell, world};
 

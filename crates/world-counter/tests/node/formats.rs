@@ -1,9 +1,9 @@
 //! The bytes of the bus and of the store, and the JSON of hand-offs. They change only together with a
 //! version.
 
-use counter::bulk::{self, Bulk, Range};
-use counter::wire::{self, Message};
-use counter::{
+use world_counter::bulk::{self, Bulk, Range};
+use world_counter::wire::{self, Message};
+use world_counter::{
     ClientId, ClientView, CounterName, DecodeError, Incarnation, NodeView, Slot, SoftwareVersion,
     Token, Value, limits,
 };

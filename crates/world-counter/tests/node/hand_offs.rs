@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use counter::{
+use world_counter::{
     Answer, ClientId, ClientView, HandOffCounter, Incarnation, Input, NodeView, Numbers, Refusal,
     Value, limits,
 };
@@ -89,7 +89,7 @@ fn a_token_reaches_its_node_through_another_one() {
     let view = ClientView::of(&client);
     assert_eq!(view.tokens[0].node, Incarnation(1));
     shells[1].handle(Input::HandOff {
-        request: counter::RequestId(99),
+        request: world_counter::RequestId(99),
         counter: crate::support::world(),
         view,
     });
@@ -166,9 +166,10 @@ fn a_forged_view_is_refused() {
     let mut view = ClientView::of(&client(1, (5, 2)));
     assert_eq!(shell.hand_off(view.clone()), Err(Refusal::InvalidClient));
     view.client = ClientId(7);
-    let slot = counter::Slot { clock: 0, number: 0 };
+    let slot = world_counter::Slot { clock: 0, number: 0 };
     let amount = Value { p: 9, n: 9 };
-    view.tokens = vec![counter::Token { node: Incarnation(1), slot, amount }; limits::TOKENS + 1];
+    view.tokens =
+        vec![world_counter::Token { node: Incarnation(1), slot, amount }; limits::TOKENS + 1];
     assert_eq!(shell.hand_off(view.clone()), Err(Refusal::TooManyTokens { most: limits::TOKENS }));
     view.tokens.truncate(1);
     shell.hand_off(view).unwrap();

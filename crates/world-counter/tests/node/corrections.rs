@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use counter::bulk::{self, Bulk};
-use counter::{Correction, CounterName, Direction, Input, Refusal, RequestId};
+use world_counter::bulk::{self, Bulk};
+use world_counter::{Correction, CounterName, Direction, Input, Refusal, RequestId};
 
 use crate::support::{Rows, Shell, carry};
 

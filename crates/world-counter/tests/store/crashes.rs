@@ -1,8 +1,8 @@
 //! A store whose power fails between any two steps, and whose disk fails in other ways.
 
-use counter::Row;
-use counter_store::{Disk, Files, Pair, Part, Store, StoreError, Trouble, read};
 use redb::StorageBackend;
+use world_counter::Row;
+use world_counter::store::{Disk, Files, Pair, Part, Store, StoreError, Trouble, snapshot};
 
 /// Three commits fill the log, so that the database takes rows over again and again.
 const LOG_BYTES: usize = 600;
@@ -183,7 +183,7 @@ fn a_store_that_another_program_has_written_to_meanwhile_is_left_alone() {
     drop(other);
     assert!(matches!(store.commit(rows(5)), Err(StoreError::Replaced)));
     drop(store);
-    assert_eq!(stored(&read(&disk).expect("it is whole")), 4);
+    assert_eq!(stored(&snapshot(&disk).expect("it is whole").pairs), 4);
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn damage_before_the_end_of_the_log_is_no_crash() {
         let copy = disk.synced_copy();
         let log = copy.open(Part::Log).expect("it works").expect("there is a log");
         log.write(at, &[0xff; 8]).expect("it works");
-        match (read(&copy).and(Store::open(copy.clone(), 2, LOG_BYTES)), is_crash) {
+        match (snapshot(&copy).and(Store::open(copy.clone(), 2, LOG_BYTES)), is_crash) {
             (Ok((_, pairs)), true) | (Err(StoreError::DamagedLog(pairs)), false) => {
                 assert_eq!(stored(&pairs), left);
             }
@@ -246,8 +246,10 @@ fn a_lost_log_is_an_error_unless_the_store_was_at_rest() {
         let resting = disk.synced_copy();
         lose(&busy);
         lose(&resting);
-        for found in [read(&busy), Store::open(busy.clone(), 2, LOG_BYTES).map(|(_, pairs)| pairs)]
-        {
+        for found in [
+            snapshot(&busy).map(|it| it.pairs),
+            Store::open(busy.clone(), 2, LOG_BYTES).map(|(_, pairs)| pairs),
+        ] {
             assert!(matches!(found, Err(StoreError::LostLog(pairs)) if stored(&pairs) == 1));
         }
         assert_eq!(stored(&Store::open(resting, 2, LOG_BYTES).expect("it is whole").1), 2);
@@ -263,7 +265,7 @@ fn a_log_that_is_lost_while_the_store_is_open_is_made_again() {
         lose(&disk);
         store.checkpoint().expect("there is space");
         store.commit(rows(2)).expect("there is space");
-        assert_eq!(stored(&read(&disk.synced_copy()).expect("it is whole")), 2);
+        assert_eq!(stored(&snapshot(&disk.synced_copy()).expect("it is whole").pairs), 2);
     }
 }
 
@@ -274,7 +276,7 @@ fn reading_takes_no_step_on_the_disk() {
     store.commit(rows(1)).expect("there is space");
     let crashed = disk.synced_copy();
     let steps = crashed.steps();
-    assert_eq!(stored(&read(&crashed).expect("it is whole")), 1);
+    assert_eq!(stored(&snapshot(&crashed).expect("it is whole").pairs), 1);
     assert_eq!(crashed.steps(), steps);
 }
 
@@ -306,6 +308,6 @@ fn a_damaged_log_gives_the_records_before_the_damage() {
         let mut byte = || u8::try_from(choose(256)).expect("it is small");
         let values: Vec<_> = (0..byte() % 16).map(|_| vec![byte(); byte().into()]).collect();
         let damage = (0..byte() % 4).map(|_| (u16::from_le_bytes([byte(), byte()]), byte()));
-        counter_store::check_damaged_log(&values, &damage.collect::<Vec<_>>());
+        world_counter::store::check_damaged_log(&values, &damage.collect::<Vec<_>>());
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use counter::{
+use seesaw_protocol::time::Instant;
+use world_counter::{
     Answer, ClientView, Config, CounterName, Direction, IdempotencyKey, Incarnation, Input, Node,
     OnDemand, Output, Refusal, RequestId, Row, Value,
 };
-use seesaw_protocol::time::Instant;
 
 pub(crate) fn world() -> CounterName {
     "world".parse().expect("a valid name")

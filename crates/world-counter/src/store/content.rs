@@ -6,9 +6,9 @@ use redb::{
     Database, ReadTransaction, ReadableDatabase, ReadableTable, TableDefinition, TableError,
 };
 
-use crate::error::StoreError;
-use crate::log::{self, Hash, Logged};
-use crate::pair::Pair;
+use super::error::StoreError;
+use super::log::{self, Hash, Logged};
+use super::pair::Pair;
 
 /// The version of the database's tables. A database that stores no version is read as version 1.
 const VERSION: u8 = 1;
@@ -30,22 +30,22 @@ const NEEDS: TableDefinition<Hash, Hash> = TableDefinition::new("needs");
 const KEPT_ROOMS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
 
 /// The rows of a database with its log.
-pub(crate) struct Content {
+pub(super) struct Content {
     /// All rows.
-    pub(crate) pairs: Vec<Pair>,
+    pub(super) pairs: Vec<Pair>,
     /// The start of the log, which each transaction changes; `None` if the store is new.
-    pub(crate) start: Option<Hash>,
+    pub(super) start: Option<Hash>,
     /// The rows that are only in the log.
-    pub(crate) logged: Logged,
+    pub(super) logged: Logged,
     /// Whether the database needs a log that is not there.
     is_log_lost: bool,
     /// Whether the database records when it needs its log. Databases of version 0.1.0 do not.
-    pub(crate) knows_its_log: bool,
+    pub(super) knows_its_log: bool,
 }
 
 impl Content {
     /// Reads the database, and applies the later changes from `log`.
-    pub(crate) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, StoreError> {
+    pub(super) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, StoreError> {
         let transaction = database.begin_read().map_err(redb::Error::from)?;
         if holds_only_rooms(&transaction)? {
             return Err(StoreError::KeptRooms);
@@ -92,7 +92,7 @@ impl Content {
     }
 
     /// Returns `self`, or an error if the log is lost or damaged.
-    pub(crate) fn checked(self) -> Result<Self, StoreError> {
+    pub(super) fn checked(self) -> Result<Self, StoreError> {
         if self.is_log_lost {
             Err(StoreError::LostLog(self.pairs))
         } else if self.logged.is_damaged {
@@ -116,7 +116,7 @@ fn version(transaction: &ReadTransaction) -> Result<u8, redb::Error> {
 
 /// Writes rows to the database, with the start of the log that continues them. If `seal` is set, the database also
 /// records that it needs the log with that seal.
-pub(crate) fn write<'a>(
+pub(super) fn write<'a>(
     database: &Database,
     rows: impl Iterator<Item = (&'a Vec<u8>, &'a Option<Vec<u8>>)>,
     start: Hash,

@@ -14,7 +14,7 @@
 
 use std::io;
 
-use counter::Row;
+use crate::Row;
 use redb::StorageBackend;
 use redb::backends::InMemoryBackend;
 use sha2::{Digest, Sha256};
@@ -27,7 +27,7 @@ pub const LOG_BYTES: usize = 1024 * 1024;
 const PAGE_BYTES: usize = 4_096;
 
 /// The version of the format, which is the last byte of the file.
-pub(crate) const VERSION: u8 = 1;
+pub(super) const VERSION: u8 = 1;
 
 /// The magic bytes that precede the version.
 const NAME: &[u8] = b"seesaw counter log ";
@@ -39,11 +39,11 @@ const LENGTH_BYTES: usize = 4;
 const MARK_BYTES: usize = 8;
 
 /// The hash of a record, or a start.
-pub(crate) type Hash = [u8; 32];
+pub(super) type Hash = [u8; 32];
 
 /// A log to which records are added.
 #[derive(Debug)]
-pub(crate) struct Log<F> {
+pub(super) struct Log<F> {
     file: F,
     /// The space for records, in bytes.
     capacity: usize,
@@ -58,7 +58,7 @@ pub(crate) struct Log<F> {
 impl<F: StorageBackend> Log<F> {
     /// Begins an empty log after `start`, with a `seal` that no other file has. The file's old content becomes invalid.
     /// The file is preallocated, because a sync is slower when a file grows.
-    pub(crate) fn begin(file: F, capacity: usize, start: Hash, seal: Hash) -> io::Result<Self> {
+    pub(super) fn begin(file: F, capacity: usize, start: Hash, seal: Hash) -> io::Result<Self> {
         let ending = ending(&seal);
         let length = (capacity + ending.len()) as u64;
         let prepare = || {
@@ -80,16 +80,16 @@ impl<F: StorageBackend> Log<F> {
     }
 
     /// Begins again after `start`.
-    pub(crate) fn restarted(self, start: Hash) -> Self {
+    pub(super) fn restarted(self, start: Hash) -> Self {
         Self { length: 0, start, last: start, ..self }
     }
 
-    pub(crate) const fn seal(&self) -> Hash {
+    pub(super) const fn seal(&self) -> Hash {
         self.seal
     }
 
     /// Whether `file` still holds this log. Log rotation tools delete or truncate files named `*.log`.
-    pub(crate) fn is_in(&self, file: &F) -> bool {
+    pub(super) fn is_in(&self, file: &F) -> bool {
         let expected = ending(&self.seal);
         let mut found = vec![0; expected.len()];
         file.read(self.capacity as u64, &mut found).is_ok() && found == expected
@@ -97,7 +97,7 @@ impl<F: StorageBackend> Log<F> {
 
     /// Adds a record, and waits until it is durable. Returns false if there is no space for it. After an
     /// error the log must not be used any more.
-    pub(crate) fn append(&mut self, rows: &[Row]) -> io::Result<bool> {
+    pub(super) fn append(&mut self, rows: &[Row]) -> io::Result<bool> {
         // Skip the encoding if the keys alone don't fit, because the rows of an import take tens of megabytes.
         if rows.iter().map(|(key, _)| key.len()).sum::<usize>() > self.capacity {
             return Ok(false);
@@ -122,17 +122,17 @@ impl<F: StorageBackend> Log<F> {
 
 /// The rows of a log, in the order in which they were written.
 #[derive(Debug, Default, PartialEq)]
-pub(crate) struct Logged {
-    pub(crate) rows: Vec<Row>,
+pub(super) struct Logged {
+    pub(super) rows: Vec<Row>,
     /// Whether any record that was once durable is missing.
-    pub(crate) is_damaged: bool,
+    pub(super) is_damaged: bool,
     /// Whether any remains of a further record follow the intact records.
-    pub(crate) has_ignored_record: bool,
+    pub(super) has_ignored_record: bool,
 }
 
 /// Reads all intact records that follow `start`. `log` is the content of the file, which may look damaged if it was
 /// read during a write.
-pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
+pub(super) fn read(mut log: &[u8], start: Hash) -> Logged {
     let mut rows = Vec::new();
     let mut last = start;
     while let Some((body, hash, rest)) = split_record(log)
@@ -156,12 +156,12 @@ fn lacks_only_its_mark(log: &[u8], last: &Hash, start: &Hash) -> bool {
 }
 
 /// The last bytes of the file with this seal.
-pub(crate) fn ending(seal: &Hash) -> Vec<u8> {
+pub(super) fn ending(seal: &Hash) -> Vec<u8> {
     [seal, NAME, &[VERSION]].concat()
 }
 
 /// The version of the format that a file has.
-pub(crate) fn version(log: &[u8]) -> u8 {
+pub(super) fn version(log: &[u8]) -> u8 {
     log.split_last()
         .filter(|(_, rest)| rest.ends_with(NAME))
         .map_or(VERSION, |(version, _)| *version)
@@ -214,19 +214,19 @@ fn following(last: &Hash, body: &[u8]) -> Hash {
 
 /// Generates unique start hashes for the logs of one run of a store.
 #[derive(Debug)]
-pub(crate) struct Starts {
+pub(super) struct Starts {
     /// A number that no other run has.
     run: u128,
     next: u64,
 }
 
 impl Starts {
-    pub(crate) const fn new(run: u128) -> Self {
+    pub(super) const fn new(run: u128) -> Self {
         Self { run, next: 0 }
     }
 
     /// A start that no log ever had.
-    pub(crate) fn next(&mut self) -> Hash {
+    pub(super) fn next(&mut self) -> Hash {
         let number = self.next;
         self.next += 1;
         let hash = Sha256::new().chain_update(self.run.to_le_bytes());

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use counter::{Input, Refusal, Value};
+use world_counter::{Input, Refusal, Value};
 
 use crate::support::{Shell, exchange};
 
@@ -99,7 +99,7 @@ fn an_old_copy_of_a_store_is_discovered_and_counts_under_a_new_id() {
     let refused = shells[0].add(1, None);
     assert_eq!(shells[0].work().answers, [(refused, Err(Refusal::OldStore))]);
 
-    shells[0].handle(Input::Renew { incarnation: counter::Incarnation(9) });
+    shells[0].handle(Input::Renew { incarnation: world_counter::Incarnation(9) });
     shells[0].add(1, None);
     shells[0].work();
     shells.iter_mut().for_each(|shell| shell.tick(Duration::from_secs(1)));
@@ -107,7 +107,7 @@ fn an_old_copy_of_a_store_is_discovered_and_counts_under_a_new_id() {
     assert!(shells.iter().all(|shell| shell.value() == Value { p: 8, n: 0 }));
     let restarted = shells[0].restart();
     assert_eq!(restarted.value(), Value { p: 8, n: 0 });
-    assert_eq!(restarted.node.incarnation(), counter::Incarnation(9));
+    assert_eq!(restarted.node.incarnation(), world_counter::Incarnation(9));
 }
 
 #[test]
