@@ -225,8 +225,8 @@ impl<P> Broker<P> {
         }
         let limiter = self.accounts.register(now, source, &id);
         let waiting = self.queues.take(&id);
-        let &Config { alive_timeout, shortest_lease, .. } = &self.config;
-        let lease = params.lease.unwrap_or(alive_timeout).max(shortest_lease).min(alive_timeout);
+        let &Config { alive_timeout, min_lease, .. } = &self.config;
+        let lease = params.lease.unwrap_or(alive_timeout).max(min_lease).min(alive_timeout);
         self.registry.insert(socket, Client { id, token, source, limiter, lease, last_seen: now });
         let open = Envelope::bare(Kind::Open);
         self.command(Command::Send { socket, message: open, charged_to: source });

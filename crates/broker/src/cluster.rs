@@ -10,7 +10,7 @@
 //!   does not answer delays a claim for [`CLAIM_TIMEOUT`] at most; then the claim
 //!   succeeds, because clients that can't connect are worse than an id that is held twice for a
 //!   moment. There is no lock server.
-//! - **One holder.** If two nodes hold or claim an id, both apply [`Holding::prevails_over`], which
+//! - **One holder.** If two nodes hold or claim an id, both apply `Holding::prevails_over`, which
 //!   gives the same answer on both: of two different clients, the earlier one wins; of two sockets of
 //!   the same client, the newer one. The other node gives the id up. Before it evicts its client in favour of a
 //!   different client, it asks the winning node again, because a partition may have delayed the announcement.

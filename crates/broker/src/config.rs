@@ -20,8 +20,7 @@ pub struct Config {
     /// asked for a [shorter lease](crate::ConnectParams::lease).
     pub alive_timeout: Duration,
     /// The shortest lease that a client may ask for.
-    #[doc(alias = "min_lease")]
-    pub shortest_lease: Duration,
+    pub min_lease: Duration,
     /// How long the queued messages of one sender to one absent peer are kept, counted from the
     /// first of them.
     pub expire_timeout: Duration,
@@ -48,7 +47,7 @@ impl Default for Config {
         Self {
             key: signalling::KEY.to_owned(),
             alive_timeout: limits::SIGNAL_ALIVE_TIMEOUT,
-            shortest_lease: limits::SHORTEST_SIGNAL_LEASE,
+            min_lease: limits::MIN_SIGNAL_LEASE,
             expire_timeout: limits::SIGNAL_EXPIRY,
             max_clients: limits::SIGNAL_CLIENTS,
             max_clients_per_source: limits::SIGNAL_CLIENTS_PER_SOURCE,

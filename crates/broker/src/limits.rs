@@ -24,11 +24,11 @@ pub const QUEUED_SIGNAL_BYTES_PER_PEER: usize = 2 * 1024 * 1024;
 /// How many charged bytes the signalling server holds for all absent peers together. One source may
 /// take a ninth of it, which is enough for the offers of a school. Further messages are dropped, and
 /// their senders are notified.
-pub const QUEUED_SIGNAL_BYTES: usize = 32 * 1024 * 1024;
+pub(crate) const QUEUED_SIGNAL_BYTES: usize = 32 * 1024 * 1024;
 
 /// How long the signalling server holds messages for an absent peer before it notifies the sender
 /// that they expired: PeerServer's `expire_timeout`.
-pub const SIGNAL_EXPIRY: Duration = Duration::from_secs(5);
+pub(crate) const SIGNAL_EXPIRY: Duration = Duration::from_secs(5);
 
 /// How many clients one signalling realm accepts. Further clients are refused with the protocol's error
 /// message. If the limit of open files allows fewer connections, those beyond it are closed at once.
@@ -45,11 +45,10 @@ pub const CONNECTIONS_PER_SOURCE: usize = 2 * SIGNAL_CLIENTS_PER_SOURCE;
 /// How long the signalling server keeps a client that sends nothing and asked for no lease.
 /// PeerServer has 60 s on its command line and 90 s in its library. Browsers run the timers of a
 /// hidden page once a minute, so 60 s would drop such a page when a heartbeat is a moment late.
-pub const SIGNAL_ALIVE_TIMEOUT: Duration = Duration::from_secs(90);
+pub(crate) const SIGNAL_ALIVE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The shortest lease that the signalling server grants: one heartbeat and some slack.
-#[doc(alias = "MIN_SIGNAL_LEASE")]
-pub const SHORTEST_SIGNAL_LEASE: Duration = Duration::from_secs(6);
+pub(crate) const MIN_SIGNAL_LEASE: Duration = Duration::from_secs(6);
 
 /// How many charged bytes a client may send to the signalling server at once: a host answering a
 /// hundred players needs half of it. A client that sends more is read more slowly.
@@ -70,7 +69,7 @@ pub const SIGNAL_SOURCE_BYTES_PER_SECOND: usize = 1024 * 1024;
 /// The charge to a source for each connection, which takes about as much work as relaying this many bytes. The request
 /// that opens the socket is charged too. So a source can make about 4,700 connections at once, and 290 a second after
 /// that.
-pub const SIGNAL_CONNECT_BYTES: usize = 2_300;
+pub(crate) const SIGNAL_CONNECT_BYTES: usize = 2_300;
 
 /// How many token buckets the signalling server keeps for ids without a client, and how many for sources without a
 /// client. A bucket is dropped when it is full. At the limit, the bucket with the least debt is dropped.
@@ -90,7 +89,7 @@ pub const CODE_GUESS_INTERVAL: Duration = Duration::from_secs(32);
 
 /// How many accounts of guesses or registrations are kept, each of at most about 1 kB. At the limit, the account with
 /// the least debt is evicted.
-pub const GUESSING_SOURCES: usize = 65_536;
+pub(crate) const GUESSING_SOURCES: usize = 65_536;
 
 /// For how long messages wait for a join code that has lost its holder. The host may be reloading its page, or another
 /// player may be taking over.
@@ -101,19 +100,21 @@ pub const CODE_VACANCY: Duration = Duration::from_secs(60);
 pub const CODE_MEMORY: Duration = Duration::from_hours(6);
 
 /// How many join codes that have lost their holder are remembered. At the limit, the oldest is evicted.
-pub const VACANT_CODES: usize = 65_536;
+pub(crate) const VACANT_CODES: usize = 65_536;
 
 /// The fixed charge that is added to the length of each relay frame, for the work that even an empty frame takes.
 pub const RELAY_OVERHEAD_BYTES: usize = 128;
 
 /// How much one player may send through the relay. The host of a hundred players needs half of the rate; the burst
 /// covers sending the game's state to each of them.
-pub const RELAY_CLIENT_RATE: Rate = Rate { burst_bytes: 16 << 20, bytes_per_second: 2 << 20 };
+pub(crate) const RELAY_CLIENT_RATE: Rate =
+    Rate { burst_bytes: 16 << 20, bytes_per_second: 2 << 20 };
 
 /// How much the players of one game may send through the relay, at one node. A hundred need little more than half
 /// of it, and one player alone can't use it up.
-pub const RELAY_GAME_RATE: Rate = Rate { burst_bytes: 32 << 20, bytes_per_second: 4 << 20 };
+pub(crate) const RELAY_GAME_RATE: Rate = Rate { burst_bytes: 32 << 20, bytes_per_second: 4 << 20 };
 
 /// How much the players of one source may send through the relay: three games of a hundred, or fifty of eight.
 /// Behind a tunnel all players have one address.
-pub const RELAY_SOURCE_RATE: Rate = Rate { burst_bytes: 64 << 20, bytes_per_second: 8 << 20 };
+pub(crate) const RELAY_SOURCE_RATE: Rate =
+    Rate { burst_bytes: 64 << 20, bytes_per_second: 8 << 20 };

@@ -22,7 +22,8 @@ use std::time::Duration;
 
 use clap::builder::{ArgPredicate, BoolishValueParser};
 use clap::error::ErrorKind;
-use clap::{ArgMatches, FromArgMatches, Parser, Subcommand};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap_complete::Shell;
 use tracing_subscriber::filter::Targets;
 
 use self::acme::AcmeOptions;
@@ -31,14 +32,14 @@ use self::counter::CounterOptions;
 use self::ice::IceOptions;
 use self::kept::KeptOptions;
 use self::nats::NatsOptions;
+use self::rooms::RoomsCommand;
 use self::signalling::{LimitOptions, RealmOptions};
 use self::words::{Words, without_variables};
 use crate::acme::key_folder;
 use crate::config::{Config, PORT};
-use crate::counter::{CounterAccess, CounterCommand};
+use crate::counter::CounterCommand;
 use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
-use crate::kept::KeptRooms;
 use crate::logs::{LEVEL, filter};
 use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
@@ -62,49 +63,49 @@ type ValueError = Box<dyn Error + Send + Sync>;
 pub struct Cli {
     /// A command to run instead of serving.
     #[command(subcommand)]
-    pub command: Option<Command>,
+    pub(crate) command: Option<Command>,
 
     /// The address to listen on [default: all addresses of this machine, so that friends on the
     /// same network can join]
     #[arg(long, short = 'H', alias = "host", value_name = "ADDR", value_parser = host, env = "SEESAW_LISTEN")]
-    pub listen: Option<IpAddr>,
+    listen: Option<IpAddr>,
 
     /// The port to listen on; 0 for any free port; with `--domain` the default is 443; the variable
     /// `PORT` is read too
     #[arg(long, short, default_value_t = PORT, default_value_if("domain", ArgPredicate::IsPresent, "443"),
           env = "SEESAW_PORT")]
-    pub port: u16,
+    port: u16,
 
     /// The path below which everything but the health checks is served, for a proxy that passes it on;
     /// the variable `PEERSERVER_PATH` is read too
     #[arg(long, default_value = "/", env = "SEESAW_PATH")]
-    pub path: BasePath,
+    path: BasePath,
 
     /// Serve the site in this folder, such as trunk's `dist`, instead of the game; without a `404.html`
     /// in it, a route such as `/poll/7` gets its `index.html`; names that begin with a dot are not served
     #[arg(long, value_name = "DIR", env = "SEESAW_DIST")]
-    pub dist: Option<PathBuf>,
+    dist: Option<PathBuf>,
 
     /// The URL that players open, such as `https://seesaw.example`; link previews of other sites
     /// need it to show the game's picture
     #[arg(long, value_name = "URL", env = "SEESAW_PUBLIC_URL")]
-    pub public_url: Option<PublicUrl>,
+    public_url: Option<PublicUrl>,
 
     /// Tell a page that is opened on this machine the machine's addresses on the local network, so
     /// that it can invite others; not for a server behind a proxy
     #[arg(long, env = "SEESAW_LAN", value_parser = BoolishValueParser::new())]
-    pub lan: bool,
+    lan: bool,
 
     /// The signalling server that the page uses instead of this one: the address of a PeerServer's
     /// WebSocket with its key, such as `wss://peers.example/peerjs?key=peerjs`
     #[arg(long, value_name = "URL", env = "SEESAW_SIGNALLING")]
-    pub signalling: Option<SignallingUrl>,
+    signalling: Option<SignallingUrl>,
 
     /// A site that may show the game in a frame, such as `https://blog.example` or `https://*.example.org`, or
     /// `self`, or `*` for all; may be given several times, or with commas [default: none]
-    #[arg(long, alias = "frame-ancestor", value_name = "ORIGIN", value_delimiter = ',', num_args = 1..,
+    #[arg(long, value_name = "ORIGIN", value_delimiter = ',', num_args = 1..,
           env = "SEESAW_FRAME_ANCESTORS")]
-    pub frame_ancestors: Vec<FrameAncestor>,
+    frame_ancestors: Vec<FrameAncestor>,
 
     /// What pages may use beyond their own origin: an origin such as `https://cdn.example`, for all but
     /// scripts; an origin for one of image, font, media, style, connect, frame, form, script and worker, as in
@@ -118,21 +119,25 @@ pub struct Cli {
 
     /// Print the address as a QR code even if standard output is not a terminal
     #[arg(long, env = "SEESAW_QR", value_parser = BoolishValueParser::new())]
-    pub qr: bool,
+    pub(crate) qr: bool,
 
     /// The level of the log, and levels for single parts, for example `info,server=debug`
     #[arg(long, value_name = "FILTER", env = "RUST_LOG", default_value = LEVEL, value_parser = filter)]
-    pub log: Targets,
+    pub(crate) log: Targets,
 
     /// Serve `/metrics` for Prometheus on this address and port
     #[arg(long, value_name = "ADDR:PORT", value_parser = host_and_port, env = "SEESAW_METRICS")]
-    pub metrics: Option<SocketAddr>,
+    metrics: Option<SocketAddr>,
 
     /// How long to go on after SIGTERM while `/readyz` says that the server stops, in milliseconds or as
     /// `5s`
     #[arg(long, value_name = "TIME", default_value = "0", value_parser = drain_delay,
           env = "SEESAW_DRAIN_DELAY")]
-    pub drain_delay: Duration,
+    drain_delay: Duration,
+
+    /// Print the script by which a shell completes these options
+    #[arg(long, value_name = "SHELL", help_heading = None)]
+    pub(crate) completions: Option<Shell>,
 
     #[command(flatten)]
     nats: NatsOptions,
@@ -164,10 +169,16 @@ pub struct Cli {
 
 /// The commands besides serving.
 #[derive(Clone, Debug, Subcommand)]
-pub enum Command {
+pub(crate) enum Command {
     /// Back up, restore or check the store of the world counter
     #[command(subcommand)]
     Counter(CounterCommand),
+    /// Back up or restore the kept rooms
+    #[command(subcommand)]
+    Rooms(RoomsCommand),
+    /// Check that the server in this container responds; the exit status is 1 if it does not
+    #[cfg(target_os = "linux")]
+    Health,
 }
 
 impl From<&Cli> for Config {
@@ -184,12 +195,16 @@ impl From<&Cli> for Config {
             proxies: cli.proxies.trusted(),
             origins: cli.realm.origins(cli.public_url.as_ref()),
             frame_ancestors: cli.frame_ancestors.clone(),
+            page_allowances: cli.page_allow.clone(),
+            private_files: cli.private_files.clone(),
             lan: cli.lan,
             metrics: cli.metrics,
             drain_delay: cli.drain_delay,
             nats: cli.nats.config(),
             nats_login: cli.nats.login(),
             counter: cli.counter.config(),
+            counter_access: cli.counter.access(),
+            kept_rooms: cli.kept.config(),
             on_demand: cli.counter.on_demand(),
             new_counters_per_address: cli.counter.address_counters,
             max_connections: cli.limits.max_connections,
@@ -205,46 +220,14 @@ impl From<&Cli> for Config {
 }
 
 impl Cli {
-    /// The settings for [`Server::with_counter_access`](crate::Server::with_counter_access), which are not a
-    /// part of the [`Config`].
-    #[must_use]
-    pub fn counter_access(&self) -> CounterAccess {
-        self.counter.access()
-    }
-
-    /// The settings for [`Server::with_kept_rooms`](crate::Server::with_kept_rooms); `None` without `--keep-rooms`.
-    #[must_use]
-    pub fn kept_rooms(&self) -> Option<KeptRooms> {
-        self.kept.config()
-    }
-
-    /// The settings for [`Server::with_page_allowances`](crate::Server::with_page_allowances), which are not a part of
-    /// the [`Config`].
-    #[must_use]
-    pub fn page_allowances(&self) -> Vec<PageAllowance> {
-        self.page_allow.clone()
-    }
-
-    /// The paths for [`Server::with_private_files`](crate::Server::with_private_files): the files with secrets that
-    /// [`Cli::read`] has found among the options.
-    #[must_use]
-    pub fn private_files(&self) -> Vec<PathBuf> {
-        self.private_files.clone()
-    }
-
     /// Parses the command line, which begins with the program's name, and the environment variables. Unlike
     /// [`Parser::parse`], this accepts all equivalent spellings of a value, treats an empty variable as unset, and
-    /// prints no secret. `command` is the clap command of `Cli`, to which the caller may have added options. Also
-    /// returns the matches for those options, and warnings to log.
-    ///
-    /// # Errors
-    ///
-    /// An option is wrong, or the help or the version is asked for.
-    pub fn read(
-        command: &clap::Command,
+    /// prints no secret. Also returns warnings to log.
+    pub(crate) fn read(
         arguments: impl IntoIterator<Item = OsString>,
         variables: impl IntoIterator<Item = (OsString, OsString)>,
-    ) -> Result<(Self, ArgMatches, Vec<String>), clap::Error> {
+    ) -> Result<(Self, Vec<String>), clap::Error> {
+        let command = &Self::command();
         let arguments: Vec<_> = arguments.into_iter().collect();
         let mut words = Words::new(command, &arguments, &variables.into_iter().collect());
         let matches = without_variables(command.clone()).try_get_matches_from(&words.words);
@@ -274,7 +257,7 @@ impl Cli {
         words.warnings.extend(unexpanded::warnings(command, &matches));
         let stores = STORES.into_iter().flat_map(paths);
         words.warnings.extend(stores.filter_map(|store| sandbox::warning_if_temporary(&store)));
-        Ok((cli, matches, words.warnings))
+        Ok((cli, words.warnings))
     }
 }
 
@@ -347,8 +330,6 @@ fn limit(text: &str) -> Result<usize, &'static str> {
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
-
     use super::*;
     use crate::http::origins::AllowedOrigins;
     use crate::net::proxies::{FORWARDED_FOR, TrustedProxies};
@@ -361,7 +342,7 @@ mod tests {
     fn read(words: &[&str], variables: &[(&str, &str)]) -> Result<(Cli, Vec<String>), clap::Error> {
         let words = ["seesaw-server"].iter().chain(words).map(OsString::from);
         let variables = variables.iter().map(|(name, value)| (name.into(), value.into()));
-        Cli::read(&Cli::command(), words, variables).map(|(cli, _, warnings)| (cli, warnings))
+        Cli::read(words, variables)
     }
 
     /// Everything that was read, as a text to compare.
@@ -382,7 +363,7 @@ mod tests {
     fn the_command_line_is_consistent_and_each_option_has_a_variable() {
         Cli::command().debug_assert();
         let command = Cli::command();
-        for option in command.get_arguments() {
+        for option in command.get_arguments().filter(|it| it.get_id() != "completions") {
             assert!(option.get_env().is_some(), "{}", option.get_id());
         }
     }
@@ -534,8 +515,7 @@ mod tests {
     #[test]
     fn every_empty_variable_is_as_good_as_none() {
         let usual = meaning("", &[]);
-        for option in Cli::command().get_arguments() {
-            let name = option.get_env().and_then(|name| name.to_str()).expect("it has one");
+        for name in Cli::command().get_arguments().filter_map(|it| it.get_env()?.to_str()) {
             for empty in ["", " \r", "\"\""] {
                 assert_eq!(meaning("", &[(name, empty)]), usual, "{name}={empty}");
             }
@@ -565,7 +545,7 @@ mod tests {
             ),
             (
                 ("SEESAW_FRAME_ANCESTORS", "\"a.example, *\""),
-                "--frame-ancestors=a.example --frame-ancestor *",
+                "--frame-ancestors=a.example --frame-ancestors *",
             ),
             (("SEESAW_TRUST_PROXY", "::ffff:10.0.0.0/104"), "--trust-proxy=10.0.0.0/8"),
         ] {

@@ -9,15 +9,17 @@ use broker::relay::RelayConfig;
 use world_counter::OnDemand;
 
 use crate::acme::{AcmeConfig, key_folder};
-use crate::counter::{ADDRESS_COUNTERS, CounterConfig, store_paths};
+use crate::counter::{ADDRESS_COUNTERS, CounterAccess, CounterConfig, store_paths};
 use crate::http::base_path::BasePath;
 use crate::http::origins::AllowedOrigins;
 use crate::http::public_url::PublicUrl;
 use crate::ice::servers::IceConfig;
 use crate::ice::stun::StunListen;
+use crate::kept::KeptRooms;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
 use crate::net::proxies::TrustedProxies;
+use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 use crate::tls::CertificateSource;
@@ -26,7 +28,7 @@ use crate::tls::CertificateSource;
 pub(crate) const PORT: u16 = 8080;
 
 /// The server's configuration. The program creates it from its command line
-/// ([`Cli`](crate::cli::Cli)); tests create their own, with shorter timeouts and lower limits.
+/// ([`Cli`](crate::Cli)); tests create their own, with shorter timeouts and lower limits.
 #[derive(Clone, Debug)]
 pub struct Config {
     /// The address to listen on; `None` for all addresses of this machine, IPv6 and IPv4.
@@ -59,6 +61,11 @@ pub struct Config {
     pub origins: AllowedOrigins,
     /// The pages that may show the game in a frame; empty for none.
     pub frame_ancestors: Vec<FrameAncestor>,
+    /// What the site's pages may use beyond their own origin.
+    pub page_allowances: Vec<PageAllowance>,
+    /// Files and folders that are never served, even if they are in [`Config::dist`]. The keys and stores that the
+    /// server opens itself are private without this.
+    pub private_files: Vec<PathBuf>,
     /// Whether a page that is opened on this machine learns the machine's addresses on the local
     /// network, at `/invite.json`. Not behind a proxy: its clients may look like this machine.
     pub lan: bool,
@@ -70,6 +77,10 @@ pub struct Config {
     pub nats_login: NatsLogin,
     /// The world counter; `None` for a server without one.
     pub counter: Option<CounterConfig>,
+    /// The world counter's public tallies and its owner's secret.
+    pub counter_access: CounterAccess,
+    /// Where rooms are kept; `None` for a server that keeps none.
+    pub kept_rooms: Option<KeptRooms>,
     /// The counters that are created when they are first counted on.
     pub on_demand: OnDemand,
     /// How many on-demand counters one source address may create in an hour.
@@ -100,15 +111,18 @@ pub struct Config {
 }
 
 impl Config {
-    /// The keys and stores that this configuration names.
-    pub(crate) fn private_files(&self) -> Vec<PathBuf> {
+    /// [`Config::private_files`], and the keys and stores that this configuration names.
+    pub(crate) fn all_private_files(&self) -> Vec<PathBuf> {
         let key = self.tls.as_ref().and_then(|source| match source {
             CertificateSource::Files(files) => Some(files),
             CertificateSource::SelfSigned(files) => files.as_ref(),
         });
         let stores = self.counter.iter().flat_map(|counter| store_paths(&counter.store));
         let keys = self.acme.iter().map(|acme| key_folder(&acme.state));
-        stores.chain(keys).chain(key.map(|files| files.key.clone())).collect()
+        // With NATS the file is unused, and its name may be any word. Don't hide a folder of the site with that name.
+        let rooms = self.kept_rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir());
+        let opened = stores.chain(rooms).chain(keys).chain(key.map(|files| files.key.clone()));
+        opened.chain(self.private_files.iter().cloned()).collect()
     }
 }
 
@@ -130,11 +144,15 @@ impl Default for Config {
             proxies: TrustedProxies::default(),
             origins: AllowedOrigins::default(),
             frame_ancestors: Vec::new(),
+            page_allowances: Vec::new(),
+            private_files: Vec::new(),
             lan: false,
             metrics: None,
             nats: None,
             nats_login: NatsLogin::default(),
             counter: None,
+            counter_access: CounterAccess::default(),
+            kept_rooms: None,
             on_demand: OnDemand::default(),
             new_counters_per_address: ADDRESS_COUNTERS,
             drain_delay: Duration::ZERO,

@@ -38,7 +38,8 @@ use world_counter::{CounterName, OnDemand, RestoreError};
 
 pub use self::access::CounterAccess;
 pub(crate) use self::access::{Names, Secret};
-pub use self::backup::{BackupError, CounterCommand, check_import};
+pub(crate) use self::backup::CounterCommand;
+pub use self::backup::check_import;
 pub use self::change::check_plain_request;
 pub(crate) use self::counting::Counting;
 pub(crate) use self::handle::{Status, WorldCounter};

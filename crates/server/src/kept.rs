@@ -43,9 +43,8 @@ use crate::nats::login::NatsLogin;
 /// under a second.
 const WAITING_REQUESTS: usize = 1_024;
 
-/// Where a server keeps rooms, and within which limits. Built by [`Cli::kept_rooms`](crate::cli::Cli::kept_rooms).
+/// Where a server keeps rooms, and within which limits.
 #[derive(Clone, Debug)]
-#[doc(alias = "persisted")]
 pub struct KeptRooms {
     /// The store of a server without NATS.
     pub(crate) file: PathBuf,

@@ -22,6 +22,7 @@
 //!
 //! | folder | what it is for |
 //! | --- | --- |
+//! | `program` | the commands, signals and exit status |
 //! | `cli` | options and variables |
 //! | `site`, `counter`, `kept` | the app's files; the world counter; kept rooms |
 //! | `signalling`, `ice`, `acme` | the realm and its relay; ICE servers and STUN; certificates of an authority |
@@ -29,7 +30,7 @@
 //! | `net`, `tls` | sockets, clients' addresses and their limits; certificates |
 //! | `system` | the clock and files |
 //!
-//! The program is `src/main.rs`. The crate is a library too, so that tests can run the server in
+//! The crate is a library, so that tests can run the server in
 //! their own process, on any free port:
 //!
 //! ```
@@ -46,17 +47,17 @@
 //! ```
 
 mod acme;
-pub mod announce;
-pub mod cli;
+mod cli;
 mod config;
 mod counter;
 mod http;
 mod ice;
 mod kept;
-pub mod logs;
+mod logs;
 mod metrics;
 mod nats;
 mod net;
+mod program;
 mod service;
 mod signalling;
 mod site;
@@ -64,7 +65,6 @@ mod system;
 mod tls;
 
 /// The checks of the server's parsers that the fuzz targets call.
-#[doc(hidden)]
 pub mod fuzzing {
     pub use crate::counter::{check_import, check_plain_request};
     pub use crate::http::websocket::check_frames;
@@ -72,11 +72,9 @@ pub mod fuzzing {
 
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use broker::relay::RelayConfig;
-pub use cli::rooms::RoomsCommand;
+pub use cli::Cli;
 pub use config::Config;
-pub use counter::{
-    BackupError, CounterAccess, CounterCommand, CounterConfig, CounterError, UnusableStore,
-};
+pub use counter::{CounterAccess, CounterConfig, CounterError, UnusableStore};
 pub use http::base_path::{BasePath, BasePathError};
 pub use http::origins::{AllowedOrigins, Origin, OriginError};
 pub use http::public_url::{PublicUrl, PublicUrlError};
@@ -90,10 +88,10 @@ pub use nats::login::{NatsLogin, NatsSecret, NatsSecretError};
 pub use net::listener::BindError;
 pub use net::proxies::{FORWARDED_FOR, TrustedProxies};
 pub use net::tally::{Refusal, Tally};
-pub use service::{RealmFailed, Reload, Server, StartError};
+pub use program::run_program;
+pub use service::{RealmFailed, Server, StartError};
 pub use site::allowance::{PageAllowance, PageAllowanceError};
 pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;
 pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};
-pub use world_counter::store::StoreError;

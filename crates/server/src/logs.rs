@@ -43,8 +43,8 @@ const OTHER_NAMES: [(&str, &str); 9] = [
 ];
 
 /// The crates that write to the log. A filter item that names one of them without a level enables all its events.
-const PARTS: [&str; 8] =
-    ["async_nats", "axum", "broker", "hyper", "rustls", "seesaw_server", "server", "tower_http"];
+const PARTS: [&str; 7] =
+    ["async_nats", "axum", "broker", "hyper", "rustls", "server", "tower_http"];
 
 /// An item of a log filter that can't be parsed.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -91,7 +91,7 @@ fn may_be_secret(event: &Metadata<'_>) -> bool {
 /// # Panics
 ///
 /// If the process has a log already.
-pub fn start(filter: Targets) {
+pub(crate) fn start(filter: Targets) {
     let queue = QUEUE.get_or_init(|| Queue::new(stderr()));
     let lines = layer().with_writer(Writers(queue)).with_ansi(stderr().is_terminal());
     let lines = if logs_to_journal() { lines.without_time().boxed() } else { lines.boxed() };
@@ -101,7 +101,7 @@ pub fn start(filter: Targets) {
 
 /// Prints a line to standard error, regardless of the log level. Once the log is started, the line goes through the
 /// log's queue, and so can't block the process.
-pub fn print(line: &str) {
+pub(crate) fn print(line: &str) {
     match QUEUE.get() {
         Some(queue) => queue.push(format!("{line}\n").into_bytes()),
         None => eprintln!("{line}"),
@@ -109,7 +109,7 @@ pub fn print(line: &str) {
 }
 
 /// A hook for panics that reports them with [`print()`]. The default hook would wait for standard error.
-pub fn print_panic(panic: &PanicHookInfo<'_>) {
+pub(crate) fn print_panic(panic: &PanicHookInfo<'_>) {
     let backtrace = Backtrace::capture();
     let report = match backtrace.status() {
         BacktraceStatus::Captured => format!("{panic}\n{backtrace}"),
@@ -119,7 +119,7 @@ pub fn print_panic(panic: &PanicHookInfo<'_>) {
 }
 
 /// Waits a moment for the lines that are not written yet. Call this before the process exits.
-pub fn flush() {
+pub(crate) fn flush() {
     if let Some(queue) = QUEUE.get() {
         queue.flush();
     }

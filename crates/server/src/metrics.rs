@@ -32,10 +32,6 @@ const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=
 /// The media type of the classic format.
 const CLASSIC: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The name under which `seesaw_gossip_ignored` was released. Prometheus' linter reads the classic format and forbids
-/// the word `counter` in a counter's name, so that format declares this metric as `untyped`.
-const DEPRECATED: &str = "seesaw_counter_ignored";
-
 /// Where the values come from.
 #[derive(Clone, Debug)]
 pub(crate) struct Sources {
@@ -99,7 +95,6 @@ fn classic(open_metrics: &str) -> String {
             help = said;
         } else if let Some((name, kind)) = comment("# TYPE ") {
             let (end, kind) = match kind {
-                "counter" if name == DEPRECATED => ("_total", "untyped"),
                 "counter" => ("_total", kind),
                 "info" => ("_info", "gauge"),
                 _ => ("", kind),
@@ -206,14 +201,7 @@ fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCou
         ],
     );
     let ignored = "Messages and counts of other nodes that were ignored";
-    let renamed = "Deprecated: use seesaw_gossip_ignored_total";
-    counters(
-        registry,
-        [
-            ("seesaw_gossip_ignored", ignored, numbers.ignored),
-            (DEPRECATED, renamed, numbers.ignored),
-        ],
-    );
+    counters(registry, [("seesaw_gossip_ignored", ignored, numbers.ignored)]);
     let counted = Family::<[(&str, String); 2], Counter>::default();
     // Counters that are made on demand are omitted: each would be a time series.
     for name in counter.names().iter().collect::<BTreeSet<_>>() {

@@ -9,7 +9,6 @@
 //    because it can run on static hosting.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,9 +25,7 @@ use tracing::{error, info, warn};
 
 use crate::acme::{Acme, AcmeError};
 use crate::config::Config;
-use crate::counter::{
-    self, CounterAccess, CounterConfig, CounterError, Counting, Opened, WorldCounter,
-};
+use crate::counter::{self, CounterConfig, CounterError, Counting, Opened, WorldCounter};
 use crate::http::base_path::BasePath;
 use crate::http::health::Readiness;
 use crate::http::port::Port;
@@ -36,14 +33,13 @@ use crate::http::public_url::PublicUrl;
 use crate::http::{headers, health};
 use crate::ice::servers::{self, Servers};
 use crate::ice::stun::Stun;
-use crate::kept::{self, KeptRooms, RoomsError, StoreHandle};
+use crate::kept::{self, RoomsError, StoreHandle};
 use crate::metrics::Sources;
 use crate::net::addresses;
 use crate::net::listener::{BindError, listen};
 use crate::net::permits::Permits;
 use crate::net::tally::Tally;
 use crate::signalling::realm::Realm;
-use crate::site::allowance::PageAllowance;
 use crate::site::csp::Policy;
 use crate::site::files::Site;
 use crate::site::invite::Invitation;
@@ -69,10 +65,7 @@ pub struct Server {
     acme: Option<Acme>,
     tally: Arc<Tally>,
     counter: Option<Opened>,
-    access: CounterAccess,
     kept: Option<kept::Opened>,
-    allowances: Vec<PageAllowance>,
-    private_files: Vec<PathBuf>,
 }
 
 /// Why the server can't start.
@@ -110,12 +103,12 @@ pub struct RealmFailed;
 
 /// Reloads the certificate of a running server at once. The server also notices new files by itself, within a minute.
 #[derive(Clone)]
-pub struct Reload(Option<Tls>);
+pub(crate) struct Reload(Option<Tls>);
 
 impl Reload {
     /// Reads the certificate's files again. After an error the present certificate stays in use;
     /// the log tells the reason. Without TLS there is nothing to do.
-    pub fn reload(&self) {
+    pub(crate) fn reload(&self) {
         match self.0.as_ref().map(Tls::reload) {
             Some(Ok(true)) => info!("the certificate is reloaded"),
             Some(Err(error)) => {
@@ -152,56 +145,13 @@ impl Server {
         let counter =
             config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
         let stun = Stun::bind(config.stun, address);
-        Ok(Self {
-            private_files: config.private_files(),
-            config,
-            listener,
-            address,
-            metrics,
-            stun,
-            tls,
-            acme,
-            tally,
-            counter,
-            access: CounterAccess::default(),
-            kept: None,
-            allowances: Vec::new(),
-        })
-    }
-
-    /// Sets the world counter's public tallies and its owner's secret.
-    #[must_use]
-    pub fn with_counter_access(self, access: CounterAccess) -> Self {
-        Self { access, ..self }
-    }
-
-    /// Opens the store of kept rooms. With `None`, the server keeps no rooms.
-    ///
-    /// # Errors
-    ///
-    /// If the store's file can't be used.
-    #[doc(alias = "persisted")]
-    pub fn with_kept_rooms(mut self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
-        let nats = self.config.nats.clone();
-        let login = self.config.nats_login.clone();
-        // With NATS the file is unused, and its name may be any word. Don't hide a folder of the site with that name.
-        self.private_files.extend(rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir()));
-        let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
-        Ok(Self { kept, ..self })
-    }
-
-    /// Names files and folders that are never served, even if they are in [`Config::dist`]. The keys and stores that
-    /// the server opens itself are private without this.
-    #[must_use]
-    pub fn with_private_files(mut self, paths: Vec<PathBuf>) -> Self {
-        self.private_files.extend(paths);
-        self
-    }
-
-    /// Sets what the site's pages may use beyond their own origin.
-    #[must_use]
-    pub fn with_page_allowances(self, allowances: Vec<PageAllowance>) -> Self {
-        Self { allowances, ..self }
+        let kept = match config.kept_rooms.clone() {
+            Some(rooms) => {
+                Some(kept::Opened::new(rooms, config.nats.clone(), config.nats_login.clone())?)
+            }
+            None => None,
+        };
+        Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter, kept })
     }
 
     /// The address that the server listens on, with the actual port.
@@ -217,8 +167,7 @@ impl Server {
     }
 
     /// Whether the server speaks TLS.
-    #[must_use]
-    pub const fn uses_tls(&self) -> bool {
+    pub(crate) const fn uses_tls(&self) -> bool {
         self.tls.is_some()
     }
 
@@ -229,8 +178,7 @@ impl Server {
     }
 
     /// The address that players open, if it is configured.
-    #[must_use]
-    pub const fn public_url(&self) -> Option<&PublicUrl> {
+    pub(crate) const fn public_url(&self) -> Option<&PublicUrl> {
         self.config.public_url.as_ref()
     }
 
@@ -240,14 +188,12 @@ impl Server {
     }
 
     /// The path below which everything is served.
-    #[must_use]
-    pub const fn path(&self) -> &BasePath {
+    pub(crate) const fn path(&self) -> &BasePath {
         &self.config.path
     }
 
     /// Returns a handle that reloads the certificate while the server runs.
-    #[must_use]
-    pub fn reload(&self) -> Reload {
+    pub(crate) fn reload(&self) -> Reload {
         Reload(self.tls.clone())
     }
 
@@ -357,7 +303,7 @@ impl Server {
 
     fn counting(&self, counter: WorldCounter, realm: Arc<Realm>) -> Counting {
         let Config { max_connections_per_address, new_counters_per_address, .. } = self.config;
-        let access = self.access.clone();
+        let access = self.config.counter_access.clone();
         Counting::new(counter, realm, access, max_connections_per_address, new_counters_per_address)
     }
 
@@ -418,8 +364,8 @@ impl Server {
             has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
         };
         let ancestors = config.frame_ancestors.clone();
-        let allowances = self.allowances.clone();
-        let private = PrivateFiles(self.private_files.clone());
+        let allowances = config.page_allowances.clone();
+        let private = PrivateFiles(config.all_private_files());
         Site::new(
             config.dist.as_deref(),
             private,

@@ -4,7 +4,7 @@
 pub(crate) mod clock;
 pub(crate) mod container;
 pub(crate) mod file_limit;
-mod permission;
+pub(crate) mod permission;
 pub(crate) mod sandbox;
 pub(crate) mod systemd;
 pub(crate) mod text_file;

@@ -29,12 +29,11 @@ pub struct OnDemand {
     pub patterns: Vec<NamePattern>,
     /// Clients can't create a counter once the node has this many, not counting retired ones. The node still accepts
     /// counters from other nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
-    #[doc(alias = "max")]
-    pub most: usize,
+    pub max: usize,
 }
 
 impl Default for OnDemand {
     fn default() -> Self {
-        Self { patterns: Vec::new(), most: USUAL_COUNTERS }
+        Self { patterns: Vec::new(), max: USUAL_COUNTERS }
     }
 }

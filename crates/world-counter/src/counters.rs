@@ -16,7 +16,7 @@ use crate::hands::Hands;
 use crate::ids::{Id, Incarnation};
 use crate::io::Row;
 use crate::keys::Keys;
-use crate::limits::{ALL_COUNTERS, COUNTERS, LEAST_AGE, SHARED_SLOTS, SLOT_AGE};
+use crate::limits::{ALL_COUNTERS, COUNTERS, MIN_AGE, SHARED_SLOTS, SLOT_AGE};
 use crate::names::{CounterName, IdempotencyKey, Kind};
 use crate::numbers::Numbers;
 use crate::rows::{self, Saved, SavedCounter};
@@ -347,7 +347,7 @@ impl Counters {
         self.reserving.retain(|id| {
             let counter = &mut self.all[*id];
             let is_shared = *id >= self.named;
-            counter.expire(now, if is_shared && is_crowded { LEAST_AGE } else { SLOT_AGE });
+            counter.expire(now, if is_shared && is_crowded { MIN_AGE } else { SLOT_AGE });
             if is_shared {
                 self.shared_slots += counter.slots();
             }
@@ -460,7 +460,7 @@ impl Counters {
     pub(crate) fn check_space(&self, more: usize) -> Result<(), Refusal> {
         for (held, limit) in [(self.len(), self.max_counters), (self.all.len(), ALL_COUNTERS)] {
             if more > limit.saturating_sub(held) {
-                return Err(Refusal::TooManyCounters { most: limit });
+                return Err(Refusal::TooManyCounters { max: limit });
             }
         }
         Ok(())

@@ -39,10 +39,10 @@ pub enum Refusal {
     #[error("there is no counter of this name")]
     UnknownCounter,
     /// The amount exceeds what one request may add.
-    #[error("one request may add {most} at most")]
+    #[error("one request may add {max} at most")]
     TooMuch {
         /// The largest amount allowed.
-        most: u64,
+        max: u64,
     },
     /// The idempotency key was used with another amount or direction.
     #[error("the idempotency key was used for another change")]
@@ -57,10 +57,10 @@ pub enum Refusal {
     #[error("the node is busy; try again later")]
     Busy,
     /// The view has more tokens than a client may hold.
-    #[error("the view has more than {most} tokens")]
+    #[error("the view has more than {max} tokens")]
     TooManyTokens {
         /// The maximum number of tokens allowed.
-        most: usize,
+        max: usize,
     },
     /// The id of the client is that of the node.
     #[error("the client has the id of this node")]
@@ -78,10 +78,10 @@ pub enum Refusal {
     #[error("the store of this node is an old copy")]
     OldStore,
     /// The name is allowed, but there is no space for another counter.
-    #[error("no counter can be made: this node has its limit of {most}")]
+    #[error("no counter can be made: this node has its limit of {max}")]
     TooManyCounters {
         /// The limit on the number of counters.
-        most: usize,
+        max: usize,
     },
 }
 

@@ -11,7 +11,7 @@ use crate::error::Refusal;
 use crate::exchange::{ClientView, HandOffCounter, NodeView};
 use crate::hands::Hands;
 use crate::ids::Incarnation;
-use crate::limits::{LEAST_AGE, SLOT_AGE, SLOTS, TOKENS};
+use crate::limits::{MIN_AGE, SLOT_AGE, SLOTS, TOKENS};
 use crate::staged::Staged;
 use crate::value::Value;
 
@@ -30,7 +30,7 @@ pub(crate) fn new_end(node: Incarnation) -> HandOffCounter {
 
 impl HandOffs {
     pub(crate) fn new(now: Instant, end: HandOffCounter) -> Self {
-        let ages = Ages::new(LEAST_AGE, now, end.next_slot());
+        let ages = Ages::new(MIN_AGE, now, end.next_slot());
         Self { end: Staged::new(end), ages }
     }
 
@@ -62,7 +62,7 @@ impl HandOffs {
         hands: &mut Hands,
     ) -> Result<NodeView, Refusal> {
         if view.tokens.len() > TOKENS {
-            return Err(Refusal::TooManyTokens { most: TOKENS });
+            return Err(Refusal::TooManyTokens { max: TOKENS });
         }
         // Check the pending amount too: the client would move it into a token, which would be refused for ever.
         hands.judge(now, view.client, view.amount)?;
@@ -100,11 +100,11 @@ impl HandOffs {
         })
     }
 
-    /// If all slots are taken, expires those that have reached `LEAST_AGE`.
+    /// If all slots are taken, expires those that have reached `MIN_AGE`.
     fn make_space(&mut self, now: Instant) {
         self.ages.note(now, self.end.working().next_slot());
         if self.slots() >= SLOTS {
-            self.expire_before(self.ages.reached(now, LEAST_AGE));
+            self.expire_before(self.ages.reached(now, MIN_AGE));
         }
     }
 
@@ -121,7 +121,7 @@ impl HandOffs {
 
     /// Replaces the hand-off state with `end`.
     pub(crate) fn renew(&mut self, now: Instant, end: HandOffCounter) {
-        self.ages = Ages::new(LEAST_AGE, now, end.next_slot());
+        self.ages = Ages::new(MIN_AGE, now, end.next_slot());
         self.end.renew(end);
     }
 

@@ -36,7 +36,7 @@ impl Hands {
     ) -> Result<Instant, Refusal> {
         let presses = u64::try_from(amount.total()).unwrap_or(u64::MAX);
         if presses > HAND_OFF {
-            return Err(Refusal::TooMuch { most: HAND_OFF });
+            return Err(Refusal::TooMuch { max: HAND_OFF });
         }
         let free = self.busy_until.get(&client).map_or(now, |end| *end.max(&now));
         let end = free + time_for(presses);
@@ -97,9 +97,9 @@ mod tests {
         assert_eq!(hands.judge(now, client, half), Err(Refusal::TooFast { retry_after }));
         assert!(hands.judge(now + retry_after, client, half).is_ok());
         let more = Value { p: HAND_OFF, n: 1 };
-        assert_eq!(hands.judge(now, client, more), Err(Refusal::TooMuch { most: HAND_OFF }));
+        assert_eq!(hands.judge(now, client, more), Err(Refusal::TooMuch { max: HAND_OFF }));
         let max = Value { p: u64::MAX, n: u64::MAX };
-        assert_eq!(hands.judge(now, client, max), Err(Refusal::TooMuch { most: HAND_OFF }));
+        assert_eq!(hands.judge(now, client, max), Err(Refusal::TooMuch { max: HAND_OFF }));
         hands.expire(now + Duration::from_hours(1));
         assert_eq!(hands.len(), 0);
         assert_eq!(hands.by_end.len(), 0);

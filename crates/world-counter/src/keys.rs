@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ages::Ages;
 use crate::error::Refusal;
-use crate::limits::{KEY_AGE, KEYS, LEAST_AGE};
+use crate::limits::{KEY_AGE, KEYS, MIN_AGE};
 use crate::names::{CounterName, IdempotencyKey};
 use crate::value::Value;
 
@@ -54,7 +54,7 @@ impl Keys {
             used,
             by_number,
             next,
-            ages: Ages::new(LEAST_AGE, now, next),
+            ages: Ages::new(MIN_AGE, now, next),
             changed: BTreeSet::new(),
             in_flight: BTreeSet::new(),
         }
@@ -89,7 +89,7 @@ impl Keys {
     /// # Errors
     /// [`Refusal::Busy`] if all keys are too young to be forgotten.
     pub(crate) fn make_space(&mut self, now: Instant) -> Result<(), Refusal> {
-        if self.used.len() >= KEYS && self.forget(self.ages.reached(now, LEAST_AGE), 1) == 0 {
+        if self.used.len() >= KEYS && self.forget(self.ages.reached(now, MIN_AGE), 1) == 0 {
             return Err(Refusal::Busy);
         }
         Ok(())
@@ -171,10 +171,10 @@ mod tests {
             keys.remember(start, key(number), one);
         }
         assert_eq!(keys.make_space(start), Err(Refusal::Busy));
-        let later = start + LEAST_AGE;
+        let later = start + MIN_AGE;
         keys.expire(later);
         assert_eq!(keys.make_space(later), Err(Refusal::Busy));
-        assert_eq!(keys.make_space(later + LEAST_AGE), Ok(()));
+        assert_eq!(keys.make_space(later + MIN_AGE), Ok(()));
         assert_eq!(keys.is_repeated(&key(0), one), Ok(false));
         assert_eq!(keys.is_repeated(&key(1), one), Ok(true));
     }
@@ -185,11 +185,11 @@ mod tests {
         let one = Value { p: 1, n: 0 };
         let mut keys = Keys::new(start, BTreeMap::new());
         keys.remember(start, key(1), one);
-        keys.expire(start + LEAST_AGE);
-        keys.remember(start + LEAST_AGE, key(2), one);
+        keys.expire(start + MIN_AGE);
+        keys.remember(start + MIN_AGE, key(2), one);
         keys.expire(start + KEY_AGE);
         assert_eq!(keys.is_repeated(&key(1), one), Ok(true));
-        keys.expire(start + KEY_AGE + LEAST_AGE);
+        keys.expire(start + KEY_AGE + MIN_AGE);
         assert_eq!(keys.len(), 1);
         assert_eq!(keys.is_repeated(&key(1), one), Ok(false));
     }

@@ -54,10 +54,10 @@ pub const NODE_AGE: Duration = Duration::from_hours(24);
 pub const MESSAGE_BYTES: usize = 64 * 1024;
 
 /// How long an idempotency key is remembered while its node runs.
-pub const KEY_AGE: Duration = Duration::from_hours(24);
+pub(crate) const KEY_AGE: Duration = Duration::from_hours(24);
 
 /// The maximum number of idempotency keys of one named counter, or of all other counters together: about 25 MB. At the
-/// limit, the oldest key is evicted if it has reached [`LEAST_AGE`]; otherwise the increment is refused with
+/// limit, the oldest key is evicted if it has reached [`MIN_AGE`]; otherwise the increment is refused with
 /// [`Refusal::Busy`](crate::Refusal::Busy).
 pub const KEYS: usize = 100_000;
 
@@ -66,7 +66,7 @@ pub const KEYS: usize = 100_000;
 pub const SLOT_AGE: Duration = Duration::from_hours(30 * 24);
 
 /// The maximum number of slots of a counter. Each slot is a hand-off that is in progress or was interrupted. At the
-/// limit, slots that have reached [`LEAST_AGE`] expire as they would after [`SLOT_AGE`]. If there are none, the node
+/// limit, slots that have reached [`MIN_AGE`] expire as they would after [`SLOT_AGE`]. If there are none, the node
 /// answers without a slot, and the client keeps its count and retries later. The limit is low because each commit with
 /// a hand-off writes all slots.
 pub const SLOTS: usize = 4_096;
@@ -77,8 +77,7 @@ pub const SHARED_SLOTS: usize = 4 * SLOTS;
 
 /// The minimum age at which an idempotency key or a slot may be evicted, even at the limit. Clients retry a request, or
 /// answer a slot, within seconds.
-#[doc(alias = "MIN_AGE")]
-pub const LEAST_AGE: Duration = Duration::from_mins(10);
+pub const MIN_AGE: Duration = Duration::from_mins(10);
 
 /// The maximum number of tokens in a client's view. A client holds a token for each node that became unreachable after
 /// the client answered that node's slot.
@@ -91,11 +90,11 @@ pub const HAND_OFF: u64 = 3_600 * seesaw_protocol::limits::PRESSES_PER_SECOND as
 
 /// The maximum number of clients whose rate is tracked. An entry is needed only for as long as a person would take to
 /// make the presses that were handed over. At the limit, the entry that expires soonest is dropped.
-pub const HANDS: usize = 65_536;
+pub(crate) const HANDS: usize = 65_536;
 
 /// The minimum time between two announcements of one counter's changes, to other nodes and to
 /// subscribers.
-pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
+pub(crate) const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The time between two heartbeats. Each heartbeat lets the other nodes compare all counters. At each heartbeat the
 /// node also writes the changes that no request waits for: expired items, and counts of other nodes unless a large

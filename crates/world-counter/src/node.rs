@@ -88,7 +88,7 @@ impl Node {
     /// The rows can't be read.
     pub fn on_demand(
         config: Config,
-        OnDemand { patterns, most }: OnDemand,
+        OnDemand { patterns, max }: OnDemand,
         fresh: Incarnation,
         rows: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>,
         now: Instant,
@@ -99,7 +99,7 @@ impl Node {
             incarnation.set(fresh);
         }
         // Without a pattern, clients can't create counters.
-        let max_counters = if patterns.is_empty() { None } else { Some(most) };
+        let max_counters = if patterns.is_empty() { None } else { Some(max) };
         let counters =
             Counters::new(now, *incarnation.working(), &config.counters, max_counters, saved);
         Ok(Self {
@@ -295,7 +295,7 @@ impl Node {
         key: Option<IdempotencyKey>,
     ) -> Result<Reply, Refusal> {
         if amount.total() > self.largest_amount.into() {
-            return Err(Refusal::TooMuch { most: self.largest_amount });
+            return Err(Refusal::TooMuch { max: self.largest_amount });
         }
         self.admit(&counter)?;
         self.counters.add(self.clock.now(), counter, amount, key).map(Reply::Value)

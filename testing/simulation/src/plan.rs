@@ -364,7 +364,7 @@ fn broker(rng: &mut Rng) -> broker::Config {
     let mut config = broker::Config::default();
     if rng.percent(25) {
         config.alive_timeout = rng.millis(60_000, 90_000);
-        config.shortest_lease = config.alive_timeout;
+        config.min_lease = config.alive_timeout;
     }
     config
 }

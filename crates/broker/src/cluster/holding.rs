@@ -42,7 +42,7 @@ impl Holding {
     /// Three holdings can form a cycle if another client's claim falls between two claims of one client. All nodes may
     /// then release the id, and the clients claim it again.
     #[must_use]
-    pub fn prevails_over(&self, other: &Self) -> bool {
+    pub(crate) fn prevails_over(&self, other: &Self) -> bool {
         if self.token == other.token {
             self.claimed > other.claimed
         } else {

@@ -22,7 +22,7 @@ pub(super) struct AcmeOptions {
 
     /// The folder that keeps the certificate of `--domain` [default: systemd's `StateDirectory`, or
     /// `seesaw` in the user's data folder]
-    #[arg(long, alias = "state-dir", value_name = "DIR", env = "SEESAW_STATE")]
+    #[arg(long, value_name = "DIR", env = "SEESAW_STATE")]
     state: Option<PathBuf>,
 
     /// The port on which `--domain` serves plain HTTP; the authority connects to port 80
@@ -35,7 +35,7 @@ pub(super) struct AcmeOptions {
     acme_directory: Uri,
 
     /// The certificates, in PEM, by which a private authority's directory is trusted
-    #[arg(long, alias = "acme-root", value_name = "FILE", env = "SEESAW_ACME_ROOTS")]
+    #[arg(long, value_name = "FILE", env = "SEESAW_ACME_ROOTS")]
     acme_roots: Option<PathBuf>,
 
     /// An address to which the authority may write

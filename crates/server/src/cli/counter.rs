@@ -70,7 +70,7 @@ impl CounterOptions {
     }
 
     pub(super) fn on_demand(&self) -> OnDemand {
-        OnDemand { patterns: self.split().1, most: self.max_counters }
+        OnDemand { patterns: self.split().1, max: self.max_counters }
     }
 
     pub(super) fn access(&self) -> CounterAccess {

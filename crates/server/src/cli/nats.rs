@@ -35,7 +35,7 @@ pub(super) struct NatsOptions {
     nats_token: Option<NatsSecret>,
 
     /// A credentials file for NATS, with a user's JWT and seed
-    #[arg(long, alias = "nats-credentials", value_name = "FILE", env = "SEESAW_NATS_CREDS",
+    #[arg(long, value_name = "FILE", env = "SEESAW_NATS_CREDS",
           hide_env_values = true, value_parser = |file: &str| NatsSecret::read_credentials(file))]
     nats_creds: Option<NatsSecret>,
 

@@ -13,8 +13,7 @@ use super::problem::Problem;
 /// The minimum length of the secret. An address can try a thousand guesses a second, so a single word is too weak.
 const SECRET_CHARACTERS: usize = 16;
 
-/// The public tallies and the owner's secret; by default there are neither. Built by
-/// [`Cli::counter_access`](crate::cli::Cli::counter_access).
+/// The public tallies and the owner's secret; by default there are neither.
 #[derive(Clone, Debug, Default)]
 pub struct CounterAccess {
     pub(crate) tallies: Vec<Names>,

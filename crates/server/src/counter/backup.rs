@@ -29,7 +29,7 @@ const VERSION: u32 = 1;
 
 /// The commands for the store.
 #[derive(Clone, Debug, Subcommand)]
-pub enum CounterCommand {
+pub(crate) enum CounterCommand {
     /// Write a backup to standard output; the server may run meanwhile
     Export(StoreOption),
     /// Make a new store from a backup on standard input
@@ -40,7 +40,7 @@ pub enum CounterCommand {
 
 /// The choice of the store.
 #[derive(Args, Clone, Debug)]
-pub struct StoreOption {
+pub(crate) struct StoreOption {
     /// The file with the counts
     #[arg(long, value_name = "FILE", env = "SEESAW_STORE")]
     store: PathBuf,
@@ -48,8 +48,7 @@ pub struct StoreOption {
 
 /// Why a command on the store failed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum BackupError {
+pub(crate) enum BackupError {
     /// The store can't be used.
     #[error(transparent)]
     Store(#[from] UnusableStore),
@@ -77,11 +76,11 @@ pub enum BackupError {
 
 impl CounterCommand {
     /// Carries the command out.
-    ///
-    /// # Errors
-    ///
-    /// If the store or the backup can't be read or written.
-    pub fn run(&self, mut input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
+    pub(crate) fn run(
+        &self,
+        mut input: impl Read,
+        output: &mut impl Write,
+    ) -> Result<(), BackupError> {
         let (Self::Export(option) | Self::Import(option) | Self::Verify(option)) = self;
         if let Some(doubt) = store::doubt(&option.store) {
             eprintln!("{doubt}");

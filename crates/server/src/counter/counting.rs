@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
-use world_counter::limits::{LEAST_AGE, SLOTS};
+use world_counter::limits::{MIN_AGE, SLOTS};
 use world_counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId};
 
 use super::access::CounterAccess;
@@ -27,11 +27,11 @@ const PRESS_BYTES: u64 = 40;
 pub(super) const LARGEST_AMOUNT: u64 = 100_000;
 
 /// The additional charge for an idempotency key, in presses. A counter remembers at most
-/// [`KEYS`](world_counter::limits::KEYS) keys, and may take twice [`LEAST_AGE`] to evict one. With the default
+/// [`KEYS`](world_counter::limits::KEYS) keys, and may take twice [`MIN_AGE`] to evict one. With the default
 /// `--address-rate`, one address can occupy half of them.
 const KEY_PRESSES: u64 = 600;
 
-/// How many hand-offs one address may begin within [`LEAST_AGE`]. A counter keeps the slot of an abandoned hand-off for
+/// How many hand-offs one address may begin within [`MIN_AGE`]. A counter keeps the slot of an abandoned hand-off for
 /// up to twice that time, so one address can occupy half of all slots.
 const SLOTS_OF_ADDRESS: usize = SLOTS / 4;
 
@@ -54,7 +54,7 @@ pub(crate) struct Counting {
     subscribers: Arc<Permits>,
     further_names: Arc<Permits>,
     new_names: Arc<Mutex<HourlyQuota>>,
-    /// One permit per hand-off that began within the last [`LEAST_AGE`].
+    /// One permit per hand-off that began within the last [`MIN_AGE`].
     slots: Arc<Permits>,
 }
 
@@ -133,14 +133,14 @@ impl Counting {
         match self.slots.acquire(Some(source)) {
             Ok(permit) => {
                 tokio::spawn(async move {
-                    sleep(LEAST_AGE).await;
+                    sleep(MIN_AGE).await;
                     drop(permit);
                 });
                 Ok(())
             }
             Err(Limit::ConnectionsOfAddress) => {
                 self.realm.count_refused(Limit::RequestsOfAddress);
-                Err(Problem::TooMany(LEAST_AGE))
+                Err(Problem::TooMany(MIN_AGE))
             }
             Err(_) => Ok(()),
         }
@@ -174,7 +174,7 @@ impl Counting {
     ) -> Result<String, Problem> {
         // Check this before charging: for a huge amount, the source would be told to wait for years.
         if amount > LARGEST_AMOUNT {
-            return Err(Problem::Refused(Refusal::TooMuch { most: LARGEST_AMOUNT }));
+            return Err(Problem::Refused(Refusal::TooMuch { max: LARGEST_AMOUNT }));
         }
         let for_key = if key.is_some() { KEY_PRESSES } else { 0 };
         self.charge(source, amount + for_key)?;
@@ -214,9 +214,9 @@ mod tests {
         for _ in 0..SLOTS_OF_ADDRESS {
             reserve(1).expect("it has taken less than its share");
         }
-        assert!(matches!(reserve(1), Err(Problem::TooMany(LEAST_AGE))));
+        assert!(matches!(reserve(1), Err(Problem::TooMany(MIN_AGE))));
         reserve(2).expect("another address has taken none");
-        sleep(2 * LEAST_AGE).await;
+        sleep(2 * MIN_AGE).await;
         reserve(1).expect("the counter may give up its first slots");
     }
 }

@@ -166,7 +166,8 @@ async fn hand_off(
     request: Request,
 ) -> Result<Response, Problem> {
     let (Parts { headers, .. }, body) = request.into_parts();
-    let body = text_file::decode(&state.read_body(body).await?).unwrap_or_default();
+    let body = state.read_body(body).await?;
+    let body = text_file::decode(&body).unwrap_or_default();
     let view: ClientView = serde_json::from_str(&body).map_err(Problem::View)?;
     let amounts = view.tokens.iter().map(|token| token.amount).chain([view.amount]);
     state.counting.access.check_amounts(&counter, amounts, &headers)?;

@@ -40,7 +40,8 @@ pub(super) fn read(
     check_capacity: CheckCapacity<'_>,
 ) -> Result<Report, Problem> {
     let Options { choice, keep, .. } = options;
-    let text = with_line_feeds(text_file::into_text(bytes).ok_or(Problem::Encoding)?);
+    let text = with_plain_lines(&text_file::decode(&bytes).ok_or(Problem::Encoding)?);
+    drop(bytes);
     let delimiter = delimiter(&text);
     let is_name =
         |cell: &str| Page::read(cell, keep).is_some() || allowed(&shortened(cell)).is_ok();
@@ -65,22 +66,14 @@ pub(super) fn read(
     import.report.finish().ok_or(Problem::NoRows)
 }
 
-/// Converts `\r\n` and `\r` to `\n`, in place.
-fn with_line_feeds(text: String) -> String {
-    if !text.contains('\r') {
-        return text;
+/// Ends each line with `\n`. Also drops the byte order marks that remain where several exports were concatenated.
+fn with_plain_lines(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    for line in text.lines().flat_map(|line| line.split('\r')) {
+        plain.extend(line.split('\u{feff}'));
+        plain.push('\n');
     }
-    let mut bytes = text.into_bytes();
-    let mut follows_return = false;
-    bytes.retain_mut(|byte| {
-        let is_second_half = follows_return && *byte == b'\n';
-        follows_return = *byte == b'\r';
-        if follows_return {
-            *byte = b'\n';
-        }
-        !is_second_half
-    });
-    String::from_utf8(bytes).expect("only ASCII has changed")
+    plain
 }
 
 /// Collects the data rows into a report.
@@ -197,6 +190,8 @@ mod tests {
                 }
             }
         }
+        let joined = "\u{feff}\"Page\",Views\r\n/a,1\r\n\u{feff}\"Page\",Views\r\n/b,2\r\n";
+        assert_eq!(read(joined.as_bytes()).as_deref(), Ok("page-/a Set(1); page-/b Set(2); "));
         assert_eq!(read(b"/a,Retire\n/b,-2").as_deref(), Ok("page-/a Retire; page-/b Set(-2); "));
     }
 

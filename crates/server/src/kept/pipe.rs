@@ -38,11 +38,7 @@ impl Spool {
             let spool = Self::new(store)?;
             // `tempfile` creates the file so that only its owner can read it.
             let mut file = tempfile::NamedTempFile::new_in(&spool.0)?.persist(spool.path())?;
-            let copied_bytes = io::copy(&mut input, &mut file)?;
-            // Version 0.1.6 took `-` as a file name. So if the input is empty and that file exists, read the file.
-            if copied_bytes == 0 && from.is_file() {
-                return Ok(None);
-            }
+            io::copy(&mut input, &mut file)?;
             io::Result::Ok(Some(spool))
         };
         read().map_err(|error| RoomsError::unrestorable(from.display(), error))

@@ -1,5 +1,4 @@
-//! The advice that follows "Permission denied". The library and the program both compile this file, so that it need not
-//! be public.
+//! The advice that follows "Permission denied".
 
 use super::systemd;
 

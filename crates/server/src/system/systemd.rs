@@ -1,5 +1,4 @@
-//! What the environment says about systemd. The library and the program both compile this file, so that it need not be
-//! public.
+//! What the environment says about systemd.
 
 use std::env;
 use std::path::PathBuf;

@@ -247,7 +247,6 @@ mod tests {
             (own.replace("CERTIFICATE", "CERTIFICATE REQUEST"), key.clone(), PemFault::Request),
             (own[..100].to_owned(), key.clone(), PemFault::Unended),
             (own.replacen("MII", "M?I", 1), key.clone(), PemFault::Damaged),
-            ("0\u{1}\0".to_owned(), key, PemFault::Binary),
         ];
         for (chain, key, fault) in cases {
             let error = loaded(chain, key).unwrap_err();
@@ -255,6 +254,8 @@ mod tests {
                 matches!(error, CertificateError::Content { source, .. } if source == fault);
             assert!(is_named, "{error:?} in place of {fault:?}");
         }
+        let der = loaded(b"0\x82\x01", key).unwrap_err();
+        assert!(matches!(der, CertificateError::Content { source: PemFault::Binary, .. }));
         assert!(matches!(loaded(own, other_key), Err(CertificateError::Unusable(_))));
     }
 }

@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 use broker::Rate;
 use serde_json::{Value, json};
 use server::{
-    Config, CounterConfig, CounterError, FORWARDED_FOR, Refusal, Server, StartError, StoreError,
-    TrustedProxies,
+    Config, CounterConfig, CounterError, FORWARDED_FOR, Refusal, Server, StartError, TrustedProxies,
 };
 use tempfile::TempDir;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
+use world_counter::store::StoreError;
 use world_counter::{ClientId, ClientView, HandOffCounter, NodeView};
 
 use crate::support::{Client, Request, Response, TestServer, try_request, within};

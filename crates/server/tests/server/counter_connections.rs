@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use broker::Rate;
 use server::Config;
-use world_counter::limits::{KEYS, LEAST_AGE};
+use world_counter::limits::{KEYS, MIN_AGE};
 
 use crate::counter::{config, json, start};
 use crate::support::{Client, Connection, Response, TestServer};
@@ -100,7 +100,7 @@ async fn one_address_can_not_use_all_idempotency_keys() {
     let mut config = config(folder.path());
     // A thousandth of what an address may do while a key is remembered at least.
     let Rate { burst_bytes, bytes_per_second } = config.realm.source_rate;
-    let seconds = usize::try_from(2 * LEAST_AGE.as_secs()).expect("it is minutes");
+    let seconds = usize::try_from(2 * MIN_AGE.as_secs()).expect("it is minutes");
     let burst_bytes = (burst_bytes + seconds * bytes_per_second) / 1_000;
     config.realm.source_rate = Rate { burst_bytes, bytes_per_second: 1 };
     let server = TestServer::start(config);

@@ -13,7 +13,7 @@ use crate::support::{Client, TestServer, within};
 
 /// `world`, `visits` and `page-*`.
 fn config(folder: &Path) -> Config {
-    let on_demand = OnDemand { patterns: vec!["page-*".parse().expect("a pattern")], most: 1_000 };
+    let on_demand = OnDemand { patterns: vec!["page-*".parse().expect("a pattern")], max: 1_000 };
     Config { on_demand, ..counter::config(folder) }
 }
 
@@ -65,7 +65,7 @@ async fn new_names_are_limited_by_address_and_in_all() {
     let proxies =
         TrustedProxies::new(vec!["127.0.0.1/32".parse().expect("a network")], FORWARDED_FOR);
     let mut config = Config { proxies, new_counters_per_address: 2, ..config(folder.path()) };
-    config.on_demand.most = 5;
+    config.on_demand.max = 5;
     let server = TestServer::start(config);
     for (address, page, status, cause) in [
         ("192.0.2.1", 1, 200, ""),

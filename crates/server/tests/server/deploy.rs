@@ -12,7 +12,7 @@ use futures_util::{SinkExt, StreamExt};
 use harness::Process;
 use seesaw_protocol::peer::Channel;
 use serde_json::Value;
-use server::cli::Cli;
+use server::Cli;
 use server::{CertificateFiles, CertificateSource, Config, TrustedProxies};
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
@@ -166,11 +166,7 @@ async fn every_metric_of_the_dashboard_exists() {
         .iter()
         .filter(|name| name.starts_with("seesaw_") && !shown.contains(**name))
         .collect();
-    assert_eq!(
-        forgotten,
-        [&"seesaw_counter_ignored_total"],
-        "only the deprecated one has no panel"
-    );
+    assert!(forgotten.is_empty(), "{forgotten:?} have no panel");
 }
 
 /// The first version of systemd that nobody has tried. It may deprecate a setting, or rate the exposure differently.

@@ -90,7 +90,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     let response = crate::support::request(metrics, "GET", "/metrics", &[("Accept", "*/*")]).await;
     let text = response.text();
     assert!(text.contains("# TYPE seesaw_build_info gauge\n"), "{text}");
-    assert!(text.contains("\nseesaw_counter_ignored_total 0\n"), "{text}");
+    assert!(text.contains("\nseesaw_gossip_ignored_total 0\n"), "{text}");
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));
     for counter in types.filter_map(|line| line.strip_suffix(" counter")) {
         assert!(!counter.contains("_counter_"), "{counter}");
@@ -108,7 +108,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     if has_only_lints && version_of("promtool") >= UNTRIED_PROMTOOL.to_vec() {
         return harness::skip::because(&format!("this promtool may have new lints: {objections}"));
     }
-    let released = ["entries", "ignored_total", "keys", "nodes", "ready", "slots"];
+    let released = ["entries", "keys", "nodes", "ready", "slots"];
     let old = released.map(|name| format!("seesaw_counter_{name} {OLD_OBJECTION}\n")).concat();
     assert!(output.status.success() || objections == old, "{objections}");
 }

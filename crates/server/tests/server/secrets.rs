@@ -5,7 +5,7 @@ use std::fs;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::CommandFactory;
-use server::cli::Cli;
+use server::Cli;
 use tokio::process::Command;
 
 use crate::nodes::NATS;

@@ -348,8 +348,8 @@ async fn a_payload_of_null_is_relayed_and_a_missing_one_stays_missing() {
 
 #[tokio::test]
 async fn a_client_that_asks_for_a_lease_loses_its_id_at_its_end() {
-    let shortest_lease = Duration::from_millis(50);
-    let server = with_realm(broker::Config { shortest_lease, ..broker::Config::default() });
+    let min_lease = Duration::from_millis(50);
+    let server = with_realm(broker::Config { min_lease, ..broker::Config::default() });
     let mut alice = server.socket("key=peerjs&id=alice&token=t&lease=0").await;
     assert_eq!(alice.json().await["type"], "OPEN");
     assert_eq!(alice.close_code().await, NO_CODE);

@@ -70,7 +70,7 @@ fn a_retired_counter_leaves_space_at_all_nodes_until_somebody_counts_on_it() {
     meet(&mut shells);
     meet(&mut shells);
     let away = shells[1].rows.clone();
-    let full = Err(Refusal::TooManyCounters { most: 3 });
+    let full = Err(Refusal::TooManyCounters { max: 3 });
     assert_eq!(count(&mut shells[0], "page-b"), full);
     let retire = [("page-junk", Correction::Retire), ("page-never", Correction::Retire)];
     assert_eq!(correct(&mut shells[0], &retire), Ok(()));
@@ -92,7 +92,7 @@ fn corrections_that_are_refused_or_not_stored_change_nothing() {
     let mut shell = node(1, Rows::new());
     let five = Correction::Set(5);
     let too_many = ["page-a", "page-b", "page-c"].map(|name| (name, five));
-    assert_eq!(correct(&mut shell, &too_many), Err(Refusal::TooManyCounters { most: 3 }));
+    assert_eq!(correct(&mut shell, &too_many), Err(Refusal::TooManyCounters { max: 3 }));
     assert_eq!(correct(&mut shell, &[("page-a", five), ("x", five)]), Err(Refusal::UnknownCounter));
     ask(&mut shell, &[("page-a", five)]);
     // The store keeps the commit although it reports a failure.

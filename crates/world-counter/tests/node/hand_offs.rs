@@ -105,7 +105,7 @@ fn hands_can_not_bring_more_than_they_can_press() {
     let mut shell = Shell::new(1);
     let max = limits::HAND_OFF;
     let answer = shell.hand_off(ClientView::of(&client(7, (max, 1))));
-    assert_eq!(answer, Err(Refusal::TooMuch { most: max }));
+    assert_eq!(answer, Err(Refusal::TooMuch { max }));
 
     let mut client = client(8, (max, 0));
     visit(&mut client, &mut shell);
@@ -131,15 +131,15 @@ fn slots_are_bounded_by_number_and_by_age() {
     assert_eq!(receive(&mut late, answer).slot, None, "it must come again");
     assert_eq!(*late.own(), (5, 2));
 
-    shell.pass(limits::LEAST_AGE);
-    shell.pass(limits::LEAST_AGE);
+    shell.pass(limits::MIN_AGE);
+    shell.pass(limits::MIN_AGE);
     visit(&mut late, &mut shell);
     assert_eq!(shell.node.numbers().slots, 1, "the others have had their time");
     visit(&mut late, &mut shell);
     assert_eq!(shell.value(), Value { p: 5, n: 2 });
 
     shell.hand_off(ClientView::of(&client(8, (1, 0)))).unwrap();
-    shell.pass(limits::LEAST_AGE);
+    shell.pass(limits::MIN_AGE);
     shell.pass(limits::SLOT_AGE);
     assert_eq!(shell.node.numbers().slots, 0);
 }
@@ -154,8 +154,8 @@ fn a_token_for_an_old_slot_counts_although_all_slots_are_taken() {
     for id in 1..limits::SLOTS as u128 {
         shell.hand_off(ClientView::of(&self::client(100 + id, (1, 0)))).unwrap();
     }
-    shell.pass(limits::LEAST_AGE);
-    shell.pass(limits::LEAST_AGE);
+    shell.pass(limits::MIN_AGE);
+    shell.pass(limits::MIN_AGE);
     visit(&mut client, &mut shell);
     assert_eq!(shell.value(), Value { p: 5, n: 2 });
 }
@@ -170,7 +170,7 @@ fn a_forged_view_is_refused() {
     let amount = Value { p: 9, n: 9 };
     view.tokens =
         vec![world_counter::Token { node: Incarnation(1), slot, amount }; limits::TOKENS + 1];
-    assert_eq!(shell.hand_off(view.clone()), Err(Refusal::TooManyTokens { most: limits::TOKENS }));
+    assert_eq!(shell.hand_off(view.clone()), Err(Refusal::TooManyTokens { max: limits::TOKENS }));
     view.tokens.truncate(1);
     shell.hand_off(view).unwrap();
     assert_eq!(shell.value(), Value::default(), "no slot was waiting for the token");

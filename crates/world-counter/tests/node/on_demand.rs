@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use world_counter::bulk::{self, Bulk};
-use world_counter::limits::{COUNTERS, KEYS, LEAST_AGE, MESSAGE_BYTES, SHARED_SLOTS};
+use world_counter::limits::{COUNTERS, KEYS, MESSAGE_BYTES, MIN_AGE, SHARED_SLOTS};
 use world_counter::{
     Answer, ClientId, ClientView, Direction, Incarnation, Input, Refusal, Value, wire,
 };
@@ -63,7 +63,7 @@ fn a_counter_comes_into_being_with_its_first_increment() {
     let requests = ["page-2", "page-1", "page-3", "page-1", "moon"];
     let requests = requests.map(|name| shell.add_to(name, 1, Direction::Up, None));
     let answers: BTreeMap<_, _> = shell.work().answers.into_iter().collect();
-    assert_eq!(answers[&requests[2]], Err(Refusal::TooManyCounters { most: 3 }));
+    assert_eq!(answers[&requests[2]], Err(Refusal::TooManyCounters { max: 3 }));
     assert_eq!(answers[&requests[3]], Ok(Answer::Counted(Value { p: 2, n: 0 })));
     assert_eq!(answers[&requests[4]], Err(Refusal::UnknownCounter));
 
@@ -273,7 +273,7 @@ fn the_slots_of_counters_on_demand_have_one_bound() {
     assert!((0..SHARED_SLOTS).all(|page| gets_slot(&mut shell, &format!("page-{page}"), 1)));
     assert!(!gets_slot(&mut shell, "page-a", 1));
     assert!(gets_slot(&mut shell, "world", 1));
-    (0..2).for_each(|_| drop(shell.pass(LEAST_AGE)));
+    (0..2).for_each(|_| drop(shell.pass(MIN_AGE)));
     assert!(gets_slot(&mut shell, "page-a", 1));
     assert_eq!(shell.node.numbers().slots, 2);
 }

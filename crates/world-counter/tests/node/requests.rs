@@ -101,7 +101,7 @@ fn refusals_say_why() {
     let mut shell = Shell::new(1);
     let unknown = shell.add_to("moon", 1, Direction::Up, None);
     let much = shell.add(1_000_001, None);
-    let too_much = Refusal::TooMuch { most: 1_000_000 };
+    let too_much = Refusal::TooMuch { max: 1_000_000 };
     let expected = [(unknown, Err(Refusal::UnknownCounter)), (much, Err(too_much))];
     assert_eq!(shell.work().answers, expected);
 }

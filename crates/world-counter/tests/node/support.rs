@@ -48,7 +48,7 @@ impl Shell {
     pub(crate) fn on_demand(id: u128, pattern: &str, max_counters: usize, rows: Rows) -> Self {
         let shell = Self::new(id);
         let demand =
-            OnDemand { patterns: vec![pattern.parse().expect("a pattern")], most: max_counters };
+            OnDemand { patterns: vec![pattern.parse().expect("a pattern")], max: max_counters };
         let config = Config::new(vec![world()]);
         let node = Node::on_demand(config, demand, Incarnation(id), rows.clone(), shell.now);
         Self { node: node.expect("whole commits"), rows, ..shell }

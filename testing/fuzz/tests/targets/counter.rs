@@ -15,7 +15,7 @@ impl Shell {
     fn new() -> Self {
         let world = vec!["world".parse().expect("a valid name")];
         let now = Instant::from_micros(0);
-        let demand = OnDemand { patterns: vec!["*".parse().expect("a pattern")], most: 9 };
+        let demand = OnDemand { patterns: vec!["*".parse().expect("a pattern")], max: 9 };
         let node = Node::on_demand(Config::new(world), demand, Incarnation(1), [], now);
         Self(node.expect("an empty store"))
     }

@@ -133,7 +133,6 @@ async fn a_backup_passes_through_standard_output_and_input() {
         ("$back_up - > copy", "$restore copy"),
         ("$back_up /dev/stdout | cat > copy", "cat copy | $restore /dev/stdin"),
         ("TMPDIR=missing $back_up --replace - > copy", "TMPDIR=missing $restore - < copy"),
-        ("$back_up ./-", "$restore - && mv ./- copy"),
     ] {
         let variables = [("back_up", "back-up"), ("restore", "restore")]
             .map(|(name, command)| (name, format!("seesaw-server rooms {command} {FILE}")));

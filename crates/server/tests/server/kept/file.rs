@@ -122,7 +122,7 @@ async fn a_backup_of_a_running_or_killed_server_is_a_store() {
         () = compacting => unreachable!("it never ends"),
     };
     assert_eq!(said.as_deref(), Ok("rooms in running: 1\n"));
-    let again = folder.run("rooms backup --keep-rooms rooms running").await;
+    let again = folder.run("rooms back-up --keep-rooms rooms running").await;
     assert!(
         again.is_err_and(|error| error.contains("running") && error.contains("exists already"))
     );

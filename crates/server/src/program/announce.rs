@@ -21,11 +21,7 @@ const IN_CONTAINER: &str = "In a container, this server can't see the address th
 ///
 /// The first line is for programs: `listening on ` and the address for this machine. It is followed by the public URL
 /// or, if there is none, by the addresses on the local network. `with_qr` adds a QR code of the first of those.
-///
-/// # Errors
-///
-/// If `out` can't be written to.
-pub fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Result<()> {
+pub(super) fn announce(out: &mut impl Write, server: &Server, with_qr: bool) -> io::Result<()> {
     let scheme = addresses::scheme(server.uses_tls());
     let path = server.path().as_str();
     let listening = server.local_addr();

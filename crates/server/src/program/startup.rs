@@ -12,8 +12,10 @@ use std::process::ExitCode;
 use std::time::Duration;
 use std::{env, fs, io, thread};
 
-use server::{StartError, logs};
 use tracing::warn;
+
+use crate::logs;
+use crate::service::StartError;
 
 /// The exit status that the unit does not retry. It is clap's status for a wrong option.
 pub(crate) const WRONG_OPTION: u8 = 2;

@@ -13,11 +13,8 @@ use std::time::Duration;
 use std::{env, fs};
 
 use anstream::println;
-use clap::{ArgMatches, Command};
 use tokio::io::AsyncWriteExt;
 use tracing::{debug, warn};
-
-const NAME: &str = "health";
 
 /// What the server writes to each connection. It reads nothing.
 const ANSWER: &[u8] = b"ok";
@@ -38,17 +35,6 @@ pub(crate) enum HealthError {
     Timeout(Duration),
     #[error("the server can't be asked")]
     Io(#[from] io::Error),
-}
-
-/// Adds `health` to `command`.
-pub(crate) fn add_to(command: Command) -> Command {
-    let about =
-        "Check that the server in this container responds; the exit status is 1 if it does not";
-    command.subcommand(Command::new(NAME).about(about))
-}
-
-pub(crate) fn is_given(matches: &ArgMatches) -> bool {
-    matches.subcommand_name() == Some(NAME)
 }
 
 /// Asks the running server.
