@@ -9,6 +9,7 @@ mod missing_deltas;
 mod model;
 mod order;
 mod plain_rust;
+mod released;
 mod resets;
 mod sizes;
 pub(crate) mod trees;

@@ -1,0 +1,78 @@
+//! Documents that release 0.1.14 has stored, with what it showed of them.
+
+use delta_crdt::document::Tree;
+use delta_crdt::{Counter, List, Map, Register, RowId, Set, Shared};
+use serde::{Deserialize, Serialize};
+
+use super::Page;
+use super::plain_rust::Folder;
+
+/// The tree of a [`Trip`] as JSON, its state as `Debug` prints it, and its export.
+const TRIP: &str = include_str!("released/trip-0.1.14.txt");
+
+/// Pairs of lines: the tree and the state after a random history of three writers, with undos.
+const FOLDERS: &str = include_str!("released/folders-0.1.14.txt");
+
+#[derive(Shared, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Trip {
+    title: Register<String>,
+    visits: Counter,
+    people: List<Register<String>>,
+    expenses: List<Expense>,
+    votes: Map<String, Counter>,
+    stages: Set<Stage>,
+}
+
+#[derive(Shared, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Expense {
+    payer: Register<RowId>,
+    cents: Register<i32>,
+    stage: Register<Stage>,
+    receipt: Register<Option<Option<(u8, f32)>>>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+enum Stage {
+    #[default]
+    Open,
+    Paid {
+        day: u16,
+    },
+}
+
+/// A page that has loaded a tree from JSON.
+fn open<T: Shared>(json: &str, writer: u64) -> Page<T> {
+    let tree: Tree = serde_json::from_str(json).expect("the tree is whole");
+    let mut page = Page::new(writer);
+    page.merge(&tree);
+    page
+}
+
+fn trip_lines() -> [&'static str; 3] {
+    Vec::from_iter(TRIP.lines()).try_into().expect("the file has three lines")
+}
+
+#[test]
+fn a_released_document_opens_with_its_values_and_row_ids() {
+    let [tree, state, export] = trip_lines();
+
+    let page = open::<Trip>(tree, 9);
+
+    assert!(!page.document.has_unreadable());
+    assert_eq!(format!("{:?}", page.state()), state);
+    assert_eq!(serde_json::to_string(page.state()).unwrap(), export);
+    assert_eq!(page.fork::<Trip>(10).state(), page.state(), "it survives today's encoding");
+}
+
+#[test]
+fn released_documents_with_random_histories_open_whole() {
+    let lines = Vec::from_iter(FOLDERS.lines());
+    assert_eq!(lines.len(), 24);
+
+    for pair in lines.chunks(2) {
+        let page = open::<Folder>(pair[0], 9);
+
+        assert!(!page.document.has_unreadable());
+        assert_eq!(format!("{:?}", page.state()), pair[1]);
+    }
+}
