@@ -26,6 +26,7 @@
 //! # Ok::<(), Error>(())
 //! ```
 
+mod backup;
 pub(crate) mod chunks;
 mod copy;
 pub(crate) mod dots;
@@ -41,7 +42,7 @@ pub(crate) mod varint;
 pub(crate) mod visit;
 pub(crate) mod writer;
 
-use alloc::sync::Arc;
+use alloc::{sync::Arc, vec::Vec};
 use core::cell::RefCell;
 
 #[doc(hidden)]
@@ -53,11 +54,11 @@ pub use visit::Visit;
 use self::{
     dots::Dot,
     history::{Direction, History, Record},
-    nodes::{ByDot, ByParent},
+    nodes::{ByDot, ByParent, Form},
     reader::{Reader, Scope},
     tree::Diff,
     visit::{Kind, Shape, Shared, Step},
-    writer::{Edit, Roles, Writer},
+    writer::{Edit, Intent, Writer},
 };
 use crate::error::Error;
 
@@ -133,6 +134,8 @@ impl<T: Shared> Document<T> {
     ///   [size](Tree::size) would exceed `limit`; or if it nests more than 64 collections.
     /// - [`Error::Gone`] if the closure indexed a list with a row that is not there.
     /// - [`Error::Encoding`] if a value or key can't be encoded and decoded again.
+    /// - [`Error::Unreadable`] if the edit would replace a value that its register
+    ///   [can't read](crate::Register::is_readable).
     /// - [`Error::Overflow`] if the writer's share of a counter leaves the range of `i64`, or the
     ///   writer has used up its 2³² writes (2³¹ for writer 0).
     pub fn edit<R, E: From<Error>>(
@@ -149,30 +152,22 @@ impl<T: Shared> Document<T> {
         writer.is_outdated = untyped.is_outdated;
         state.visit(Visit::root(Step::Write(&writer), false));
         unknown::write(state, &[Dot::ROOT], &writer);
-        let (delta, roles) = writer.finish()?;
-        Ok((result, untyped.commit(&delta, roles, limit)?))
+        let (delta, intent) = writer.finish()?;
+        Ok((result, untyped.commit(&delta, intent, limit)?))
     }
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
     ///
-    /// These rules apply to the writes of others that this document has already merged:
+    /// An undo takes back only what is left of that one edit, so its delta can be empty.
     ///
-    /// - A new row goes, with all that others have written into it. A redo brings both back.
-    /// - All else that others have written stays. An edit that they have replaced entirely is skipped.
-    /// - A concurrent write to the same register or key stays too. If that write is also undone,
-    ///   the earlier value returns. But if two [insertions](crate::Map::insert) have replaced a key's
-    ///   value, and the undos are concurrent too, only the registers that the insertions had set
-    ///   return. The value's counters and collections are then empty.
-    /// - A new key into which others have written stays, with the values of its registers. That edit
-    ///   is not skipped, so the delta can be empty.
-    /// - A removed row returns to its place with all its fields, but with a new id.
+    /// - What others have written stays. A restored value never wins over a write that has
+    ///   replaced it, even if that write has not arrived here yet.
+    /// - A new row into which others have written stays as it is. So does a new key, except that
+    ///   its counters and collections lose what the edit had added to them.
+    /// - A removed row returns to its place with its id and all its fields.
+    /// - What several replicas restore shows once.
     ///
-    /// To other replicas, an undo is a new edit, which has two consequences:
-    ///
-    /// - It merges like any edit with a write that has not arrived here yet. So the value that it
-    ///   restores to a register can win over that write.
-    /// - If Ben replaces Ana's edit and undoes that, the restored value is his write. Her next undo
-    ///   skips her edit and takes back the edit before it, which may have added the row.
+    /// The undo of a new row or key is a removal, so it wins over edits that have not arrived yet.
     ///
     /// A document remembers its last edit, and up to 1,000 edits within 4 MiB of memory. They are
     /// not part of its tree.
@@ -190,6 +185,28 @@ impl<T: Shared> Document<T> {
     /// As for [`undo`](Self::undo).
     pub fn redo(&mut self, writer: u64, limit: usize) -> Result<Option<Tree>, Error> {
         self.untyped.revert(Direction::Redo, writer, limit, &mut |visit| self.state.visit(visit))
+    }
+
+    /// Returns the whole state as bytes, from which [`restore`](Self::restore) brings it back.
+    ///
+    /// Unlike an export through serde, a backup has the ids of the rows, and all that `T` can't read
+    /// or has no field for. Later versions of `T` can restore it.
+    pub fn backup(&self) -> Vec<u8> {
+        backup::encode(&self.untyped.tree)
+    }
+
+    /// Replaces the state with a [backup](Self::backup) of any document, and returns the delta.
+    ///
+    /// This is an edit, and can be undone. Rows keep their ids, and nothing is doubled if several
+    /// replicas restore the same backup.
+    ///
+    /// # Errors
+    /// [`Error::InvalidBackup`] if the bytes are damaged, or have data but none in a field of `T`.
+    /// [`Error::TooLarge`] or [`Error::Overflow`], as for an [edit](Self::edit). The state is then
+    /// unchanged.
+    pub fn restore(&mut self, writer: u64, limit: usize, backup: &[u8]) -> Result<Tree, Error> {
+        let backup = backup::decode(backup, &unknown::labels::<T>()).ok_or(Error::InvalidBackup)?;
+        self.untyped.restore(&backup, writer, limit, &mut |visit| self.state.visit(visit))
     }
 
     /// Returns whether the document remembers an edit. Others may have replaced that edit since.
@@ -235,13 +252,7 @@ impl<T: Shared> Document<T> {
         shape.hash()
     }
 
-    /// A register outside `T`. Of concurrent notes, the greatest wins.
-    #[doc(hidden)]
-    pub fn note(&self) -> Option<&[u8]> {
-        self.notes().max()
-    }
-
-    /// All concurrent notes.
+    /// The concurrent values of a register outside `T`.
     #[doc(hidden)]
     pub fn notes(&self) -> impl Iterator<Item = &[u8]> {
         self.untyped.tree.children().field(Dot::ROOT, Kind::Note as u32).map(|node| &*node.value)
@@ -252,7 +263,7 @@ impl<T: Shared> Document<T> {
     pub fn set_note(&mut self, writer: u64, bytes: &[u8]) -> Tree {
         let edit = self.untyped.begin(writer);
         let writer = Writer::new(&self.untyped.tree, &edit);
-        writer.assign(&[Dot::ROOT], Kind::Note as u32, Some(bytes));
+        writer.assign(&[Dot::ROOT], Kind::Note as u32, Form::Value, bytes);
         let Ok((delta, _)) = writer.finish() else { return Tree::default() };
         self.untyped.tree.absorb(&delta).unwrap_or_default()
     }
@@ -298,15 +309,33 @@ impl Untyped {
         Edit::new(writer, self.author.unwrap_or(writer), next)
     }
 
-    fn commit(&mut self, delta: &Tree, roles: Roles, limit: usize) -> Result<Tree, Error> {
+    fn commit(&mut self, delta: &Tree, intent: Intent, limit: usize) -> Result<Tree, Error> {
         let (diff, news) = self.apply_own(delta, limit)?;
         if diff.is_news() {
-            self.history.record_edit(Record::new(diff, roles));
+            self.history.record_edit(Record::new(diff, intent, &self.tree));
         }
         Ok(news)
     }
 
-    /// Takes back the last record that still has an effect.
+    fn restore(
+        &mut self,
+        backup: &Tree,
+        writer: u64,
+        limit: usize,
+        view: View<'_>,
+    ) -> Result<Tree, Error> {
+        // The backup may have writes of the same writer, and their dots must stay unique.
+        let next = self.begin(writer).close().number.max(backup.seen().next_number(writer));
+        let edit = Edit::new(writer, writer, next);
+        let writer = Writer::new(&self.tree, &edit);
+        backup::write(backup, &writer);
+        let (delta, intent) = writer.finish()?;
+        let news = self.commit(&delta, intent, limit)?;
+        self.read(Scope::All, view);
+        Ok(news)
+    }
+
+    /// Takes back the last record.
     fn revert(
         &mut self,
         direction: Direction,
@@ -314,23 +343,15 @@ impl Untyped {
         limit: usize,
         view: View<'_>,
     ) -> Result<Option<Tree>, Error> {
-        while let Some(record) = self.history.last(direction) {
-            let edit = self.begin(writer);
-            let writer = Writer::new(&self.tree, &edit);
-            let copies = record.revert(&writer);
-            let (delta, _) = writer.finish()?;
-            let (diff, news) = self.apply_own(&delta, limit)?;
-            if diff.is_news() {
-                self.read(Scope::Changed(&self.paths_to(&diff)), view);
-                self.history.record_reversal(direction, diff, &copies);
-                return Ok(Some(news));
-            }
-            // The user still sees this edit, and would not expect an earlier edit to go in its place.
-            if self.history.pop(direction).is_some_and(|it| it.has_key_in_use(&self.tree)) {
-                return Ok(Some(news));
-            }
-        }
-        Ok(None)
+        let Some(record) = self.history.last(direction) else { return Ok(None) };
+        let edit = self.begin(writer);
+        let writer = Writer::new(&self.tree, &edit);
+        record.revert(&writer, limit);
+        let (delta, _) = writer.finish()?;
+        let (diff, news) = self.apply_own(&delta, limit)?;
+        self.read(Scope::Changed(&self.paths_to(&diff)), view);
+        self.history.record_reversal(direction, diff, &self.tree);
+        Ok(Some(news))
     }
 
     fn apply_own(&mut self, delta: &Tree, limit: usize) -> Result<(Diff, Tree), Error> {

@@ -19,12 +19,15 @@ pub enum Error {
     TooLarge,
     /// An edit indexed a list with the id of a row that is not there, or no longer.
     Gone,
-    /// A value or key could not be encoded, or was not the same when decoded. `postcard` supports
-    /// neither serde's `untagged`, `tag` and `flatten` nor `skip_serializing_if`.
+    /// A value or key could not be encoded, or was not the same when decoded, as with `Some(None)`.
     Encoding,
     /// A replica with an earlier version of the state's type could have lost fields that it does
     /// not know. Only `seesaw-room` tells a document that its type is outdated.
     Outdated,
+    /// An edit would have replaced a stored value that its register's type can't read.
+    Unreadable,
+    /// The bytes are not a complete backup of this type of state.
+    InvalidBackup,
 }
 
 impl Display for Error {
@@ -40,6 +43,10 @@ impl Display for Error {
             Self::Gone => formatter.write_str("the row is not in the list"),
             Self::Encoding => formatter.write_str("a value can't be encoded and decoded again"),
             Self::Outdated => formatter.write_str("the edit could lose fields of a newer version"),
+            Self::Unreadable => formatter.write_str("a stored value can't be read as its type"),
+            Self::InvalidBackup => {
+                formatter.write_str("the backup is damaged, or is not one of this type of state")
+            }
         }
     }
 }

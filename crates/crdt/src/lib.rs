@@ -336,7 +336,7 @@ pub use pncounter::PnCounter;
 #[cfg(feature = "shared")]
 pub use seesaw_derive::Shared;
 #[cfg(feature = "shared")]
-pub use shared::{Counter, List, Map, Register, RowId, Set};
+pub use shared::{Counter, List, Map, ParseRowIdError, Register, RowId, Set};
 pub use two_phase_set::TwoPhaseSet;
 
 /// The example of the README, as a test.

@@ -9,7 +9,7 @@ mod set;
 mod value;
 
 pub use counter::Counter;
-pub use list::{List, RowId};
+pub use list::{List, ParseRowIdError, RowId};
 pub use map::Map;
 pub use register::Register;
 pub use set::Set;

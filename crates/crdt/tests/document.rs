@@ -1,8 +1,10 @@
 //! The types that are edited in place, their document and its tree.
 
+mod backup;
 mod board;
 mod changed_types;
 mod concurrency;
+mod counters;
 mod editing;
 mod export;
 mod missing_deltas;
@@ -11,12 +13,14 @@ mod order;
 mod plain_rust;
 mod released;
 mod resets;
+mod restored_rows;
 mod sizes;
 pub(crate) mod trees;
 mod undo;
 mod undo_conflicts;
 mod undo_model;
 mod unknown_fields;
+mod values;
 
 use delta_crdt::document::{Document, Tree};
 use delta_crdt::{Error, List, Register, RowId, Shared};
@@ -93,6 +97,10 @@ impl<T: Shared> Page<T> {
     fn redo(&mut self) -> bool {
         let delta = self.document.redo(self.writer, NO_LIMIT).expect("there is no limit");
         delta.map(|delta| self.delta = delta).is_some()
+    }
+
+    fn restore(&mut self, backup: &[u8]) {
+        self.delta = self.document.restore(self.writer, NO_LIMIT, backup).expect("it is a backup");
     }
 
     fn merge(&mut self, delta: &Tree) -> Option<Tree> {

@@ -5,11 +5,16 @@ mod library;
 
 use proc_macro2::{Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, format_ident, quote, quote_spanned};
-use syn::{Data, DeriveInput, Error, Member, Type, ext::IdentExt, parse_quote, spanned::Spanned};
+use syn::{
+    Data, DeriveInput, Error, Field, LitStr, Member, Type, ext::IdentExt, parse_quote,
+    spanned::Spanned,
+};
 
 /// Implements `Shared` for a struct whose fields are `Register`, `Counter`, `Set`, `Map`, `List` or
 /// other such structs.
-#[proc_macro_derive(Shared)]
+///
+/// A field is stored under its name, or under the one in `#[shared(rename = "…")]`.
+#[proc_macro_derive(Shared, attributes(shared))]
 pub fn derive_shared(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let input = syn::parse_macro_input!(input as DeriveInput);
     expand(&input).unwrap_or_else(Error::into_compile_error).into()
@@ -24,10 +29,15 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
         );
         return Err(Error::new(name.span(), advice));
     };
+    if let Some(attribute) = input.attrs.iter().find(|it| it.path().is_ident("shared")) {
+        let advice = "`#[shared]` belongs on a field: the name of a struct is not stored";
+        return Err(Error::new_spanned(attribute, advice));
+    }
     let crdt = library::path();
     let mut generics = input.generics.clone();
     let parameters: Vec<_> = input.generics.type_params().map(|it| it.ident.clone()).collect();
     let itself = [name.clone(), Ident::new("Self", Span::call_site())];
+    let mut stored_names = Vec::new();
     let mut checks = Vec::new();
     let mut empties = Vec::new();
     let mut visits = Vec::new();
@@ -42,7 +52,13 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
             Member::Unnamed(index) => index.index.to_string(),
         };
         let check = format_ident!("SharedField{index}");
-        let hash = hash(&field_name);
+        let stored_name = renamed(field)?.unwrap_or_else(|| field_name.clone());
+        if stored_names.contains(&stored_name) {
+            let message = format!("two fields are stored under the name `{stored_name}`");
+            return Err(Error::new(member.span(), message));
+        }
+        let hash = hash(&stored_name);
+        stored_names.push(stored_name);
         checks.push(field_trait(&crdt, &check, &field_name, ty));
         let path = quote_spanned!(ty.span()=> <#ty as #check>);
         empties.push(quote!(#member: #path::empty_field()));
@@ -71,6 +87,21 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
             }
         };
     })
+}
+
+/// The name in a field's `#[shared(rename = "…")]`, if it has one.
+fn renamed(field: &Field) -> syn::Result<Option<String>> {
+    let mut name = None;
+    for attribute in field.attrs.iter().filter(|it| it.path().is_ident("shared")) {
+        attribute.parse_nested_meta(|option| {
+            if !option.path.is_ident("rename") || name.is_some() {
+                return Err(option.error("a field takes one `#[shared(rename = \"stored_name\")]`"));
+            }
+            name = Some(option.value()?.parse::<LitStr>()?.value());
+            Ok(())
+        })?;
+    }
+    Ok(name)
 }
 
 /// A trait that stands for `Shared` in one field, so that the compiler's error names the field.

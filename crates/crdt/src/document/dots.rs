@@ -1,18 +1,16 @@
 //! Dots, which name the writes, and sets of dots that are kept as ranges.
 
 use alloc::vec::Vec;
-use core::ops::Range;
 
 use super::chunks::{Chunks, Cursor};
 
-/// The numbers of writer 0 that are reserved for *fallbacks*: values that an undo has restored
-/// beside a concurrent write. The greatest dot of a register wins, so a fallback shows only if that
-/// write is undone too. To every merge and every reader, a fallback is an ordinary node.
-pub(crate) const FALLBACKS: Range<u32> = 1 << 30..1 << 31;
+/// Releases up to 0.1.14 let all writers use the lower numbers of writer 0.
+const FIRST_NUMBER_OF_WRITER_0: u32 = 1 << 31;
 
-/// The name of a write. Each writer numbers its writes from 1, and stays below `u32::MAX`. Writer 0
-/// starts above the [`FALLBACKS`].
+/// The name of a write. Each writer numbers its writes from 1, and stays below `u32::MAX`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+// Every node has three dots, so their padding would be a quarter of its size.
+#[repr(C, packed(4))]
 pub(crate) struct Dot {
     pub(crate) writer: u64,
     pub(crate) number: u32,
@@ -26,15 +24,6 @@ impl Dot {
     #[inline(always)]
     pub(crate) fn is_before(self, other: Self) -> bool {
         self.writer < other.writer || (self.writer == other.writer && self.number < other.number)
-    }
-
-    pub(crate) fn is_fallback(self) -> bool {
-        self.writer == 0 && FALLBACKS.contains(&self.number)
-    }
-
-    /// Whether a fallback would win over this write. Releases up to 0.1.10 start writer 0 at 1.
-    pub(crate) fn is_below_fallbacks(self) -> bool {
-        self.writer == 0 && self.number < FALLBACKS.start
     }
 
     pub(crate) fn digest(self) -> u64 {
@@ -74,16 +63,24 @@ impl Span {
 
 /// A set of dots. Its spans are sorted, are not empty, and do not touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Dots(Chunks<Span>);
+pub(crate) struct Dots {
+    spans: Chunks<Span>,
+    count: u64,
+}
 
 impl Dots {
+    /// The number of dots.
+    pub(crate) fn count(&self) -> u64 {
+        self.count
+    }
+
     pub(crate) fn span_count(&self) -> usize {
-        self.0.len()
+        self.spans.len()
     }
 
     /// The spans that contain `dot` or follow it.
     pub(crate) fn spans_from(&self, dot: Dot) -> impl Iterator<Item = Span> {
-        self.0.tail(self.seek(dot)).copied()
+        self.spans.tail(self.seek(dot)).copied()
     }
 
     pub(crate) fn spans(&self) -> impl Iterator<Item = Span> {
@@ -91,7 +88,7 @@ impl Dots {
     }
 
     pub(crate) fn span_of(&self, dot: Dot) -> Option<Span> {
-        self.0.get(self.seek(dot)).copied().filter(|span| span.contains(dot))
+        self.spans.get(self.seek(dot)).copied().filter(|span| span.contains(dot))
     }
 
     pub(crate) fn contains(&self, dot: Dot) -> bool {
@@ -100,9 +97,9 @@ impl Dots {
 
     /// The number after the writer's greatest one.
     pub(crate) fn next_number(&self, writer: u64) -> u32 {
-        let last = self.0.before(self.seek(Dot { writer, number: u32::MAX }));
+        let last = self.spans.before(self.seek(Dot { writer, number: u32::MAX }));
         let next = last.filter(|span| span.writer == writer).map_or(1, |span| span.end);
-        if writer == 0 { next.max(FALLBACKS.end) } else { next }
+        if writer == 0 { next.max(FIRST_NUMBER_OF_WRITER_0) } else { next }
     }
 
     /// The dots of `self` that `other` lacks.
@@ -128,14 +125,15 @@ impl Dots {
     pub(crate) fn insert(&mut self, mut span: Span) {
         while span.start < span.end {
             let at = self.seek(Dot { writer: span.writer, number: span.start - 1 });
-            match self.0.get(at) {
+            match self.spans.get(at) {
                 Some(next) if next.writer == span.writer && next.start <= span.end => {
                     span.start = span.start.min(next.start);
                     span.end = span.end.max(next.end);
-                    self.0.remove(at);
+                    self.take(at);
                 }
                 _ => {
-                    self.0.insert(at, span);
+                    self.count += u64::from(span.end - span.start);
+                    self.spans.insert(at, span);
                     return;
                 }
             }
@@ -144,12 +142,18 @@ impl Dots {
 
     /// Removes a span of which the set has every dot.
     pub(crate) fn remove(&mut self, span: Span) {
-        let around = self.0.remove(self.seek(span.first()));
+        let around = self.take(self.seek(span.first()));
         self.insert(Span { end: span.start, ..around });
         self.insert(Span { start: span.end, ..around });
     }
 
+    fn take(&mut self, at: Cursor) -> Span {
+        let span = self.spans.remove(at);
+        self.count -= u64::from(span.end - span.start);
+        span
+    }
+
     fn seek(&self, dot: Dot) -> Cursor {
-        self.0.seek(&|span| Dot { writer: span.writer, number: span.end - 1 }.is_before(dot))
+        self.spans.seek(&|span| Dot { writer: span.writer, number: span.end - 1 }.is_before(dot))
     }
 }

@@ -6,13 +6,13 @@ use alloc::collections::VecDeque;
 
 pub(super) use record::Record;
 
-use super::{copy::Copies, tree::Diff};
+use super::tree::{Diff, Tree};
 
 /// The memory of all records: several times a full room's state. The oldest records make way, but
 /// never the latest.
 const MAX_BYTES: usize = 4 << 20;
 
-/// The maximum number of records. It bounds the time of an undo, which looks through all of them.
+/// The maximum number of records, because each takes some memory besides its nodes.
 const MAX_RECORDS: usize = 1_000;
 
 #[derive(Clone, Copy)]
@@ -33,7 +33,7 @@ impl History {
         self.stacks[direction as usize].back()
     }
 
-    pub(super) fn pop(&mut self, direction: Direction) -> Option<Record> {
+    fn pop(&mut self, direction: Direction) -> Option<Record> {
         let record = self.stacks[direction as usize].pop_back()?;
         self.bytes -= record.bytes();
         Some(record)
@@ -45,13 +45,13 @@ impl History {
         self.push(Direction::Undo as usize, record);
     }
 
-    /// An edit with this diff has reverted the last record, and has brought nodes back as these copies.
-    pub(super) fn record_reversal(&mut self, direction: Direction, diff: Diff, copies: &Copies) {
+    /// The last record was reverted, and `diff` is what that did to `tree`.
+    pub(super) fn record_reversal(&mut self, direction: Direction, diff: Diff, tree: &Tree) {
         let Some(reverted) = self.pop(direction) else { return };
-        for record in self.stacks.iter_mut().flatten() {
-            record.follow(copies);
+        // A reversal without an effect leaves nothing to take back.
+        if diff.is_news() {
+            self.push(1 - direction as usize, reverted.into_inverse(diff, tree));
         }
-        self.push(1 - direction as usize, reverted.into_inverse(diff));
     }
 
     fn push(&mut self, stack: usize, record: Record) {

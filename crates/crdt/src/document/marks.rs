@@ -8,7 +8,7 @@ use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
 use super::{
     dots::{Dot, Dots, Span},
-    nodes::{ByDot, Node},
+    nodes::{ByDot, Form, Node},
     reader::{Reader, Scope},
     visit::{Step, Visit},
     writer::Edit,
@@ -70,11 +70,11 @@ impl Marks {
         if let Some(touched) = &mut stamp.touched {
             let value = Arc::<[u8]>::from(key);
             for &dot in dots {
-                let node = Node { dot, parent: Dot::ROOT, label: 0, value: Arc::clone(&value) };
+                let node = Node::new(dot, Dot::ROOT, 0, Form::Key, Arc::clone(&value));
                 is_first = touched.insert(node) && !stamp.allocated.contains(dot);
             }
         }
-        Some(Visit::root(Step::Stamp(&stamp.edit), false).enter(dots, !is_first))
+        Some(Visit::root(Step::Stamp(&stamp.edit), false).enter(dots, dots, !is_first))
     }
 
     pub(crate) fn touch_all(&mut self) {

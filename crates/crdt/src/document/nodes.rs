@@ -1,4 +1,4 @@
-//! The nodes of a tree, and the two orders in which they are looked up.
+//! The nodes of a tree, and the orders in which they are looked up.
 
 use alloc::sync::Arc;
 
@@ -8,14 +8,60 @@ use super::{
 };
 
 /// One write that is still in effect: a row, a key, a value or a count. A node never changes.
+///
+/// A removed dot never returns, so an undo writes a *copy* under a new dot. The original and its
+/// copies are the *instances* of one write, and a reader counts that write once.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Node {
     pub(crate) dot: Dot,
+    /// The dot of the original. For a row, this is its id.
+    pub(crate) origin: Dot,
     /// The row or key that the node belongs to, or [`Dot::ROOT`].
     pub(crate) parent: Dot,
     /// The field of the parent that the node belongs to.
     pub(crate) label: u32,
+    /// For a value or an assignment, a Lamport clock: it is above that of every write which its
+    /// writer had seen. For a key, the number of insertions that were replaced on the way to it.
+    pub(crate) clock: u32,
+    pub(crate) form: Form,
+    /// Whether this is a restored key, which stays hidden beside an insertion with a higher clock.
+    pub(crate) yields: bool,
     pub(crate) value: Arc<[u8]>,
+}
+
+/// What a node is, and how its value is encoded. The numbers are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    /// Any node of releases up to 0.1.14. Their values and keys are in postcard's encoding.
+    Legacy = 0,
+    /// The value of a register in CBOR, the position to which a row was moved, or a note.
+    Value = 1,
+    /// An insertion of a key, in CBOR.
+    Key = 2,
+    /// A row, with its first position.
+    Row = 3,
+    /// What one writer has added to a counter.
+    Share = 4,
+    /// A number that was assigned to a counter.
+    Assignment = 5,
+}
+
+impl Node {
+    /// An original with the clock 0.
+    pub(crate) fn new(dot: Dot, parent: Dot, label: u32, form: Form, value: Arc<[u8]>) -> Self {
+        Self { dot, origin: dot, parent, label, clock: 0, form, yields: false, value }
+    }
+
+    pub(crate) fn is_copy(&self) -> bool {
+        self.dot != self.origin
+    }
+
+    /// Of the values of a register, the highest rank wins. A copy has the clock of its original, so
+    /// it never wins over a write that has replaced the original. Legacy nodes have no clock, so
+    /// among them every copy loses to every original.
+    pub(crate) fn rank(&self) -> (u32, bool, Dot) {
+        (self.clock, self.clock == 0 && !self.is_copy(), self.origin)
+    }
 }
 
 /// Nodes in the order of their dots.
@@ -23,6 +69,10 @@ pub(crate) struct Node {
 pub(crate) struct ByDot(Chunks<Node>);
 
 impl ByDot {
+    pub(crate) const fn new() -> Self {
+        Self(Chunks::new())
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.0.len()
     }
@@ -59,6 +109,39 @@ impl ByDot {
 
     fn seek(&self, dot: Dot) -> Cursor {
         self.0.seek(&|node| node.dot.is_before(dot))
+    }
+}
+
+/// The origin and the dot of each copy, in that order.
+#[derive(Clone, Default)]
+pub(crate) struct ByOrigin(Chunks<(Dot, Dot)>);
+
+impl ByOrigin {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.len() == 0
+    }
+
+    pub(crate) fn copies_of(&self, origin: Dot) -> impl Iterator<Item = Dot> {
+        let tail = self.0.tail(self.seek(origin, Dot::ROOT));
+        tail.take_while(move |(other, _)| *other == origin).map(|(_, dot)| *dot)
+    }
+
+    /// Adds a node that is not there, if it is a copy.
+    pub(crate) fn insert(&mut self, node: &Node) {
+        if node.is_copy() {
+            self.0.insert(self.seek(node.origin, node.dot), (node.origin, node.dot));
+        }
+    }
+
+    /// Removes a node that was inserted.
+    pub(crate) fn remove(&mut self, node: &Node) {
+        if node.is_copy() {
+            self.0.remove(self.seek(node.origin, node.dot));
+        }
+    }
+
+    fn seek(&self, origin: Dot, dot: Dot) -> Cursor {
+        self.0.seek(&|pair| *pair < (origin, dot))
     }
 }
 

@@ -16,12 +16,7 @@
 
 use alloc::{sync::Arc, vec::Vec};
 
-use super::{
-    dots::Dot,
-    nodes::{ByParent, Node},
-    varint,
-    visit::Kind,
-};
+use super::{dots::Dot, varint};
 
 /// The distance to the only neighbour. Four insertions fit between before another digit is needed.
 const STEP: i64 = 16;
@@ -50,16 +45,6 @@ impl Position {
         #[expect(clippy::cast_possible_wrap, reason = "it is below `TAGS`")]
         let gap = Gap { low, high, id, tag: (author % TAGS) as i64 };
         gap.in_own_run().or_else(|| gap.in_new_run()).unwrap_or_else(|| gap.between_ids())
-    }
-
-    /// The node with the position of a row: the winner of its moves, or else the row itself.
-    pub(crate) fn node<'a>(row: &'a Node, index: &'a ByParent) -> &'a Node {
-        index.field(row.dot, Kind::Move as u32).last().unwrap_or(row)
-    }
-
-    /// A position that has this one's place under any id.
-    pub(crate) fn with_id_as_digits(&self) -> Self {
-        Self::new(self.0.to_vec(), self.id())
     }
 
     /// Any bytes are a position. Decoding stops where they are malformed.

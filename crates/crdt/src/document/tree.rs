@@ -6,11 +6,12 @@ mod summary;
 use alloc::vec::Vec;
 use core::fmt::{self, Debug, Formatter};
 
+pub(super) use encoding::{decode_tree, encode_tree};
 pub use summary::Summary;
 
 use super::{
     dots::{Dot, Dots, Span},
-    nodes::{ByDot, ByParent, Node},
+    nodes::{ByDot, ByOrigin, ByParent, Node},
 };
 use crate::lattice::Lattice;
 
@@ -34,6 +35,8 @@ pub struct Tree {
     nodes: ByDot,
     /// The same nodes, or none: a delta needs no index until something is merged into it.
     children: ByParent,
+    /// The copies among the `children`.
+    copies: ByOrigin,
     node_bytes: usize,
 }
 
@@ -78,6 +81,25 @@ impl Tree {
         &self.children
     }
 
+    pub(crate) fn has_copies(&self) -> bool {
+        !self.copies.is_empty()
+    }
+
+    /// The original with this dot and its copies, as far as the tree has them.
+    pub(crate) fn instances(&self, origin: Dot) -> impl Iterator<Item = &Node> {
+        let original = self.nodes.get(origin).filter(|node| !node.is_copy());
+        let copies = self.copies.copies_of(origin).filter_map(|dot| self.nodes.get(dot));
+        original.into_iter().chain(copies)
+    }
+
+    /// The origin of the node with this dot, or else the dot itself.
+    pub(crate) fn origin_of(&self, dot: Dot) -> Dot {
+        if !self.has_copies() {
+            return dot;
+        }
+        self.nodes.get(dot).map_or(dot, |node| node.origin)
+    }
+
     /// The part of the size that a removal frees.
     pub(crate) fn node_bytes(&self) -> usize {
         self.node_bytes
@@ -107,6 +129,7 @@ impl Tree {
         if self.children.len() != self.nodes.len() {
             for node in self.nodes.iter() {
                 self.children.insert(node);
+                self.copies.insert(node);
             }
         }
         let mut diff = Diff { seen: delta.seen.without(&self.seen), ..Diff::default() };
@@ -195,12 +218,14 @@ impl Tree {
 
     fn insert(&mut self, node: &Node) {
         self.children.insert(node);
+        self.copies.insert(node);
         self.push(node.clone());
     }
 
     fn remove(&mut self, dot: Dot) -> Option<Node> {
         let node = self.nodes.remove(dot)?;
         self.children.remove(&node);
+        self.copies.remove(&node);
         self.node_bytes -= NODE_BYTES + node.value.len();
         Some(node)
     }

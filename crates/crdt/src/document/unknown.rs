@@ -11,9 +11,9 @@ use alloc::{sync::Arc, vec::Vec};
 use core::{any::type_name, cell::RefCell};
 
 use super::{
-    copy,
-    dots::Dot,
-    nodes::ByDot,
+    copy::{self, Identity},
+    dots::{Dot, Span},
+    nodes::{ByDot, ByParent, Node},
     reader::{Reader, Scope},
     visit::{Kind, Shared, Step, Unknown, UnknownNodes, Visit},
     writer::Writer,
@@ -54,10 +54,20 @@ pub(crate) fn write<T: Shared>(value: &mut T, parents: &[Dot], writer: &Writer<'
         _ => {}
     });
     if let Some(held) = first.into_inner() {
-        copy::write(writer, &held.nodes, &ByDot::default(), Some(parents[0]));
-        for node in held.nodes.iter() {
-            writer.unknown_copied.borrow_mut().insert(node.clone());
-        }
+        copy_into(parents[0], &held.nodes, writer);
+    }
+}
+
+fn copy_into(parent: Dot, nodes: &ByDot, writer: &Writer<'_>) {
+    // Under their origins, the instances of a write are copied only once.
+    let mut writes = ByParent::default();
+    for node in nodes.iter() {
+        let parent = nodes.get(node.parent).map_or(Dot::ROOT, |parent| parent.origin);
+        writes.insert(&Node { dot: node.origin, parent, ..node.clone() });
+        writer.unknown_copied.borrow_mut().insert(node.clone());
+    }
+    for top in writes.below(Span::of(Dot::ROOT)) {
+        copy::write(writer, top, &writes, parent, Identity::New);
     }
 }
 
@@ -76,7 +86,7 @@ pub(crate) fn remove<T: Shared>(dot: Dot, visit: Visit<'_>, writer: &Writer<'_>)
         let parents = [dot];
         let mut visit = visit;
         visit.step = Step::Read(&reader);
-        value.visit(visit.enter(&parents, true));
+        value.visit(visit.enter(&parents, &parents, true));
         attach(&mut value, &parents, &reader);
     }
 }
@@ -84,6 +94,13 @@ pub(crate) fn remove<T: Shared>(dot: Dot, visit: Visit<'_>, writer: &Writer<'_>)
 /// The root never moves, so its fields hold nothing, not even after an edit has taken them from a row.
 pub(crate) fn detach(root: &mut impl Shared) {
     for_fields(root, &|_, _, held| *held = Unknown::NONE);
+}
+
+/// The labels of the fields of a type.
+pub(super) fn labels<T: Shared>() -> Vec<u32> {
+    let labels = RefCell::new(Vec::new());
+    for_fields(&mut T::empty(), &|label, _, _| labels.borrow_mut().push(label));
+    labels.into_inner()
 }
 
 fn for_fields(value: &mut impl Shared, act: &dyn Fn(u32, Kind, &mut Unknown)) {

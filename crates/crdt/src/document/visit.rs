@@ -41,9 +41,25 @@ use super::{
 /// An edit is ordinary Rust: it may also assign, swap, take and clone any part of the state.
 ///
 /// A field is stored under its name and its kind. So you can add, remove and reorder fields, and
-/// rename types. A field that is new, renamed or of another kind starts empty. The values inside a
-/// register and the keys of a set or map are stored by `postcard`, without names: their types must
-/// stay as they are, except that an enum may get more variants at its end.
+/// rename types. A field that is new or of another kind starts empty. A renamed field keeps its data
+/// if `#[shared(rename = "…")]` gives the name under which it is stored:
+///
+/// ```
+/// # use delta_crdt::{Register, Shared};
+/// #[derive(Shared)]
+/// struct Item {
+///     #[shared(rename = "text")]
+///     label: Register<String>,
+/// }
+/// ```
+///
+/// The values inside a register and the keys of a set or map are stored as CBOR, with the names of
+/// their fields and variants. So their types can change as serde allows: an enum can get variants,
+/// a struct can get fields with `#[serde(default)]`, and an integer can get any type that holds its
+/// value. A value that its type can't read is [kept](crate::Register::is_readable).
+///
+/// Values and keys that were written by release 0.1.14 or earlier have no names. They are read by
+/// position until they are written again, so their types must stay as they are until then.
 ///
 /// A row or a map's value takes along the fields that only another version of its type knows, when
 /// it or its clone is inserted into a collection of the same type.
@@ -51,9 +67,10 @@ use super::{
 /// For serde, the five types are their plain values, without ids or history. So a struct that also
 /// derives `Serialize` and `Deserialize` can be exported, and an edit can assign an import.
 ///
-/// **An export is not a replica.** An import is a new edit, so a later merge with the original's
-/// replicas doubles its counts and rows. To store a document, store its
-/// [tree](crate::document::Document::tree), and later merge that tree into an empty document.
+/// **An export is not a replica.** An import is a new edit that gives each row a new id, so a stored
+/// [`RowId`](crate::RowId) no longer finds its row. A [backup](crate::document::Document::backup)
+/// keeps the ids. To store a document, store its [tree](crate::document::Document::tree), and later
+/// merge that tree into an empty document.
 ///
 /// Implement this trait only with the derive.
 #[diagnostic::on_unimplemented(
@@ -122,8 +139,11 @@ pub(crate) enum Step<'a> {
 #[derive(Clone, Copy)]
 pub struct Visit<'a> {
     pub(crate) step: Step<'a>,
-    /// The enclosing row or key, in ascending order. A key has a dot for each concurrent insertion.
+    /// The nodes of the enclosing row or key whose content shows, in ascending order. A key has one
+    /// for each concurrent insertion, and a row has one for each concurrent restoration.
     pub(crate) parents: &'a [Dot],
+    /// The dots by which the enclosing collection knows that row or key.
+    ids: &'a [Dot],
     /// A hash of the names of the fields since the enclosing row or key.
     pub(crate) label: u32,
     depth: u8,
@@ -140,7 +160,8 @@ impl<'a> Visit<'a> {
     }
 
     pub(crate) fn root(step: Step<'a>, is_whole: bool) -> Self {
-        Self { step, parents: slice::from_ref(&Dot::ROOT), label: 0, depth: 0, is_whole }
+        let root = slice::from_ref(&Dot::ROOT);
+        Self { step, parents: root, ids: root, label: 0, depth: 0, is_whole }
     }
 
     pub(crate) fn kind(self, kind: Kind) -> Self {
@@ -148,8 +169,8 @@ impl<'a> Visit<'a> {
     }
 
     /// Goes on to the value of a row or key.
-    pub(crate) fn enter(self, parents: &'a [Dot], is_whole: bool) -> Self {
-        Self { step: self.step, parents, label: 0, depth: self.depth + 1, is_whole }
+    pub(crate) fn enter(self, ids: &'a [Dot], parents: &'a [Dot], is_whole: bool) -> Self {
+        Self { step: self.step, parents, ids, label: 0, depth: self.depth + 1, is_whole }
     }
 
     pub(crate) fn is_too_deep(self) -> bool {
@@ -158,7 +179,7 @@ impl<'a> Visit<'a> {
 
     /// A hash of where the value is.
     pub(crate) fn place(self) -> u64 {
-        self.parents.iter().fold(self.label.into(), |hash, parent| mix(hash, parent.digest()))
+        self.ids.iter().fold(self.label.into(), |hash, id| mix(hash, id.digest()))
     }
 
     /// The nodes of the value.
@@ -172,9 +193,12 @@ impl<'a> Visit<'a> {
 
     /// The node with this dot, if it is one of the value's nodes.
     pub(crate) fn node(self, tree: &Tree, dot: Dot) -> Option<&Node> {
-        let node = tree.nodes().get(dot)?;
-        let is_own = node.label == self.label && self.parents.binary_search(&node.parent).is_ok();
-        is_own.then_some(node)
+        tree.nodes().get(dot).filter(|node| self.owns(node))
+    }
+
+    /// Whether the node is one of the value's nodes.
+    pub(crate) fn owns(self, node: &Node) -> bool {
+        node.label == self.label && self.parents.binary_search(&node.parent).is_ok()
     }
 }
 

@@ -6,8 +6,8 @@ use core::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
 use super::{
     Tree,
-    dots::{Dot, FALLBACKS, Span, mix},
-    nodes::{ByDot, Node},
+    dots::{Dot, Span},
+    nodes::{ByDot, Form, Node},
 };
 use crate::error::Error;
 
@@ -48,28 +48,19 @@ impl Edit {
     }
 }
 
-/// What the nodes of a field are. The tree does not say so, but an undo must know it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Role {
-    /// The values of a register, or the moves of a row.
-    Value,
-    Share,
-    Key,
-    Row,
+/// What an undo must know of an edit, and can't see in its delta.
+#[derive(Default)]
+pub(crate) struct Intent {
+    pub(super) replacements: Vec<Replacement>,
+    /// Removed nodes that are to return in another shape than they had.
+    pub(super) returning: ByDot,
 }
 
-/// The roles of the labels that an edit has met.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Roles(Vec<(u32, Role)>);
-
-impl Roles {
-    pub(crate) fn of(&self, label: u32) -> Role {
-        self.declared(label).unwrap_or(Role::Value)
-    }
-
-    pub(crate) fn declared(&self, label: u32) -> Option<Role> {
-        self.0.iter().find(|(other, _)| *other == label).map(|(_, role)| *role)
-    }
+/// The origins of a write and of the one that took its place.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Replacement {
+    pub(super) old: Dot,
+    pub(super) new: Dot,
 }
 
 /// Collects the delta of an edit. The tree stays as it was before the edit.
@@ -77,12 +68,12 @@ pub(crate) struct Writer<'a> {
     pub(crate) tree: &'a Tree,
     pub(crate) edit: &'a Arc<Edit>,
     /// Whether the edit must not lose [unknown](super::unknown) nodes.
-    pub(super) is_outdated: bool,
+    pub(crate) is_outdated: bool,
     /// The unknown nodes below the rows and keys that the edit removes, and those that it copies.
     pub(super) unknown_removed: RefCell<ByDot>,
     pub(super) unknown_copied: RefCell<ByDot>,
     delta: RefCell<Tree>,
-    roles: RefCell<Roles>,
+    intent: RefCell<Intent>,
     error: Cell<Option<Error>>,
 }
 
@@ -96,7 +87,7 @@ impl<'a> Writer<'a> {
             unknown_removed: RefCell::default(),
             unknown_copied: RefCell::default(),
             delta: RefCell::default(),
-            roles: RefCell::default(),
+            intent: RefCell::default(),
             error,
         }
     }
@@ -113,88 +104,71 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// The first of a range of further writer ids that only this writer uses. Like random ids, they
-    /// meet those of others only by chance.
-    pub(crate) fn alias(&self) -> u64 {
-        mix(1, self.edit.unspent().writer) >> 1
-    }
-
-    pub(crate) fn allocate_as(&self, alias: u64) -> Dot {
-        let mut delta = self.delta.borrow_mut();
-        let number = self.tree.seen().next_number(alias).max(delta.seen().next_number(alias));
-        let dot = Dot { writer: alias, number };
-        if number == u32::MAX {
-            self.fail(Error::Overflow);
-        } else {
-            delta.see(Span::of(dot));
-        }
-        dot
-    }
-
-    /// Allocates one of the [`FALLBACKS`]. Each writer counts up from a hash of its id, so like
-    /// random ids, its numbers meet those of others only by chance.
-    pub(crate) fn allocate_fallback(&self) -> Dot {
-        let mut delta = self.delta.borrow_mut();
-        // This keeps a writer 0 of releases up to 0.1.10 out of the range.
-        delta.see(Span::of(Dot { writer: 0, number: FALLBACKS.end - 1 }));
-
-        let hash = (mix(2, self.edit.writer) >> 32) as u32;
-        let offset = hash % ((FALLBACKS.end - FALLBACKS.start) / 2);
-        let mut dot = Dot { writer: 0, number: FALLBACKS.start + offset };
-        while let Some(used) = self.tree.seen().span_of(dot).or_else(|| delta.seen().span_of(dot)) {
-            dot.number = used.end;
-        }
-        if dot.is_fallback() {
-            delta.see(Span::of(dot));
-        } else {
-            self.fail(Error::Overflow);
-        }
-        dot
-    }
-
-    pub(crate) fn declare(&self, label: u32, role: Role) {
-        let mut roles = self.roles.borrow_mut();
-        if roles.declared(label).is_none() {
-            roles.0.push((label, role));
-        }
-    }
-
-    pub(crate) fn add(&self, dot: Dot, parent: Dot, label: u32, value: &[u8]) {
-        self.delta.borrow_mut().push(Node { dot, parent, label, value: value.into() });
+    pub(crate) fn add(&self, node: Node) {
+        self.delta.borrow_mut().push(node);
     }
 
     pub(crate) fn remove(&self, dot: Dot) {
-        self.delta.borrow_mut().see(Span::of(dot));
+        self.remove_span(Span::of(dot));
+    }
+
+    pub(super) fn remove_span(&self, span: Span) {
+        self.delta.borrow_mut().see(span);
+    }
+
+    /// Removes a node in favour of the write `new`. An undo restores the node only if `new` still
+    /// stands.
+    pub(crate) fn replace(&self, old: &Node, new: Dot) {
+        self.remove(old.dot);
+        self.intent.borrow_mut().replacements.push(Replacement { old: old.origin, new });
+    }
+
+    /// Says what an undo restores in place of the removed node with the same dot.
+    pub(crate) fn restore_as(&self, node: Node) {
+        self.intent.borrow_mut().returning.insert(node);
     }
 
     /// Whether the delta removes this node of the tree.
-    pub(crate) fn removes(&self, dot: Dot) -> bool {
+    pub(super) fn removes(&self, dot: Dot) -> bool {
         self.delta.borrow().seen().contains(dot)
     }
 
-    /// Replaces all values of a register with one value, or with none.
-    ///
-    /// Each parent that had a value gets the new one. Otherwise a concurrent removal of one
-    /// insertion of a key could leave the key's other insertion without a value.
-    pub(crate) fn assign(&self, parents: &[Dot], label: u32, value: Option<&[u8]>) {
-        let mut is_written = false;
-        for (index, &parent) in parents.iter().enumerate().rev() {
-            let mut needs_value = index == 0 && !is_written;
-            for node in self.tree.children().field(parent, label) {
-                self.remove(node.dot);
-                needs_value = true;
-            }
-            if !needs_value {
-                continue;
-            }
-            if let Some(value) = value {
-                self.add(self.allocate(), parent, label, value);
-                is_written = true;
-            }
-        }
+    /// The size of the nodes that the delta adds.
+    pub(super) fn added_bytes(&self) -> usize {
+        self.delta.borrow().node_bytes()
     }
 
-    pub(crate) fn finish(self) -> Result<(Tree, Roles), Error> {
+    /// Replaces the values of a register, or the assignments of a counter, with one write.
+    ///
+    /// Each parent that had a node gets an instance of the write. Otherwise a concurrent removal of
+    /// one insertion of a key could leave the key's other insertion without a value.
+    pub(crate) fn assign(&self, parents: &[Dot], label: u32, form: Form, value: &[u8]) {
+        let origin = self.allocate();
+        let mut clock = u32::try_from(self.tree.seen().count()).unwrap_or(u32::MAX);
+        let mut homes = Vec::new();
+        for &parent in parents {
+            for node in self.tree.children().field(parent, label) {
+                // An assignment to a counter leaves its shares alone.
+                if form != Form::Assignment || node.form == Form::Assignment {
+                    self.replace(node, origin);
+                    clock = clock.max(node.clock);
+                }
+                if homes.last() != Some(&parent) {
+                    homes.push(parent);
+                }
+            }
+        }
+
+        let first = homes.pop().unwrap_or(parents[0]);
+        let clock = clock.saturating_add(1);
+        let node = Node { clock, ..Node::new(origin, first, label, form, value.into()) };
+        for parent in homes {
+            self.add(Node { dot: self.allocate(), parent, ..node.clone() });
+        }
+        self.add(node);
+    }
+
+    pub(crate) fn finish(self) -> Result<(Tree, Intent), Error> {
         if let Some(error) = self.error.get() {
             return Err(error);
         }
@@ -208,6 +182,6 @@ impl<'a> Writer<'a> {
             let Dot { writer, number: end } = self.edit.unspent();
             delta.see(Span { writer, start: self.tree.seen().next_number(writer), end });
         }
-        Ok((delta, self.roles.into_inner()))
+        Ok((delta, self.intent.into_inner()))
     }
 }

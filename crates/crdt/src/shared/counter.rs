@@ -1,35 +1,40 @@
-//! A number to which all replicas add. Each writer has one node with its share.
+//! A number to which all replicas add.
+
+mod ledger;
 
 use core::fmt::{self, Debug, Formatter};
 
-use super::{Shared, value};
-use crate::{
-    document::{
-        Tree, Visit,
-        nodes::Node,
-        visit::{Kind, Step, Unknown},
-        writer::{Role, Writer},
-    },
-    error::Error,
+use self::ledger::Ledger;
+use super::Shared;
+use crate::document::{
+    Visit,
+    visit::{Kind, Step, Unknown},
+    writer::Writer,
 };
 
 /// A number to which all replicas add. Concurrent additions all count.
 ///
 /// Requires the `shared` feature of `delta-crdt`.
 ///
-/// To reset a counter, assign `Counter::default()`. A writer that adds at the same time keeps its
-/// whole share, including what it added before.
+/// To set a counter, assign `Counter::default()` or `number.into()`. An assignment replaces all that
+/// its replica has seen, and concurrent additions count on top of it. Of concurrent assignments, all
+/// replicas pick the same one.
+///
+/// A counter keeps about 10 bytes for each writer that has added to it, and about 25 once it was
+/// assigned, until its row or key is removed.
 ///
 /// ```
 /// use delta_crdt::{Counter, Error, document::Document};
 ///
 /// let mut ana = Document::<Counter>::default();
 /// let mut ben = Document::<Counter>::default();
-/// ana.edit(1, 1_000, |likes| Ok::<_, Error>(likes.add(10)))?;
-/// // An assignment adds too. For a number that people set, use a register.
-/// ben.edit(2, 1_000, |likes| Ok::<_, Error>(*likes = 10.into()))?;
+/// ana.edit(1, 1_000, |stock| Ok::<_, Error>(stock.add(100)))?;
+/// ben.merge(ana.tree(), 1_000)?;
+///
+/// ana.edit(1, 1_000, |stock| Ok::<_, Error>(stock.add(1)))?;
+/// ben.edit(2, 1_000, |stock| Ok::<_, Error>(*stock = 10.into()))?;
 /// ana.merge(ben.tree(), 1_000)?;
-/// assert_eq!(ana.state().value(), 20);
+/// assert_eq!(ana.state().value(), 11);
 /// # Ok::<(), Error>(())
 /// ```
 #[derive(Clone, Default)]
@@ -37,13 +42,15 @@ pub struct Counter {
     sum: i128,
     /// The sum when it was read. If the tree has another, this counter was assigned.
     base: i128,
+    /// Whether it was made from a number, and so is an assignment whatever the tree has.
+    is_number: bool,
     unknown: Unknown,
 }
 
 impl Counter {
     /// Creates a counter at zero.
     pub const fn new() -> Self {
-        Self { sum: 0, base: 0, unknown: Unknown::NONE }
+        Self { sum: 0, base: 0, is_number: false, unknown: Unknown::NONE }
     }
 
     /// Adds an amount, which may be negative.
@@ -57,46 +64,17 @@ impl Counter {
     }
 
     fn write(&self, visit: Visit<'_>, writer: &Writer<'_>) {
-        let sum = sum(visit, writer.tree, &|_| {});
+        let ledger = Ledger::read(visit, writer.tree, &|_| {});
+        let sum = ledger.sum();
         if sum == self.sum {
             return;
         }
-        writer.declare(visit.label, Role::Share);
-        let is_reset = sum != self.base;
-        let me = writer.edit.unspent().writer;
-        let mut before = 0;
-        for node in visit.nodes(writer.tree.children()) {
-            if is_reset {
-                writer.remove(node.dot);
-            } else if node.dot.writer == me && node.parent == visit.parents[0] {
-                writer.remove(node.dot);
-                before = value::decode::<i64>(&node.value).unwrap_or(0);
-            }
-        }
-        let share = if is_reset { self.sum } else { i128::from(before) + self.sum - sum };
-        match i64::try_from(share).ok().and_then(|share| value::encode(&share)) {
-            Some(_) if share == 0 => {}
-            Some(bytes) => writer.add(writer.allocate(), visit.parents[0], visit.label, &bytes),
-            None => writer.fail(Error::Overflow),
+        if self.is_number || sum != self.base {
+            ledger.assign(visit, writer, self.sum);
+        } else {
+            ledger::add(visit, writer, self.sum - sum);
         }
     }
-}
-
-fn sum(visit: Visit<'_>, tree: &Tree, report_unreadable: &dyn Fn(&Node)) -> i128 {
-    let nodes = visit.nodes(tree.children());
-    let mut sum = 0;
-    for (index, node) in nodes.iter().enumerate() {
-        // After a lost delta, a writer's earlier share is still there.
-        let is_replaced = nodes
-            .get(index + 1)
-            .is_some_and(|next| next.parent == node.parent && next.dot.writer == node.dot.writer);
-        match value::decode::<i64>(&node.value) {
-            Some(_) if is_replaced => {}
-            Some(share) => sum += i128::from(share),
-            None => report_unreadable(node),
-        }
-    }
-    sum
 }
 
 impl Shared for Counter {
@@ -110,9 +88,11 @@ impl Shared for Counter {
             Step::Stamp(_) => {}
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => {
-                let sum = sum(visit, reader.tree, &|node| reader.report_unreadable(node));
-                self.sum = sum;
-                self.base = sum;
+                let ledger =
+                    Ledger::read(visit, reader.tree, &|node| reader.report_unreadable(node));
+                self.sum = ledger.sum();
+                self.base = self.sum;
+                self.is_number = false;
             }
             Step::Fields(show) => show(visit.label, Kind::Counter, &mut self.unknown),
             Step::Describe(shape) => shape.add(visit),
@@ -122,7 +102,7 @@ impl Shared for Counter {
 
 impl From<i64> for Counter {
     fn from(value: i64) -> Self {
-        Self { sum: value.into(), ..Self::new() }
+        Self { sum: value.into(), is_number: true, ..Self::new() }
     }
 }
 

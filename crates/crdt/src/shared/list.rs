@@ -1,5 +1,6 @@
 //! A list of shared values. Each row is a node, with the value's nodes below it.
 
+mod id;
 mod sort;
 mod sync;
 
@@ -7,12 +8,12 @@ use alloc::{boxed::Box, vec::Vec};
 use core::{
     cell::OnceCell,
     cmp::Ordering,
-    fmt::{self, Debug, Display, Formatter},
+    fmt::{self, Debug, Formatter},
     ops::{Index, IndexMut},
     slice,
 };
 
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+pub use id::{ParseRowIdError, RowId};
 
 use super::Shared;
 use crate::document::{
@@ -22,14 +23,6 @@ use crate::document::{
     position::Position,
     visit::Unknown,
 };
-
-/// The id of a row of a [`List`]. It is the same at all replicas, and stays when the row moves.
-///
-/// Requires the `shared` feature of `delta-crdt`.
-///
-/// The default is the id of no row. The order of ids is not the order of the rows.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RowId(Dot);
 
 /// A list whose rows are [`Shared`] types and have stable ids.
 ///
@@ -43,8 +36,9 @@ pub struct RowId(Dot);
 /// [`Error::Gone`](crate::Error::Gone). Use [`get`](Self::get) or [`get_mut`](Self::get_mut) where
 /// a missing row is no error.
 ///
-/// A row gets a new id when it goes to another list, or returns after its removal. The rows of a
-/// list that you create or clone get their lasting ids when the edit that stores the list ends.
+/// A row keeps its id when an undo or a backup restores it. It gets a new id when an edit inserts it
+/// again, into any list. The rows of a list that you create or clone get their lasting ids when the
+/// edit that stores the list ends.
 ///
 /// ```
 /// use delta_crdt::{List, Register};
@@ -77,6 +71,8 @@ pub struct List<T> {
 struct Row<T> {
     id: Dot,
     position: Position,
+    /// The digest of the instances from which the value was read.
+    instances: u64,
     value: T,
 }
 
@@ -150,11 +146,11 @@ impl<T> List<T> {
     }
 
     /// Adds a row that is not there, without a mark.
-    fn put(&mut self, position: Position, value: T) {
+    fn put(&mut self, position: Position, instances: u64, value: T) {
         let id = position.id();
         let (Ok(at) | Err(at)) = self.find(id);
         self.order.insert(seek(&self.order, &position), position.clone());
-        self.rows.insert(at, Row { id, position, value });
+        self.rows.insert(at, Row { id, position, instances, value });
     }
 
     /// Removes a row without a mark.
@@ -168,7 +164,7 @@ impl<T> List<T> {
         let at = self.order.nth(index);
         let low = self.order.before(at);
         let high = self.order.get(at);
-        self.put(Position::between(low, high, id, self.marks.author()), value);
+        self.put(Position::between(low, high, id, self.marks.author()), 0, value);
     }
 }
 
@@ -339,29 +335,5 @@ impl<T: Eq> Eq for List<T> {}
 impl<T: Debug> Debug for List<T> {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         formatter.debug_map().entries(self.iter()).finish()
-    }
-}
-
-impl Display for RowId {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}-{}", self.0.writer, self.0.number)
-    }
-}
-
-impl Debug for RowId {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        Display::fmt(self, formatter)
-    }
-}
-
-impl Serialize for RowId {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        (self.0.writer, self.0.number).serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for RowId {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Deserialize::deserialize(deserializer).map(|(writer, number)| Self(Dot { writer, number }))
     }
 }

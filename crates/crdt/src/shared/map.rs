@@ -1,5 +1,6 @@
 //! A map of shared values. Each insertion of a key is a node, with the value's nodes below it.
 
+mod insertions;
 mod sync;
 
 use alloc::{boxed::Box, vec::Vec};
@@ -15,6 +16,7 @@ use crate::document::{
     chunks::{Chunks, Cursor},
     dots::Dot,
     marks::Marks,
+    nodes::ByDot,
     visit::Unknown,
 };
 
@@ -38,6 +40,8 @@ use crate::document::{
 #[derive(Clone)]
 pub struct Map<K, V> {
     entries: Chunks<Entry<K, V>>,
+    /// The insertions whose keys are not a `K`.
+    unreadable: ByDot,
     marks: Marks,
     unknown: Unknown,
 }
@@ -53,7 +57,12 @@ struct Entry<K, V> {
 impl<K, V> Map<K, V> {
     /// Creates an empty map.
     pub const fn new() -> Self {
-        Self { entries: Chunks::new(), marks: Marks::new(), unknown: Unknown::NONE }
+        Self {
+            entries: Chunks::new(),
+            unreadable: ByDot::new(),
+            marks: Marks::new(),
+            unknown: Unknown::NONE,
+        }
     }
 
     /// Returns the number of keys.
@@ -101,6 +110,11 @@ impl<K, V> Map<K, V> {
     pub fn clear(&mut self) {
         self.entries = Chunks::new();
         self.marks.touch_all();
+    }
+
+    /// Whether the tree has keys that the map leaves out, because they are not a `K`.
+    pub(super) fn has_unreadable_keys(&self) -> bool {
+        self.unreadable.len() > 0
     }
 
     /// Finds a key, or the place where it belongs.

@@ -1,4 +1,7 @@
 //! For serde, the shared types are their plain values.
+//!
+//! An export fails at a value or key that can't be read, so that no export passes for complete
+//! while it lacks data.
 
 use alloc::{string::String, vec::Vec};
 use core::{
@@ -9,12 +12,17 @@ use core::{
 use serde::{
     Deserialize, Deserializer, Serialize, Serializer,
     de::{DeserializeOwned, MapAccess, SeqAccess, Visitor},
+    ser::Error as _,
 };
 
 use super::{Counter, List, Map, Register, Set, Shared};
+use crate::error::Error;
 
 impl<T: Serialize> Serialize for Register<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if !self.is_readable() {
+            return Err(S::Error::custom(Error::Unreadable));
+        }
         self.get().serialize(serializer)
     }
 }
@@ -40,6 +48,9 @@ impl<'de> Deserialize<'de> for Counter {
 // The collections go through a vector, because some formats need the length first.
 impl<T: Serialize> Serialize for Set<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if self.0.has_unreadable_keys() {
+            return Err(S::Error::custom(Error::Unreadable));
+        }
         Vec::from_iter(self.iter()).serialize(serializer)
     }
 }
@@ -65,6 +76,9 @@ impl<'de, T: Shared + Deserialize<'de>> Deserialize<'de> for List<T> {
 /// In a text format such as JSON, a map with keys such as tuples or ids is a list of pairs.
 impl<K: Serialize, V: Serialize> Serialize for Map<K, V> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if self.has_unreadable_keys() {
+            return Err(S::Error::custom(Error::Unreadable));
+        }
         let entries = Vec::from_iter(self.iter());
         if serializer.is_human_readable() && !self.keys().all(is_scalar) {
             entries.serialize(serializer)

@@ -9,9 +9,10 @@ use super::{Shared, value};
 use crate::{
     document::{
         Visit,
+        nodes::{Form, Node},
         reader::Reader,
         visit::{Kind, Step, Unknown},
-        writer::{Role, Writer},
+        writer::Writer,
     },
     error::Error,
 };
@@ -43,15 +44,18 @@ pub struct Register<T> {
 enum Source {
     #[default]
     Unset,
-    /// From these bytes of a node. If they are not a `T`, the value is the default.
-    Node(Arc<[u8]>),
-    Application,
+    /// From these bytes of a node. If they are not readable, the value is the default.
+    Node { form: Form, bytes: Arc<[u8]>, is_readable: bool },
+    /// From [`Register::new`] or [`Register::set`].
+    Set,
+    /// From [`Register::overwrite`].
+    Overwritten,
 }
 
 impl<T> Register<T> {
     /// Creates a register with a value.
     pub fn new(value: T) -> Self {
-        Self { value, source: Source::Application, unknown: Unknown::NONE }
+        Self { value, source: Source::Set, unknown: Unknown::NONE }
     }
 
     /// Returns the value.
@@ -59,51 +63,115 @@ impl<T> Register<T> {
         &self.value
     }
 
-    /// Replaces the value.
+    /// Returns false if the stored value is not a `T`, because another version of `T` wrote it.
+    ///
+    /// The register then shows `T::default()`, and keeps the stored value for a type that can read
+    /// it. Serializing the register fails, and so does an edit that sets it or assigns to it.
+    pub fn is_readable(&self) -> bool {
+        !matches!(self.source, Source::Node { is_readable: false, .. })
+    }
+
+    /// Replaces the value. If the stored value is not [readable](Self::is_readable), the edit fails
+    /// with [`Error::Unreadable`].
     pub fn set(&mut self, value: T) {
         self.value = value;
-        self.source = Source::Application;
+        self.source = Source::Set;
+    }
+
+    /// Replaces the value, even if the stored one is not [readable](Self::is_readable).
+    pub fn overwrite(&mut self, value: T) {
+        self.value = value;
+        self.source = Source::Overwritten;
     }
 }
 
 impl<T: Default + Serialize + DeserializeOwned> Register<T> {
     fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
         let nodes = visit.nodes(reader.tree.children());
-        let Some(winner) = nodes.iter().max_by_key(|node| node.dot) else {
+        let Some(winner) = winner(&nodes) else {
             *self = Self::default();
             return;
         };
         for node in &nodes {
-            if matches!(&self.source, Source::Node(bytes) if Arc::ptr_eq(bytes, &node.value))
-                && node.dot == winner.dot
-            {
-                continue;
-            }
-            let value = value::decode(&node.value);
-            if value.is_none() {
+            if node.dot != winner.dot && value::decode::<T>(node).is_none() {
                 reader.report_unreadable(node);
             }
-            if node.dot == winner.dot {
-                self.value = value.unwrap_or_default();
-                self.source = Source::Node(Arc::clone(&node.value));
+        }
+
+        let is_current = matches!(
+            &self.source,
+            Source::Node { bytes, .. } if Arc::ptr_eq(bytes, &winner.value)
+        );
+        if !is_current {
+            let value = value::decode(winner);
+            let bytes = Arc::clone(&winner.value);
+            self.source = Source::Node { form: winner.form, bytes, is_readable: value.is_some() };
+            self.value = value.unwrap_or_default();
+        }
+        if !self.is_readable() {
+            reader.report_unreadable(winner);
+        }
+    }
+
+    fn write(&self, visit: Visit<'_>, writer: &Writer<'_>) {
+        let encoded;
+        let stored = match &self.source {
+            Source::Unset => None,
+            Source::Node { form, bytes, .. } => Some((*form, &**bytes)),
+            Source::Set | Source::Overwritten => {
+                let Some(bytes) = value::encode(&self.value) else {
+                    return writer.fail(Error::Encoding);
+                };
+                encoded = bytes;
+                Some((Form::Value, &*encoded))
             }
+        };
+        let is_new = matches!(self.source, Source::Set | Source::Overwritten);
+        let Some(replaced) = write(visit, writer, stored, is_new) else { return };
+        if matches!(self.source, Source::Overwritten) {
+            return;
+        }
+
+        // The new value may be a changed copy of what the register showed, and lack the rest.
+        match value::decode::<T>(replaced) {
+            None => writer.fail(Error::Unreadable),
+            Some(shown) if writer.is_outdated && !value::is_whole(&shown, replaced) => {
+                writer.fail(Error::Outdated);
+            }
+            Some(_) => {}
         }
     }
 }
 
+fn winner<'a>(nodes: &[&'a Node]) -> Option<&'a Node> {
+    nodes.iter().copied().max_by_key(|node| node.rank())
+}
+
 /// Writes the bytes unless the tree has them. A value that is new also replaces the losers of
-/// concurrent writes.
-fn write(visit: Visit<'_>, writer: &Writer<'_>, bytes: Option<&[u8]>, is_new: bool) {
-    writer.declare(visit.label, Role::Value);
+/// concurrent writes. Returns the former winner if it was replaced with something else.
+fn write<'a>(
+    visit: Visit<'_>,
+    writer: &Writer<'a>,
+    stored: Option<(Form, &[u8])>,
+    is_new: bool,
+) -> Option<&'a Node> {
     let nodes = visit.nodes(writer.tree.children());
-    let winner = nodes.iter().max_by_key(|node| node.dot).map(|node| &node.value);
-    let is_shown = match (winner, bytes) {
-        (Some(winner), Some(bytes)) => core::ptr::eq(&**winner, bytes) || **winner == *bytes,
-        (winner, bytes) => winner.is_none() && bytes.is_none(),
+    let winner = winner(&nodes);
+    let Some((form, bytes)) = stored else {
+        for node in &nodes {
+            writer.remove(node.dot);
+        }
+        return winner;
     };
-    if !is_shown || (is_new && nodes.iter().any(|node| Some(&node.value) != winner)) {
-        writer.assign(visit.parents, visit.label, bytes);
+
+    let is_same = |node: &Node| {
+        node.form == form && (core::ptr::eq(&*node.value, bytes) || *node.value == *bytes)
+    };
+    let is_shown = winner.is_some_and(is_same);
+    if !is_shown || (is_new && !nodes.iter().all(|node| is_same(node))) {
+        writer.assign(visit.parents, visit.label, form, bytes);
     }
+    winner.filter(|_| !is_shown)
 }
 
 impl<T: Default + Serialize + DeserializeOwned> Shared for Register<T> {
@@ -115,14 +183,7 @@ impl<T: Default + Serialize + DeserializeOwned> Shared for Register<T> {
         let visit = visit.kind(Kind::Register);
         match visit.step {
             Step::Stamp(_) => {}
-            Step::Write(writer) => match &self.source {
-                Source::Unset => write(visit, writer, None, false),
-                Source::Node(bytes) => write(visit, writer, Some(bytes), false),
-                Source::Application => match value::encode(&self.value) {
-                    Some(bytes) => write(visit, writer, Some(&bytes), true),
-                    None => writer.fail(Error::Encoding),
-                },
-            },
+            Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => self.read(visit, reader),
             Step::Fields(show) => show(visit.label, Kind::Register, &mut self.unknown),
             Step::Describe(shape) => shape.add(visit),

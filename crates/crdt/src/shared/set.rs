@@ -27,10 +27,10 @@ use crate::document::{Visit, visit::Kind};
 /// assert!(days.iter().eq(&[6, 13]));
 /// ```
 #[derive(Clone, PartialEq, Eq)]
-pub struct Set<T>(Map<T, Nothing>);
+pub struct Set<T>(pub(super) Map<T, Nothing>);
 
 #[derive(Clone, PartialEq, Eq)]
-struct Nothing;
+pub(super) struct Nothing;
 
 impl<T> Set<T> {
     /// Creates an empty set.

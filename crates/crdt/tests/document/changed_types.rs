@@ -1,9 +1,9 @@
 //! A state that another version of its type wrote.
 
 use delta_crdt::document::Document;
-use delta_crdt::{Counter, List, Register, Set, Shared};
+use delta_crdt::{Counter, Error, List, Register, Set, Shared};
 
-use super::{Page, Shopping, item, shopping, texts};
+use super::{NO_LIMIT, Page, Shopping, item, shopping, texts};
 
 /// `Shopping` with other names of types, another order, a field less and two fields more.
 #[derive(Shared)]
@@ -82,7 +82,7 @@ fn an_older_page_keeps_the_fields_that_it_does_not_know() {
 }
 
 #[test]
-fn a_value_of_another_type_is_reported_and_kept_until_it_is_replaced() {
+fn a_value_of_another_type_is_reported_and_kept_until_it_is_overwritten() {
     let mut new = Page::<Field<Register<(u8, u8)>>>::new(1);
     new.edit(|it| it.field.set((1, 2)));
     let mut old: Page<Field<Register<u8>>> = new.fork(2);
@@ -97,7 +97,15 @@ fn a_value_of_another_type_is_reported_and_kept_until_it_is_replaced() {
     new.pull(&old);
     assert_eq!(*new.state().field.get(), (1, 2));
 
-    old.edit(|it| it.field.set(0));
+    assert!(!old.state().field.is_readable());
+    assert!(serde_json::to_string(&old.state().field).is_err());
+    assert_eq!(old.try_edit(NO_LIMIT, |it| it.field.set(1)), Err(Error::Unreadable));
+    assert_eq!(old.try_edit(NO_LIMIT, |it| it.field = 1.into()), Err(Error::Unreadable));
+    assert_eq!(old.try_edit(NO_LIMIT, |it| it.field = Register::default()), Err(Error::Unreadable));
+
+    old.edit(|it| it.field.overwrite(0));
+    old.edit(|it| it.field.set(1));
+    assert_eq!(serde_json::to_string(&old.state().field).unwrap(), "1");
     assert!(!old.document.has_unreadable());
 }
 
@@ -109,6 +117,8 @@ fn a_key_of_another_type_is_reported_and_kept() {
     assert!(old.state().iter().eq(&[1]));
     assert!(old.document.has_unreadable());
 
+    assert!(serde_json::to_string(old.state()).is_err(), "the export would lack a key");
+
     old.edit(Set::clear);
     new.pull(&old);
     assert!(new.state().iter().eq(&[1_000]));
@@ -116,6 +126,27 @@ fn a_key_of_another_type_is_reported_and_kept() {
     new.edit(Set::clear);
     old.pull(&new);
     assert!(!old.document.has_unreadable());
+    assert_eq!(serde_json::to_string(old.state()).unwrap(), "[]");
+}
+
+#[test]
+fn a_renamed_field_keeps_its_data_under_its_stored_name() {
+    #[derive(Shared)]
+    struct Renamed {
+        #[shared(rename = "title")]
+        heading: Register<String>,
+        #[shared(rename = "items")]
+        rows: List<super::Item>,
+    }
+
+    let (mut old, [tea]) = shopping(["tea"]);
+    old.edit(|list| list.title.set("Monday".into()));
+
+    let new: Page<Renamed> = old.fork(2);
+
+    assert_eq!(new.state().heading.get(), "Monday");
+    assert_eq!(new.state().rows[tea].text.get(), "tea");
+    assert_eq!(Document::<Renamed>::fingerprint(), Document::<Shopping>::fingerprint());
 }
 
 #[test]

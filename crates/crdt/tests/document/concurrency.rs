@@ -27,7 +27,7 @@ pub(super) fn race<T: Shared + Clone + PartialEq + Debug, R, S>(
     })
 }
 
-fn page_after<T: Shared, R>(edit: impl FnOnce(&mut T) -> R) -> Page<T> {
+pub(super) fn page_after<T: Shared, R>(edit: impl FnOnce(&mut T) -> R) -> Page<T> {
     let mut page = Page::new(1);
     page.edit(edit);
     page
@@ -84,14 +84,6 @@ fn a_key_keeps_its_value_when_one_of_its_two_insertions_is_removed() {
     ana.edit(|map| map.remove(&0));
     ana.sync(&mut ben);
     assert_eq!(ana.state().get(&0), Some(&3.into()));
-}
-
-#[test]
-fn two_resets_of_a_counter_leave_zero_and_a_concurrent_addition_stays() {
-    let page = page_after(|counter: &mut Counter| counter.add(5));
-    let reset = |counter: &mut Counter| *counter = Counter::default();
-    assert_eq!(race(&page, reset, reset), [0.into(), 0.into()]);
-    assert_eq!(race(&page, reset, |counter| counter.add(1)), [1.into(), 1.into()]);
 }
 
 #[test]

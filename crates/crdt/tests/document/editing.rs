@@ -5,7 +5,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use delta_crdt::document::Document;
 use delta_crdt::{Counter, Error, List, Map, Register, RowId, Set, Shared};
-use serde::{Deserialize, Serialize};
 
 use super::{NO_LIMIT, Page, Shopping, bytes, item, shopping, texts};
 
@@ -222,24 +221,6 @@ fn a_register_holds_floats_and_maps() {
 }
 
 #[test]
-fn a_value_that_does_not_survive_its_encoding_fails_the_edit() {
-    #[derive(Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-    #[serde(untagged)]
-    enum Untagged {
-        #[default]
-        Nothing,
-        Number(u8),
-    }
-
-    let result = Page::<Register<_>>::new(1).try_edit(NO_LIMIT, |it| it.set(Untagged::Number(1)));
-    assert_eq!(result, Err(Error::Encoding));
-
-    let mut page = Page::<Set<_>>::new(1);
-    assert_eq!(page.try_edit(NO_LIMIT, |it| it.insert(Untagged::Number(1))), Err(Error::Encoding));
-    assert!(page.state().is_empty());
-}
-
-#[test]
 fn a_share_of_a_counter_does_not_wrap() {
     let mut ana = Page::<Counter>::new(1);
     ana.edit(|counter| counter.add(i64::MAX));
@@ -281,18 +262,18 @@ fn the_derive_takes_tuples_units_generics_and_any_name_of_a_field() {
 fn a_note_replaces_those_that_were_seen_and_the_greatest_concurrent_one_wins() {
     let mut ana = Document::<Shopping>::default();
     let mut ben = Document::<Shopping>::default();
-    assert_eq!(ana.note(), None);
+    assert_eq!(ana.notes().max(), None);
 
     let anas_delta = ana.set_note(1, b"b");
     let bens_delta = ben.set_note(2, b"a");
     ana.merge(&bens_delta, NO_LIMIT).unwrap();
     ben.merge(&anas_delta, NO_LIMIT).unwrap();
-    assert_eq!(ana.note(), Some(&b"b"[..]));
+    assert_eq!(ana.notes().max(), Some(&b"b"[..]));
     assert_eq!(bytes(ana.tree()), bytes(ben.tree()));
 
     ana.merge(&ben.set_note(2, b"0"), NO_LIMIT).unwrap();
     ana.edit(1, NO_LIMIT, |list| Ok::<_, Error>(std::mem::take(list))).unwrap();
-    assert_eq!(ana.note(), Some(&b"0"[..]));
+    assert_eq!(ana.notes().max(), Some(&b"0"[..]));
 }
 
 /// A page draws a list again when it is no longer equal.

@@ -1,6 +1,6 @@
 //! All five types beside a naive model, which keeps every operation with all that its page had seen.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use delta_crdt::document::Tree;
 use delta_crdt::{Counter, Lattice, List, Map, Register, RowId, Set, Shared};
@@ -63,10 +63,10 @@ impl Model<'_> {
         self.all(wanted).filter(|index| !is_seen(index)).collect()
     }
 
-    /// Of concurrent writes, that of the greatest writer wins.
-    fn value(&self, row: Option<RowId>) -> usize {
+    /// Any one of the concurrent writes may win.
+    fn allows(&self, row: Option<RowId>, value: usize) -> bool {
         let writes = self.standing(Write(row), Write(row));
-        writes.into_iter().max_by_key(|&index| self.0[index].writer).unwrap_or_default()
+        writes.contains(&value) || (writes.is_empty() && value == 0)
     }
 
     fn count(&self, insertion: Option<usize>) -> i64 {
@@ -74,7 +74,7 @@ impl Model<'_> {
     }
 
     fn check(&self, state: &State) {
-        assert_eq!(*state.register.get(), self.value(None));
+        assert!(self.allows(None, *state.register.get()));
         assert_eq!(state.counter.value(), self.count(None));
         for key in 0..KEYS {
             let insertions = self.standing(InsertValue(key), RemoveValue(key));
@@ -84,14 +84,13 @@ impl Model<'_> {
             assert_eq!(state.map.get(&key).map(Counter::value), sum);
         }
         let rows = self.1.iter().filter_map(|&index| match self.0[index].operation {
-            Write(Some(id)) if self.all(RemoveRow(id)).count() == 0 => {
-                Some((id, self.value(Some(id))))
-            }
+            Write(Some(id)) if self.all(RemoveRow(id)).count() == 0 => Some(id),
             _ => None,
         });
-        let mut shown: Vec<_> = state.list.iter().map(|(id, row)| (id, *row.get())).collect();
+        let mut shown: Vec<_> = state.list.ids().collect();
         shown.sort_unstable();
-        assert_eq!(shown, Vec::from_iter(rows.collect::<BTreeMap<_, _>>()));
+        assert_eq!(shown, Vec::from_iter(rows.collect::<BTreeSet<_>>()));
+        assert!(state.list.iter().all(|(id, row)| self.allows(Some(id), *row.get())));
     }
 }
 

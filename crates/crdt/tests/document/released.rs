@@ -10,6 +10,9 @@ use super::plain_rust::Folder;
 /// The tree of a [`Trip`] as JSON, its state as `Debug` prints it, and its export.
 const TRIP: &str = include_str!("released/trip-0.1.14.txt");
 
+/// One more edit by a writer of that trip, which adds to two of that writer's shares.
+const TRIP_DELTA: &str = include_str!("released/trip-delta-0.1.14.txt");
+
 /// Pairs of lines: the tree and the state after a random history of three writers, with undos.
 const FOLDERS: &str = include_str!("released/folders-0.1.14.txt");
 
@@ -74,5 +77,58 @@ fn released_documents_with_random_histories_open_whole() {
 
         assert!(!page.document.has_unreadable());
         assert_eq!(format!("{:?}", page.state()), pair[1]);
+
+        let mut elsewhere = Page::<Folder>::new(2);
+        elsewhere.restore(&page.document.backup());
+        assert_eq!(elsewhere.state(), page.state(), "a backup has the same");
+
+        let [mut ana, mut ben] = [10, 11].map(|writer| page.fork::<Folder>(writer));
+        for page in [&mut ana, &mut ben] {
+            page.edit(|folder| *folder = Folder::default());
+            page.undo();
+        }
+        ana.sync(&mut ben);
+        assert_eq!(ana.state(), page.state(), "two undos restore the same");
     }
+}
+
+#[test]
+fn a_released_export_is_imported_whole() {
+    let [_, _, export] = trip_lines();
+    let mut page = Page::<Trip>::new(1);
+
+    page.edit(|trip| *trip = serde_json::from_str(export).unwrap());
+
+    assert_eq!(serde_json::to_string(page.fork::<Trip>(2).state()).unwrap(), export);
+}
+
+#[test]
+fn a_later_edit_of_a_released_replica_merges_with_edits_of_today() {
+    let mut page = open::<Trip>(trip_lines()[0], 9);
+    page.edit(|trip| {
+        trip.visits = Counter::default();
+        trip.votes.entry("tea".into()).add(100);
+        trip.stages.insert(Stage::Paid { day: 1 });
+    });
+
+    page.merge(&serde_json::from_str(TRIP_DELTA).unwrap());
+
+    let trip = page.state();
+    assert_eq!(trip.visits.value(), 1);
+    assert_eq!(trip.votes.get("tea"), Some(&116.into()));
+    assert!(trip.stages.iter().eq(&[Stage::Paid { day: 1 }]));
+    assert!(trip.people.iter().map(|(_, name)| name.get()).eq(["Cy", "Al", "Bob", "Di"]));
+}
+
+#[test]
+fn a_key_of_today_equals_the_released_one() {
+    let mut page = open::<Trip>(trip_lines()[0], 9);
+    let mut other = Page::<Trip>::new(10);
+    other.edit(|trip| trip.votes.entry("tea".into()).add(100));
+
+    page.pull(&other);
+    assert_eq!(Vec::from_iter(page.state().votes.values()), [&115.into()]);
+
+    page.edit(|trip| trip.votes.remove("tea"));
+    assert!(page.fork::<Trip>(11).state().votes.is_empty());
 }

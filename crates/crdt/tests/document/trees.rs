@@ -16,12 +16,21 @@ struct Everything {
     list: List<Everything>,
 }
 
-/// A tree with each kind of node, from two writers. These bytes are stored by users.
-const GOLDEN: &[u8] = &[
+/// A tree with each kind of node, from two writers, as releases up to 0.1.14 have stored it.
+const RELEASED: &[u8] = &[
     1, 2, 1, 28, 171, 2, 8, 3, 1, 0, 0, 17, 177, 229, 199, 1, 7, 6, 0, 0, 79, 134, 121, 44, 1, 9,
     6, 0, 0, 187, 142, 192, 17, 1, 1, 6, 0, 3, 1, 33, 6, 0, 0, 195, 120, 233, 255, 3, 2, 104, 105,
     6, 0, 0, 29, 87, 158, 186, 1, 3, 6, 3, 2, 5, 1, 2, 5, 1, 10, 0, 6, 0, 0, 0, 1, 32, 6, 2, 4, 2,
     1, 98,
+];
+
+/// The same tree after an assignment to its counter and an undone removal. Users store such bytes.
+const GOLDEN: &[u8] = &[
+    2, 2, 1, 28, 171, 2, 20, 3, 1, 0, 0, 17, 177, 229, 199, 2, 1, 7, 10, 0, 0, 187, 142, 192, 17,
+    3, 3, 1, 3, 1, 6, 0, 2, 3, 1, 3, 33, 6, 0, 0, 195, 120, 233, 255, 33, 2, 3, 98, 104, 105, 6, 0,
+    0, 29, 87, 158, 186, 4, 2, 3, 6, 5, 1, 3, 4, 0, 6, 0, 0, 0, 33, 14, 4, 32, 217, 4, 1, 6, 2, 3,
+    0, 2, 97, 98, 6, 0, 0, 29, 87, 158, 186, 37, 4, 5, 10, 1, 6, 6, 3, 6, 0, 0, 79, 134, 121, 44,
+    26, 3, 2, 1, 9, 6, 5, 4, 0, 29, 87, 158, 186, 20, 22, 2, 2, 7,
 ];
 
 /// The labels of `Everything`'s fields, and that of a move.
@@ -48,31 +57,57 @@ fn decode<T: serde::de::DeserializeOwned>(encoded: &[u8]) -> Option<T> {
     postcard::from_bytes(&bytes(&encoded)).ok()
 }
 
-/// A node: its parent's number or 0 for the root, its label and its value.
-type Node = (u32, u32, Vec<u8>);
+/// A node of writer 1, in which dots are only numbers.
+#[derive(Clone, Debug, Default)]
+struct Node {
+    /// 0 for the root.
+    parent: u32,
+    label: u32,
+    /// The form, and 8 if the node yields.
+    flags: u8,
+    origin: Option<u32>,
+    clock: u8,
+    value: Vec<u8>,
+}
 
 /// Encodes the dots of writer 1 with these ascending numbers. A dot without a node is removed.
 fn assemble(dots: &[(u32, Option<Node>)]) -> Option<Tree> {
-    let mut encoded = if dots.is_empty() { vec![1, 0] } else { vec![1, 1, 1] };
+    let mut encoded = if dots.is_empty() { vec![2, 0] } else { vec![2, 1, 1] };
     let mut end = 1;
     for (index, (number, _)) in dots.iter().enumerate() {
         encoded.push(if index + 1 < dots.len() { 0b111 } else { 0b101 });
         encoded.extend(bytes(&(number - end)));
         end = number + 1;
     }
+    let mut last_clock = 0;
     for (number, node) in dots {
-        let Some((parent, label, value)) = node else { continue };
+        let Some(Node { parent, label, flags, origin, clock, value }) = node else { continue };
         encoded.extend(bytes(&(3_u8, number)));
         encoded.extend(if *parent == 0 { vec![0] } else { bytes(&(1_u8, 1_u8, parent)) });
-        encoded.extend(bytes(&(0_u8, label.to_le_bytes(), value)));
+        let flags = flags | 32 | if origin.is_some() { 16 } else { 0 };
+        encoded.extend(bytes(&(0_u8, label.to_le_bytes(), flags)));
+        if let Some(origin) = origin {
+            encoded.extend(bytes(&(3_u8, origin)));
+        }
+        encoded.extend(bytes(&(i32::from(*clock) - last_clock, value)));
+        last_clock = i32::from(*clock);
     }
     decode(&encoded)
 }
 
 /// Few dots, so that two trees often disagree about one, and parents form cycles.
 pub(crate) fn tree() -> impl Strategy<Value = Tree> {
-    let node = (0..9_u32, 0..LABELS.len(), vec(0..3_u8, 0..3))
-        .prop_map(|(parent, label, value)| (parent.saturating_sub(2), LABELS[label], value));
+    let flags = (0..6_u8, 0..2_u8).prop_map(|(form, yields)| form + 8 * yields);
+    let origin = proptest::option::weighted(0.3, 1..8_u32);
+    let parts = (0..9_u32, 0..LABELS.len(), flags, origin, 0..3_u8, vec(0..3_u8, 0..3));
+    let node = parts.prop_map(|(parent, label, flags, origin, clock, value)| Node {
+        parent: parent.saturating_sub(2),
+        label: LABELS[label],
+        flags,
+        origin,
+        clock,
+        value,
+    });
     btree_map(1..8_u32, proptest::option::weighted(0.85, node), 0..6)
         .prop_filter_map("a parent is removed", |dots| assemble(&Vec::from_iter(dots)))
 }
@@ -105,29 +140,38 @@ proptest! {
 
         page.edit(|it| *it = it.clone());
         prop_assert!(page.delta.is_empty());
+
+        // Origins that lead in a circle may make the undo fail, but it must end.
+        page.edit(|it| it.list.clear());
+        page.edit(|it| it.map.clear());
+        while let Ok(Some(_)) = page.document.undo(1, NO_LIMIT) {}
+        let fresh: Page<Everything> = page.fork(2);
+        prop_assert_eq!(page.state(), fresh.state());
     }
 }
 
 #[test]
-fn the_encoding_is_that_of_the_golden_vector() {
-    let page = golden_page();
+fn a_released_tree_shows_what_the_same_edits_show_today() {
     let mut stored = Page::<Everything>::new(1);
 
-    stored.merge(&decode(GOLDEN).unwrap());
-    assert_eq!(stored.state(), page.state());
-    assert_eq!(bytes(stored.tree()), bytes(&GOLDEN));
+    stored.merge(&decode(RELEASED).unwrap());
 
-    // An edit may choose any digits for a position. The golden ones have no runs.
-    let mut with_runs = GOLDEN.to_vec();
-    with_runs.splice(74..76, [4, 32, 217, 4, 1]);
-    with_runs.splice(38..40, [3, 1, 3, 33]);
-    with_runs.splice(33..35, [3, 1, 3, 1]);
-    assert_eq!(bytes(page.tree()), bytes(&with_runs));
+    assert_eq!(stored.state(), golden_page().state());
+}
 
+#[test]
+fn the_encoding_is_that_of_the_golden_vector() {
+    let mut page = golden_page();
+    page.edit(|it| it.count = 5.into());
+    page.edit(|it| it.map.clear());
+    page.undo();
+
+    assert_eq!(bytes(page.tree()), bytes(&GOLDEN));
+    assert_eq!(decode::<Tree>(GOLDEN).as_ref(), Some(page.tree()));
     assert!(LABELS.iter().all(|label| GOLDEN.windows(4).any(|it| it == label.to_le_bytes())));
     assert_eq!(
-        bytes(&page.tree().summary()),
-        [17, 1, 2, 1, 28, 171, 2, 8, 3, 1, 111, 255, 229, 171, 7, 33, 245, 190]
+        bytes(&golden_page().tree().summary()),
+        [17, 2, 2, 1, 28, 171, 2, 8, 3, 1, 111, 255, 229, 171, 7, 33, 245, 190]
     );
     assert_eq!(Document::<Everything>::fingerprint(), 12_874_365_652_926_803_333);
 
@@ -137,9 +181,11 @@ fn the_encoding_is_that_of_the_golden_vector() {
 
 #[test]
 fn another_format_and_impossible_trees_are_refused() {
-    let refused: [(&str, &[u8]); 7] = [
+    let refused: [(&str, &[u8]); 9] = [
         ("nothing", &[]),
-        ("another format", &[2, 0]),
+        ("another format", &[3, 0]),
+        ("an unknown form", &[2, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 6, 0]),
+        ("the root as an origin", &[2, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 16, 0, 0]),
         ("more writers than bytes", &[1, 0xff, 0xff, 0xff, 0xff, 0x0f]),
         ("a range beyond the numbers", &[1, 1, 1, 0xfc, 0xff, 0xff, 0xff, 0x3f]),
         ("a node that is not seen", &[1, 1, 1, 4, 3, 2, 0, 0, 0, 0, 0, 0, 0]),
@@ -151,7 +197,11 @@ fn another_format_and_impossible_trees_are_refused() {
     }
 
     assert!(decode::<Tree>(&[1, 1, 1, 4, 3, 1, 0, 0, 0, 0, 0, 0, 0]).is_some());
-    assert_eq!(assemble(&[(1, None), (2, Some((1, 0, vec![])))]), None, "an orphan");
+    assert_eq!(
+        assemble(&[(1, None), (2, Some(Node { parent: 1, ..Node::default() }))]),
+        None,
+        "an orphan"
+    );
 
     let runs = |count| [vec![1, 0], [6, 0, 0, 0, 0, 0, 0, 0, 0].repeat(count)].concat();
     assert!(decode::<Summary>(&runs(128)).is_some());
@@ -172,7 +222,8 @@ fn a_writer_whose_numbers_are_all_seen_gets_an_error() {
 
 #[test]
 fn a_chain_of_20_000_rows_overflows_no_stack() {
-    let row = |number| (number, Some((number - 1, LABELS[4], vec![])));
+    let row =
+        |number| (number, Some(Node { parent: number - 1, label: LABELS[4], ..Node::default() }));
     let mut page = Page::<Everything>::new(2);
     page.merge(&assemble(&(1..=20_000).map(row).collect::<Vec<_>>()).unwrap());
     assert!(page.document.has_unreadable());

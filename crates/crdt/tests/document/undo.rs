@@ -45,52 +45,74 @@ fn a_row_returns_between_rows_that_differ_from_it_only_in_their_ids() {
 }
 
 #[test]
-fn the_last_row_goes_although_another_has_ticked_it_and_returns_with_the_tick() {
+fn one_undo_takes_back_at_most_one_step() {
     let mut ana = Page::<Shopping>::new(1);
-    let [_, eggs, tea] =
-        ["milk", "eggs", "tea"].map(|it| ana.edit(|list| list.items.push(item(it))));
+    let [.., typo] = ["milk", "eggs", "typo"].map(|it| ana.edit(|list| list.items.push(item(it))));
     let mut ben: Page<Shopping> = ana.fork(2);
-    ben.edit(|list| [eggs, tea].map(|id| list.items[id].is_done.set(true)));
-    ben.edit(|list| list.items.move_to(tea, 0));
+    ben.edit(|list| list.items.remove(typo));
     ana.pull(&ben);
 
-    for _ in 0..2 {
-        ana.undo();
-        ben.merge(&ana.delta);
-        assert_eq!(texts(ben.state()), ["milk", "eggs"]);
+    assert!(ana.undo());
+    assert!(ana.delta.is_empty());
+    assert_eq!(texts(ana.state()), ["milk", "eggs"]);
 
-        ana.redo();
-        ben.merge(&ana.delta);
-        let ticks = Vec::from_iter(ben.state().items.iter().map(|(_, it)| *it.is_done.get()));
-        assert_eq!(texts(ben.state()), ["tea", "milk", "eggs"]);
-        assert_eq!(ticks, [true, false, true]);
-    }
+    assert!(ana.undo());
+    assert_eq!(texts(ana.state()), ["milk"]);
 }
 
 #[test]
-fn a_new_row_goes_with_the_new_keys_above_and_below_it() {
+fn a_new_row_stays_if_another_has_written_to_it_but_not_if_another_has_moved_it() {
+    let mut ana = Page::<Shopping>::new(1);
+    let [milk, eggs, tea] =
+        ["milk", "eggs", "tea"].map(|it| ana.edit(|list| list.items.push(item(it))));
+    let mut ben: Page<Shopping> = ana.fork(2);
+    ben.edit(|list| list.items[milk].text.set("oat milk".into()));
+    ben.edit(|list| list.items[eggs].is_done.set(true));
+    ben.edit(|list| list.items.move_to(tea, 0));
+    ana.pull(&ben);
+
+    while ana.undo() {}
+
+    assert_eq!(texts(ana.state()), ["oat milk", "eggs"]);
+    assert!(*ana.state().items[eggs].is_done.get());
+}
+
+#[test]
+fn a_new_row_that_stays_keeps_all_its_content_and_the_new_key_above_it() {
     type Polls = Map<u8, List<Map<u8, Counter>>>;
     let mut ana = Page::<Polls>::new(1);
-    let row = ana.edit(|polls| polls.entry(0).push(Map::from_iter([(7, 1.into())])));
+    let row = ana.edit(|polls| {
+        polls.entry(0).push(Map::from_iter([(6, 2.into())]));
+        polls.entry(0).push(Map::from_iter([(7, 1.into()), (8, 3.into())]))
+    });
     let mut ben = ana.fork::<Polls>(2);
     ben.edit(|polls| polls.entry(0)[row].entry(7).add(10));
     ana.pull(&ben);
 
     ana.undo();
-    ben.merge(&ana.delta);
-    assert!(ana.state().is_empty());
-    assert_eq!(ana.tree(), ben.tree());
 
-    ana.redo();
-    assert_eq!(json!(ana.state()), json!({ "0": [{ "7": 11 }] }));
+    assert_eq!(json!(ana.state()), json!({ "0": [{ "7": 11, "8": 3 }] }));
+}
+
+#[test]
+fn an_undo_does_not_bring_back_what_another_has_since_removed() {
+    let mut ana = Page::<Map<u8, Register<u8>>>::new(1);
+    ana.edit(|map| map.insert(0, 1.into()));
+    ana.edit(|map| map.insert(0, 2.into()));
+    let mut ben = ana.fork::<Map<u8, Register<u8>>>(2);
+    ben.edit(|map| map.remove(&0));
+    ana.pull(&ben);
+
+    ana.undo();
+
+    assert!(ana.state().is_empty());
 }
 
 #[test]
 fn a_new_key_stays_for_the_row_of_another() {
     let mut ana = Page::<Map<u8, Shopping>>::new(1);
-    let tea = ana.edit(|shops| shops.entry(0).items.push(item("tea")));
+    ana.edit(|shops| shops.entry(0).items.push(item("tea")));
     let mut ben = ana.fork::<Map<u8, Shopping>>(2);
-    ben.edit(|shops| shops.entry(0).items[tea].is_done.set(true));
     ben.edit(|shops| shops.entry(0).items.push(item("jam")));
     ana.pull(&ben);
     ana.undo();

@@ -6,14 +6,13 @@ use serde_json::json;
 
 use super::{Page, Shopping, shopping, texts};
 
-/// The ids decide which write wins, and few ids are below the small ones.
+/// The ids decide which of two concurrent writes wins.
 const WRITERS: [[u64; 2]; 6] = [[1, 2], [2, 1], [0, 1], [1, 0], [7, u64::MAX], [u64::MAX, 7]];
 
 /// One text, stored in each way in which a value can be replaced.
 #[derive(Shared, Serialize)]
 struct Texts {
     field: Register<String>,
-    /// A number is encoded like a counter's share.
     initial: Register<u8>,
     rows: List<Register<String>>,
     edited: Map<u8, Register<String>>,
@@ -133,9 +132,8 @@ fn a_third_concurrent_write_outlasts_two_undos() {
     }
 }
 
-/// `Document::undo` documents this limit.
 #[test]
-fn an_undo_competes_like_any_edit_with_a_write_that_has_not_arrived() {
+fn a_restored_value_loses_to_a_write_that_had_not_arrived() {
     for [mut ana, mut ben, _] in conflicts(&[], &[]) {
         ana.write("milk");
         ben.write("rice");
@@ -143,15 +141,29 @@ fn an_undo_competes_like_any_edit_with_a_write_that_has_not_arrived() {
         ben.undo();
         ana.sync(&mut ben);
 
-        let winner = if ben.writer > ana.writer { "tea" } else { "milk" };
-        ana.assert_shows(winner);
-        ben.assert_shows(winner);
+        ana.assert_shows("milk");
+        ben.assert_shows("milk");
     }
 }
 
-/// `Document::undo` documents this limit.
 #[test]
-fn a_step_that_another_writer_has_replaced_and_restored_is_skipped() {
+fn a_restored_value_loses_to_a_write_that_followed_its_removal() {
+    let mut ana = Page::<Register<u8>>::new(9);
+    for value in 1..5 {
+        ana.edit(|it| it.set(value));
+    }
+    ana.edit(|it| *it = Register::default());
+    let mut ben = ana.fork::<Register<u8>>(1);
+    ben.edit(|it| it.set(7));
+
+    ana.undo();
+    ana.sync(&mut ben);
+
+    assert_eq!(*ana.state().get(), 7);
+}
+
+#[test]
+fn a_step_that_another_writer_has_replaced_and_restored_can_be_undone() {
     let (mut ana, [tea]) = shopping(["tea"]);
     ana.edit(|list| list.items[tea].is_done.set(true));
     let mut ben = ana.fork::<Shopping>(2);
@@ -160,10 +172,9 @@ fn a_step_that_another_writer_has_replaced_and_restored_is_skipped() {
     ana.sync(&mut ben);
 
     ana.undo();
-    assert!(ana.state().items.is_empty());
 
-    ana.redo();
     assert_eq!(texts(ana.state()), ["tea"]);
+    assert!(!*ana.state().items[tea].is_done.get());
 }
 
 #[test]
@@ -211,7 +222,28 @@ fn an_undone_insertion_adds_nothing_to_the_concurrent_one() {
     assert_eq!(json!(ben.state().get(&0)), json!({ "title": "rice", "note": "", "likes": 1 }));
 
     ben.undo();
-    assert_eq!(json!(ben.state().get(&0)), json!({ "title": "tea", "note": "hot", "likes": 1 }));
+    assert_eq!(json!(ben.state().get(&0)), json!({ "title": "water", "note": "hot", "likes": 1 }));
+}
+
+#[test]
+fn two_concurrent_undos_of_insertions_restore_the_whole_value_once() {
+    type Shelves = Map<u8, List<Counter>>;
+    let mut ana = Page::<Shelves>::new(1);
+    ana.edit(|it| {
+        let row = it.entry(0).push(Counter::new());
+        it.entry(0)[row].add(5);
+    });
+    let before = ana.state().clone();
+    let mut ben = ana.fork::<Shelves>(2);
+    ana.edit(|it| it.insert(0, List::new()));
+    ben.edit(|it| it.insert(0, List::new()));
+    ana.sync(&mut ben);
+
+    ana.undo();
+    ben.undo();
+    ana.sync(&mut ben);
+
+    assert_eq!(ana.state(), &before);
 }
 
 #[test]

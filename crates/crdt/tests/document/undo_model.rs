@@ -1,8 +1,8 @@
 //! Undo and redo beside two naive models, which remember whole states.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use delta_crdt::{Counter, List, Register, Set, Shared};
+use delta_crdt::{Counter, List, Register, RowId, Set, Shared};
 use proptest::prelude::{any, proptest};
 
 use super::plain_rust::{Folder, content, meddle};
@@ -60,129 +60,186 @@ fn run_alone(mut dice: Dice) {
 
 #[derive(Shared, Default)]
 struct Row {
-    name: Register<usize>,
     value: Register<usize>,
     count: Counter,
     tags: Set<usize>,
 }
 
+/// Values and tags are never used twice, so an equal value is the same write.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Plain {
     value: usize,
-    count: i64,
-    tags: Vec<usize>,
+    /// The writer of each addition of 1, with a number that names the addition.
+    additions: BTreeSet<(u64, usize)>,
+    tags: BTreeSet<usize>,
 }
 
-/// Values and tags are never used twice, so an equal value is the same write.
+type Rows = BTreeMap<RowId, Plain>;
+
 enum Operation {
-    Replace { from: usize, to: usize },
-    Add(i64),
+    Replace {
+        from: usize,
+        to: usize,
+    },
+    Add((u64, usize)),
+    Subtract((u64, usize)),
     Tag(usize),
     Untag(usize),
-    Remove,
+    /// Removes the row unless it has something that this one lacks.
+    Remove(Plain),
     Restore(Plain),
 }
 
-/// Applies an operation to the row with this name, and returns its inverse if it had an effect.
-fn apply(
-    rows: &mut BTreeMap<usize, Plain>,
-    name: usize,
-    operation: Operation,
-) -> Option<Operation> {
-    Some(match (operation, rows.get_mut(&name)) {
+/// Applies an operation to a row, and returns its inverse if it had an effect.
+fn apply(rows: &mut Rows, (id, operation): (RowId, Operation)) -> Option<(RowId, Operation)> {
+    let inverse = match (operation, rows.get_mut(&id)) {
         (Operation::Replace { from, to }, Some(row)) if row.value == from => {
             row.value = to;
             Operation::Replace { from: to, to: from }
         }
-        (Operation::Add(amount), Some(row)) => {
-            row.count += amount;
-            Operation::Add(-amount)
+        (Operation::Add(it), Some(row)) => {
+            row.additions.insert(it).then_some(Operation::Subtract(it))?
         }
+        (Operation::Subtract(it), Some(row)) => Operation::Add(row.additions.take(&it)?),
         (Operation::Tag(tag), Some(row)) => {
-            row.tags.insert(row.tags.binary_search(&tag).err()?, tag);
-            Operation::Untag(tag)
+            row.tags.insert(tag).then_some(Operation::Untag(tag))?
         }
-        (Operation::Untag(tag), Some(row)) => {
-            Operation::Tag(row.tags.remove(row.tags.binary_search(&tag).ok()?))
+        (Operation::Untag(tag), Some(row)) => Operation::Tag(row.tags.take(&tag)?),
+        (Operation::Remove(own), Some(row))
+            if row.value == own.value
+                && row.additions.is_subset(&own.additions)
+                && row.tags.is_subset(&own.tags) =>
+        {
+            Operation::Restore(rows.remove(&id)?)
         }
-        (Operation::Remove, _) => Operation::Restore(rows.remove(&name)?),
-        (Operation::Restore(row), _) => {
-            rows.insert(name, row);
-            Operation::Remove
+        (Operation::Restore(row), None) => {
+            rows.insert(id, row.clone());
+            Operation::Remove(row)
         }
         _ => return None,
-    })
+    };
+    Some((id, inverse))
 }
 
-fn edit_row(list: &mut List<Row>, fresh: usize, dice: &mut Dice) -> Option<(usize, Operation)> {
-    if dice.below(8) == 0 {
-        list.push(Row { name: fresh.into(), ..Row::default() });
-        return Some((fresh, Operation::Restore(Plain::default())));
+/// Makes a random edit, and returns it as an operation. `fresh` names what the edit writes.
+fn edit_row(
+    list: &mut List<Row>,
+    rows: &Rows,
+    fresh: (u64, usize),
+    dice: &mut Dice,
+) -> (RowId, Operation) {
+    let (writer, number) = fresh;
+    if list.is_empty() || dice.below(6) == 0 {
+        let id = list.push(Row { value: number.into(), ..Row::default() });
+        return (id, Operation::Restore(Plain { value: number, ..Plain::default() }));
     }
     let id = dice.row(list);
-    let row = list.get_mut(id)?;
-    let name = *row.name.get();
-    let from = *row.value.get();
-    let tag = row.tags.iter().next().copied();
-    let operation = match (dice.below(12), tag) {
-        (0, _) => {
+    let row = &mut list[id];
+    let plain = &rows[&id];
+    let operation = match (dice.below(12), plain.tags.first()) {
+        (0..3, _) => {
             list.remove(id);
-            Operation::Remove
+            Operation::Remove(plain.clone())
         }
-        (1..5, _) => {
-            row.value.set(fresh);
-            Operation::Replace { from, to: fresh }
+        (3..6, _) => {
+            row.value.set(number);
+            Operation::Replace { from: plain.value, to: number }
         }
-        (5..8, _) => {
+        // The model of the counters covers repeated additions.
+        (6..8, _) if plain.additions.iter().all(|(other, _)| *other != writer) => {
             row.count.add(1);
-            Operation::Add(1)
+            Operation::Add(fresh)
         }
-        (8..10, Some(tag)) => {
+        (8..10, Some(&tag)) => {
             row.tags.remove(&tag);
             Operation::Untag(tag)
         }
         _ => {
-            row.tags.insert(fresh);
-            Operation::Tag(fresh)
+            row.tags.insert(number);
+            Operation::Tag(number)
         }
     };
-    Some((name, operation))
+    (id, operation)
 }
 
-/// Ana edits and undoes, while Ben edits the same rows. Both add rows.
+/// Three pages edit, undo and redo in turns. The model knows a row only by the id that it got first.
 fn run_together(mut dice: Dice) {
-    const FIRST_ROWS: usize = 4;
-    let mut ben = Page::<List<Row>>::new(1 + 2 * dice.below(2) as u64);
-    ben.edit(|list| {
-        list.extend((0..FIRST_ROWS).map(|name| Row { name: name.into(), ..Row::default() }));
-    });
-    let mut ana = ben.fork::<List<Row>>(2);
-    let mut rows = BTreeMap::from_iter((0..FIRST_ROWS).map(|name| (name, Plain::default())));
-    let mut inverses = Vec::new();
+    let mut pages = [1, 2, 3].map(Page::<List<Row>>::new);
+    let mut stacks: [[Vec<_>; 2]; 3] = Default::default();
+    let mut rows = Rows::new();
 
-    for fresh in FIRST_ROWS..80 {
+    for number in 1..120 {
         let turn = dice.below(3);
-        if turn == 0 {
-            let mut latest = std::iter::from_fn(|| inverses.pop());
-            assert_eq!(ana.undo(), latest.any(|(name, it)| apply(&mut rows, name, it).is_some()));
-        } else {
-            let page = if turn == 1 { &mut ana } else { &mut ben };
-            let Some((name, it)) = page.edit(|list| edit_row(list, fresh, &mut dice)) else {
-                continue;
-            };
-            inverses.extend(apply(&mut rows, name, it).filter(|_| turn == 1).map(|it| (name, it)));
+        let page = &mut pages[turn];
+        let [done, undone] = &mut stacks[turn];
+        match dice.below(6) {
+            0 | 1 => {
+                assert_eq!(page.undo(), !done.is_empty());
+                undone.extend(done.pop().and_then(|step| apply(&mut rows, step)));
+            }
+            2 => {
+                assert_eq!(page.redo(), !undone.is_empty());
+                done.extend(undone.pop().and_then(|step| apply(&mut rows, step)));
+            }
+            _ => {
+                let fresh = (page.writer, number);
+                let step = page.edit(|list| edit_row(list, &rows, fresh, &mut dice));
+                done.extend(apply(&mut rows, step));
+                undone.clear();
+            }
         }
-        ana.sync(&mut ben);
 
-        let shown = ana.state().iter().map(|(_, Row { name, value, count, tags })| {
-            let tags = tags.iter().copied().collect();
-            (*name.get(), Plain { value: *value.get(), count: count.value(), tags })
-        });
-        // A row that was added while another one was away may be on either side of it.
-        let (mut shown, mut added): (Vec<_>, Vec<_>) = shown.partition(|it| it.0 < FIRST_ROWS);
-        added.sort_by_key(|it| it.0);
-        shown.append(&mut added);
-        assert_eq!(shown, Vec::from_iter(rows.clone()));
+        let delta = page.delta.clone();
+        for page in &mut pages {
+            page.merge(&delta);
+            assert_eq!(page.state().len(), rows.len());
+            for (&id, plain) in &rows {
+                let row = page.state().get(id).expect("the id still finds its row");
+                assert_eq!(*row.value.get(), plain.value);
+                assert_eq!(usize::try_from(row.count.value()), Ok(plain.additions.len()));
+                assert!(row.tags.iter().eq(&plain.tags));
+            }
+        }
+    }
+}
+
+/// Three pages do all that they can concurrently, and hear of each other only now and then.
+fn run_apart(mut dice: Dice) {
+    let mut pages = [1, 2, 3].map(Page::<Folder>::new);
+    let mut spare = Folder::default();
+    let mut backup = pages[0].document.backup();
+
+    for _ in 0..80 {
+        let other = pages[dice.below(3)].clone();
+        let page = &mut pages[dice.below(3)];
+        match dice.below(16) {
+            0..4 => _ = page.undo(),
+            4 | 5 => _ = page.redo(),
+            6..10 => _ = page.pull(&other),
+            10 => backup = page.document.backup(),
+            11 => {
+                page.restore(&backup);
+                let mut elsewhere = Page::<Folder>::new(9);
+                elsewhere.restore(&backup);
+                assert_eq!(page.state(), elsewhere.state());
+            }
+            _ => {
+                let before = page.state().clone();
+                let wanted = page.edit(|folder| {
+                    for _ in 0..=dice.below(8) {
+                        meddle(folder, &mut spare, &mut dice);
+                    }
+                    content(folder)
+                });
+                assert_eq!(content(page.state()), wanted);
+                let mut undone = page.clone();
+                if !page.delta.is_empty() {
+                    undone.undo();
+                }
+                assert_eq!(undone.state(), &before, "an undo restores the ids too");
+            }
+        }
+        assert_eq!(page.state(), page.fork::<Folder>(0).state());
     }
 }
 
@@ -197,6 +254,11 @@ proptest! {
     #[test]
     fn an_undo_leaves_alone_what_another_has_written(seed in any::<u64>()) {
         run_together(Dice(seed));
+    }
+
+    #[test]
+    fn edits_undos_and_backups_work_on_whatever_concurrent_ones_have_left(seed in any::<u64>()) {
+        run_apart(Dice(seed));
     }
 }
 

@@ -18,8 +18,9 @@ pub enum Error {
     /// The message is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
     #[error("the message is longer than {} bytes", limits::MESSAGE_BYTES)]
     MessageTooLarge,
-    /// Other pages could not decode the value. See [`State`](super::State) for the attributes of serde that cause this.
-    #[error("the value does not survive postcard's encoding")]
+    /// Other pages could not decode the value, or would get another one. In a register that happens to `Some(None)`.
+    /// [`State`](super::State) lists the causes in a lattice or an ephemeral message.
+    #[error("the value does not survive its encoding")]
     Encoding,
     /// The CRDT has refused the change.
     #[error(transparent)]
@@ -34,9 +35,13 @@ pub enum Error {
     /// page goes on, but an edit fails with this error if it could lose a field that this page does not know.
     #[error("there is a newer version of this page, so please reload it")]
     Outdated,
-    /// Stored data does not fit this page's type. It is left as it is, for a page that can read it.
+    /// Stored data does not fit this page's type. It is left as it is, for a page that can read it, so an edit
+    /// that would replace it fails with this error.
     #[error("some stored data is from another version of this page, and is not shown")]
     Unreadable,
+    /// The bytes to restore are not a complete backup of this type of state.
+    #[error("that is not a backup of this application, or it is damaged")]
+    InvalidBackup,
     /// The browser's storage is full or forbidden, was cleared, or does not answer. The page tries again.
     ///
     /// The [`log`] names the cause.
@@ -62,6 +67,8 @@ impl From<delta_crdt::Error> for Error {
             delta_crdt::Error::Encoding => Self::Encoding,
             delta_crdt::Error::Gone => Self::Gone,
             delta_crdt::Error::Outdated => Self::Outdated,
+            delta_crdt::Error::Unreadable => Self::Unreadable,
+            delta_crdt::Error::InvalidBackup => Self::InvalidBackup,
             other => Self::Crdt(other),
         }
     }

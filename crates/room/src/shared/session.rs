@@ -1,5 +1,6 @@
 //! What the user of a page, and its shell, can do with a shared state.
 
+use alloc::vec::Vec;
 use core::mem::take;
 use core::time::Duration;
 
@@ -171,15 +172,29 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// The state would be too large, or the session is over.
     pub fn revert(&mut self, now: Instant, direction: Direction) -> Result<bool, Error> {
         let reverted = self.act(now, |shared, _| {
-            // Raise the version even if no delta results. Edits that other pages have overwritten are dropped from the
-            // history without changing the state, and that may change the result of `can_revert`.
-            shared.version += 1;
             let delta = shared.value.revert(shared.author, direction)?;
             let Some(delta) = delta else { return Ok(false) };
             shared.propagate(now, &delta, Source::Tab);
             Ok(true)
         });
         reverted.unwrap_or(Err(Error::Ended))
+    }
+
+    /// The state as bytes for [`restore`](Self::restore).
+    #[must_use]
+    pub fn backup(&self) -> Vec<u8> {
+        self.application().value.backup()
+    }
+
+    /// Replaces the state with a backup, and sends that change to the other pages.
+    ///
+    /// # Errors
+    ///
+    /// The backup is invalid or too large, or the session is over.
+    pub fn restore(&mut self, now: Instant, backup: &[u8]) -> Result<(), Error> {
+        let mut draft = self.lend()?;
+        let delta = draft.value.restore(draft.author, backup);
+        self.take_back(now, draft, delta)
     }
 
     /// Whether there is an edit to undo or redo.

@@ -5,6 +5,7 @@ mod plain;
 
 use alloc::borrow::Cow;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use delta_crdt::Lattice;
 use delta_crdt::document::{self, Root};
@@ -154,6 +155,20 @@ pub trait Value: Default {
 
     /// Clears the history of edits to undo or redo.
     fn clear_history(&mut self) {}
+
+    /// The state as bytes for [`restore`](Self::restore). Only a state that is edited in place has backups.
+    fn backup(&self) -> Vec<u8> {
+        Vec::new()
+    }
+
+    /// Replaces the state with a backup, and returns the delta if anything has changed.
+    ///
+    /// # Errors
+    ///
+    /// The backup is invalid or too large. The state stays as it is.
+    fn restore(&mut self, _: Author, _backup: &[u8]) -> Result<Option<Self::Delta>, Error> {
+        Err(Error::InvalidBackup)
+    }
 
     /// After a merge: checks whether another version of the application has written the state, and reports any mismatch
     /// to the callback. If this page records itself as the newest version, returns the delta of that change.

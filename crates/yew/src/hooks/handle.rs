@@ -22,6 +22,8 @@ pub(super) trait Access<T> {
     fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
     fn revert(&self, direction: Direction) -> Result<bool, Error>;
     fn can_revert(&self, direction: Direction) -> bool;
+    fn backup(&self) -> Vec<u8>;
+    fn restore(&self, backup: &[u8]) -> Result<(), Error>;
     fn report(&self, error: Error);
     fn person(&self) -> PlayerId;
     fn me(&self) -> Replica;
@@ -112,6 +114,32 @@ impl<T: Shared + 'static> RoomHandle<T> {
     #[must_use]
     pub fn can_redo(&self) -> bool {
         self.0.can_revert(Direction::Redo)
+    }
+
+    /// The whole state as bytes, for [`restore`](Self::restore). Unlike an export through serde, a backup has the ids
+    /// of the rows, and the data that this version of the page can't read. It is not encrypted.
+    ///
+    /// # Panics
+    ///
+    /// Inside an edit of the same room.
+    #[must_use]
+    pub fn backup(&self) -> Vec<u8> {
+        self.0.backup()
+    }
+
+    /// Replaces the state, for everybody, with a [backup](Self::backup) of this or another room. This is an edit, and
+    /// can be undone.
+    ///
+    /// # Errors
+    ///
+    /// The backup is [invalid](Error::InvalidBackup) or too large, or this page is no longer in the room. Nothing has
+    /// changed then.
+    ///
+    /// # Panics
+    ///
+    /// Inside an edit of the same room.
+    pub fn restore(&self, backup: &[u8]) -> Result<(), Error> {
+        self.0.restore(backup)
     }
 }
 

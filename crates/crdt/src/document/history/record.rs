@@ -1,263 +1,191 @@
 //! What one edit did to the tree, and the delta that takes it back.
+//!
+//! A record names writes by their origins. So it finds them again after any replica has removed and
+//! restored them.
 
-use alloc::{boxed::Box, vec::Vec};
-use core::iter::successors;
+use alloc::{boxed::Box, vec, vec::Vec};
 
-use crate::document::{
-    Tree,
-    chunks::Chunks,
-    copy::{self, Copies},
-    dots::{Dot, Dots, Span},
-    nodes::{ByDot, ByParent, Node},
-    position::Position,
-    tree::Diff,
-    visit::Kind,
-    writer::{Role, Roles, Writer},
+use crate::{
+    document::{
+        Tree,
+        copy::{self, Identity},
+        dots::{Dot, Dots, Span},
+        nodes::{ByDot, ByParent, Form, Node},
+        tree::Diff,
+        visit::Kind,
+        writer::{Intent, Replacement, Writer},
+    },
+    error::Error,
 };
 
 /// About the memory of a node besides its value.
-const NODE_BYTES: usize = 64;
+const NODE_BYTES: usize = 80;
 
+/// The dot and the parent of each node are origins.
 #[derive(Clone, Debug)]
 pub(in crate::document) struct Record {
     added: Box<[Node]>,
     /// With all that was below them.
     removed: Box<[Node]>,
-    roles: Roles,
-}
-
-/// What nodes compete for: a parent, a label, and for keys and rows the key or the position.
-type Place<'a> = (Dot, u32, &'a [u8]);
-
-#[derive(Default)]
-struct Places<'a>(Chunks<Place<'a>>);
-
-/// The state of one [`Record::revert`].
-struct Reversal<'a> {
-    record: &'a Record,
-    writer: &'a Writer<'a>,
-    /// The record's removed nodes.
-    removed: &'a ByParent,
-    /// Where the reversal removes a node that the edit added.
-    vacated: Places<'a>,
-    /// Where such a node must stay, or where others have removed it.
-    taken: Places<'a>,
-    /// The removed nodes to copy, and those of them that become fallbacks.
-    returning: ByDot,
-    hidden: ByDot,
+    replacements: Vec<Replacement>,
 }
 
 impl Record {
-    pub(in crate::document) fn new(diff: Diff, roles: Roles) -> Self {
-        Self { added: diff.added.into(), removed: diff.removed.into(), roles }
+    /// Records the change that has made `tree`.
+    pub(in crate::document) fn new(mut diff: Diff, intent: Intent, tree: &Tree) -> Self {
+        let mut removed_copies = ByDot::new();
+        for node in &mut diff.removed {
+            if let Some(returning) = intent.returning.get(node.dot) {
+                node.clone_from(returning);
+            }
+            if node.is_copy() {
+                removed_copies.insert(node.clone());
+            }
+        }
+        for node in diff.added.iter_mut().chain(&mut diff.removed) {
+            node.dot = node.origin;
+            node.parent = match removed_copies.get(node.parent) {
+                Some(parent) => parent.origin,
+                None => tree.origin_of(node.parent),
+            };
+        }
+        let replacements = intent.replacements;
+        Self { added: diff.added.into(), removed: diff.removed.into(), replacements }
     }
 
     /// The record of the change that has reverted this one.
-    pub(super) fn into_inverse(self, diff: Diff) -> Self {
-        Self::new(diff, self.roles)
+    pub(super) fn into_inverse(self, diff: Diff, tree: &Tree) -> Self {
+        let reverse = |Replacement { old, new }| Replacement { old: new, new: old };
+        let replacements = self.replacements.into_iter().map(reverse).collect();
+        Self::new(diff, Intent { replacements, ..Intent::default() }, tree)
     }
 
     pub(super) fn bytes(&self) -> usize {
         self.added.iter().chain(&self.removed).map(|node| NODE_BYTES + node.value.len()).sum()
     }
 
-    /// From now on, the record refers to these copies instead of their originals.
-    pub(super) fn follow(&mut self, copies: &Copies) {
-        for node in self.added.iter_mut().chain(&mut self.removed) {
-            node.dot = copies.of(node.dot).unwrap_or(node.dot);
-            node.parent = copies.of(node.parent).unwrap_or(node.parent);
-        }
+    /// Removes what the edit added, and restores what it removed, except where others have written.
+    pub(in crate::document) fn revert(&self, writer: &Writer<'_>, limit: usize) {
+        let vacated = self.remove_added(writer);
+        self.restore_removed(writer, &vacated, limit.max(writer.tree.node_bytes()));
     }
 
-    /// Removes what the edit added, and copies what it removed, except where others have written.
-    /// An added row goes in any case.
-    pub(in crate::document) fn revert(&self, writer: &Writer<'_>) -> Copies {
+    /// Returns the origins of the nodes that it removes.
+    fn remove_added(&self, writer: &Writer<'_>) -> Dots {
         let tree = writer.tree;
+        let added: Vec<_> = self.added.iter().flat_map(|node| instances(node, tree)).collect();
+        let kept = kept(&added, &origins(&self.added), tree);
+        let mut vacated = Dots::default();
+        for node in added.into_iter().filter(|node| kept.get(node.dot).is_none()) {
+            writer.remove(node.dot);
+            vacated.insert(Span::of(node.origin));
+        }
+        vacated
+    }
+
+    fn restore_removed(&self, writer: &Writer<'_>, vacated: &Dots, max_bytes: usize) {
+        let tree = writer.tree;
+        let mut replaced = Dots::default();
+        let mut freed = Dots::default();
+        for &Replacement { old, new } in &self.replacements {
+            replaced.insert(Span::of(old));
+            if vacated.contains(new) {
+                freed.insert(Span::of(old));
+            }
+        }
         let mut removed = ByParent::default();
         for node in &self.removed {
             removed.insert(node);
         }
-        let mut reversal = Reversal {
-            record: self,
-            writer,
-            removed: &removed,
-            vacated: Places::default(),
-            taken: Places::default(),
-            returning: ByDot::default(),
-            hidden: ByDot::default(),
-        };
-        reversal.remove_added();
 
-        let has_parent =
-            |it: &&Node| it.parent == Dot::ROOT || tree.nodes().get(it.parent).is_some();
-        let tops: Vec<_> = removed.iter().filter(has_parent).collect();
-        for field in tops.chunk_by(|one, next| (one.parent, one.label) == (next.parent, next.label))
-        {
-            match self.roles.of(field[0].label) {
-                Role::Value | Role::Key => reversal.restore_values(field),
-                Role::Share => reversal.restore_shares(field),
-                Role::Row => reversal.restore_rows(field),
+        let removed_origins = origins(&self.removed);
+        for node in removed.iter().filter(|node| !removed_origins.contains(node.parent)) {
+            let was_replaced = replaced.contains(node.origin);
+            if was_replaced && !freed.contains(node.origin) {
+                // Others have since replaced or removed what took its place, or have written into it.
+                continue;
             }
-        }
-        copy::write(writer, &reversal.returning, &reversal.hidden, None)
-    }
-
-    /// Whether a key that the edit added must stay for what others have written into it.
-    pub(in crate::document) fn has_key_in_use(&self, tree: &Tree) -> bool {
-        self.in_use(tree).spans().next().is_some()
-    }
-
-    /// The added keys into which others have written. What goes with an added row does not count.
-    fn in_use(&self, tree: &Tree) -> Dots {
-        let mut own = Dots::default();
-        let mut in_use = Dots::default();
-        for node in &self.added {
-            own.insert(Span::of(node.dot));
-        }
-        let own_parent =
-            |node: &Node| tree.nodes().get(node.parent).filter(|parent| own.contains(parent.dot));
-        let children = own.spans().flat_map(|span| tree.children().below(span));
-        for child in children.filter(|it| !own.contains(it.dot) && it.label != Kind::Move as u32) {
-            let above = || successors(own_parent(child), |node| own_parent(node));
-            if above().all(|node| self.roles.of(node.label) != Role::Row) {
-                for node in above() {
-                    in_use.insert(Span::of(node.dot));
+            let (source, index) = match instances(node, tree).find(|it| !writer.removes(it.dot)) {
+                None => (node, &removed),
+                // Another replica has restored it. Without a copy of that, this delta would leave
+                // an empty place wherever that replica's delta is missing.
+                Some(restored) if was_replaced => (restored, tree.children()),
+                Some(_) => continue,
+            };
+            for parent in parents(node, writer) {
+                copy::write(writer, source, index, parent, Identity::Same);
+                if writer.added_bytes() > max_bytes {
+                    return writer.fail(Error::TooLarge);
                 }
             }
         }
-        in_use
-    }
-
-    fn place<'a>(&self, node: &'a Node, index: &'a ByParent) -> Place<'a> {
-        let bytes: &[u8] = match self.roles.of(node.label) {
-            Role::Value | Role::Share => &[],
-            Role::Key => &node.value,
-            Role::Row => &Position::node(node, index).value,
-        };
-        (node.parent, node.label, bytes)
     }
 }
 
-impl<'a> Reversal<'a> {
-    fn remove_added(&mut self) {
-        let tree = self.writer.tree;
-        let in_use = self.record.in_use(tree);
-        for node in &self.record.added {
-            let role = self.record.roles.of(node.label);
-            let place = self.record.place(node, tree.children());
-            let stays = in_use.contains(if role == Role::Value { node.parent } else { node.dot });
-            if stays || tree.nodes().get(node.dot).is_none() {
-                self.taken.insert(place);
-            } else {
-                self.writer.remove(node.dot);
-                self.vacated.insert(place);
-            }
-        }
+fn origins(nodes: &[Node]) -> Dots {
+    let mut origins = Dots::default();
+    for node in nodes {
+        origins.insert(Span::of(node.origin));
     }
-
-    fn restore_shares(&mut self, field: &[&'a Node]) {
-        for node in field {
-            if !self.taken.contains(self.record.place(node, self.removed)) {
-                copy::gather(node, self.removed, &mut self.returning);
-            }
-        }
-    }
-
-    fn restore_rows(&mut self, field: &[&'a Node]) {
-        for rival in self.staying_beside(field[0]) {
-            self.taken.insert(self.record.place(rival, self.writer.tree.children()));
-        }
-        for row in field {
-            copy::gather(row, self.removed, &mut self.returning);
-            if self.taken.contains(self.record.place(row, self.removed)) {
-                break_tie(row, self.removed, &mut self.returning);
-            }
-        }
-    }
-
-    /// Restores the values of a register, or the keys of a map.
-    fn restore_values(&mut self, field: &[&'a Node]) {
-        let index = self.writer.tree.children();
-        let mut staying = Chunks::<(Place<'_>, &Node)>::new();
-        for node in self.staying_beside(field[0]) {
-            let place = self.record.place(node, index);
-            staying.insert(staying.seek(&|(other, _)| *other < place), (place, node));
-        }
-
-        for node in field {
-            let place = self.record.place(node, self.removed);
-            let from_place = staying.tail(staying.seek(&|(other, _)| *other < place));
-            let rivals: Vec<_> =
-                from_place.take_while(|(other, _)| *other == place).map(|(_, it)| *it).collect();
-            let is_vacated = self.vacated.contains(place);
-            let is_free = rivals.iter().all(|rival| is_unused_fallback(rival, index));
-            if is_free && (is_vacated || !self.taken.contains(place)) {
-                self.restore_instead_of(node, &rivals);
-            } else if is_vacated {
-                // The rivals' writers may be undoing too, and then nothing would be left.
-                self.restore_behind(node, &rivals);
-            }
-        }
-    }
-
-    fn restore_instead_of(&mut self, node: &Node, fallbacks: &[&Node]) {
-        for fallback in fallbacks {
-            self.writer.remove(fallback.dot);
-        }
-        copy::gather(node, self.removed, &mut self.returning);
-
-        // The rivals of a register in a fallback key are below the key's other insertions.
-        let mut replaced = self.writer.tree.children().field(node.parent, node.label);
-        let is_value = self.record.roles.of(node.label) == Role::Value;
-        if is_value && node.parent.is_fallback() && replaced.any(|it| it.dot.is_fallback()) {
-            self.hidden.insert(node.clone());
-        }
-    }
-
-    /// Restores as much of a value or key as its rivals hide. All insertions of a key are merged, so
-    /// its counters and collections would show, and so would a register that no rival has set.
-    fn restore_behind(&mut self, node: &Node, rivals: &[&Node]) {
-        if rivals.iter().any(|rival| rival.dot.is_below_fallbacks()) {
-            return;
-        }
-        let index = self.writer.tree.children();
-        let registers = self.removed.below(Span::of(node.dot)).filter(|child| {
-            let mut values = rivals.iter().flat_map(|rival| index.field(rival.dot, child.label));
-            let is_register = self.record.roles.declared(child.label) == Some(Role::Value);
-            is_register && values.any(|value| !value.dot.is_below_fallbacks())
-        });
-        for node in registers.chain([node]) {
-            self.returning.insert(node.clone());
-            self.hidden.insert(node.clone());
-        }
-    }
-
-    /// The tree's nodes in the field of `node`, without those that the reversal removes.
-    fn staying_beside(&self, node: &Node) -> Vec<&'a Node> {
-        let field = self.writer.tree.children().field(node.parent, node.label);
-        field.filter(|it| !self.writer.removes(it.dot)).collect()
-    }
+    origins
 }
 
-/// Whether this is a fallback into which nobody has written.
-fn is_unused_fallback(node: &Node, index: &ByParent) -> bool {
-    node.dot.is_fallback() && index.below(Span::of(node.dot)).all(|child| child.dot.is_fallback())
+/// The nodes of the tree that stand for a recorded one.
+fn instances<'a>(recorded: &Node, tree: &'a Tree) -> impl Iterator<Item = &'a Node> {
+    tree.instances(recorded.origin).filter(|node| tree.origin_of(node.parent) == recorded.parent)
 }
 
-/// Rows with equal digits are in the order of their ids. So the copy gets the old id as more digits.
-fn break_tie(row: &Node, removed: &ByParent, returning: &mut ByDot) {
-    if let Some(node) = returning.remove(Position::node(row, removed).dot) {
-        let value = Position::decode(&node.value, row.dot).with_id_as_digits().encode().into();
-        returning.insert(Node { value, ..node });
+/// The instances of a recorded node's parent that the delta does not remove.
+fn parents(recorded: &Node, writer: &Writer<'_>) -> Vec<Dot> {
+    if recorded.parent == Dot::ROOT {
+        return vec![Dot::ROOT];
     }
+    let dots = writer.tree.instances(recorded.parent).map(|parent| parent.dot);
+    dots.filter(|&dot| !writer.removes(dot)).collect()
 }
 
-impl<'a> Places<'a> {
-    fn insert(&mut self, place: Place<'a>) {
-        self.0.insert(self.0.seek(&|other| *other < place), place);
+/// The added nodes that stay, because others have written into a row or key that the edit added.
+///
+/// Such a row stays whole. A key comes into being with the first write to its value, such as a
+/// vote, so that write is taken back. Only its registers stay, which would otherwise be blank.
+fn kept(added: &[&Node], own: &Dots, tree: &Tree) -> ByDot {
+    let in_use = in_use(added, own, tree);
+    let index = tree.children();
+    let mut whole = ByDot::new();
+    let mut keys = Vec::new();
+    for &node in added.iter().filter(|node| in_use.contains(node.origin)) {
+        if node.form != Form::Key {
+            copy::gather(node, index, &mut whole);
+            continue;
+        }
+        keys.push(node);
+        for child in index.below(Span::of(node.dot)) {
+            if !matches!(child.form, Form::Share | Form::Key | Form::Row) {
+                copy::gather(child, index, &mut whole);
+            }
+        }
     }
+    for key in keys {
+        whole.insert(key.clone());
+    }
+    whole
+}
 
-    fn contains(&self, place: Place<'_>) -> bool {
-        self.0.get(self.0.seek(&|other| *other < place)) == Some(&place)
+/// The origins of the added rows and keys below which others have written. A move does not count.
+fn in_use(added: &[&Node], own: &Dots, tree: &Tree) -> Dots {
+    let is_foreign = |node: &Node| !own.contains(node.origin) && node.label != Kind::Move as u32;
+    let mut in_use = Dots::default();
+    for &node in added {
+        if !tree.children().below(Span::of(node.dot)).any(is_foreign) {
+            continue;
+        }
+        let mut next = Some(node);
+        while let Some(node) =
+            next.filter(|it| own.contains(it.origin) && !in_use.contains(it.origin))
+        {
+            in_use.insert(Span::of(node.origin));
+            next = tree.nodes().get(node.parent);
+        }
     }
+    in_use
 }

@@ -5,13 +5,17 @@
 //! summary = FORMAT seen (dot hash:8)*
 //! seen    = count (writer − previous writer, span+)*
 //! span    = length·4 + another follows·2 + has a gap, [gap since the previous span or since 1]
-//! node    = dot parent label length value
-//! label   = 0 label:4 | 1 + index among the labels that were spelled out
+//! node    = dot parent header [origin] [zigzag(clock − previous clock)] length value
+//! header  = 0 label:4 flags:1 | 1 + index among the headers that were spelled out
+//! flags   = form + yields·8 + has an origin·16 + has a clock·32
 //! dot     = 0 (the root) | 1 writer number | 2 + 2·zigzag(step) | 3 + 2·(index of writer) number
 //! ```
 //!
-//! Numbers without a width are varints. A step leads from the previous dot, or the previous parent.
+//! Numbers without a width are varints. A step leads from the previous dot, parent or origin.
 //! The decoder's time and memory follow the length of its input, whatever the numbers say.
+//!
+//! Releases up to 0.1.14 wrote format 1, whose headers have no flags. They refuse format 2 as a
+//! whole, and a page of theirs leaves what it can't decode in its stores.
 
 use alloc::vec::Vec;
 use core::fmt::{self, Formatter};
@@ -27,31 +31,97 @@ use super::{
 };
 use crate::document::{
     dots::{Dot, Dots, Span},
-    nodes::Node,
+    nodes::{Form, Node},
     varint::{put, take, unzigzag, zigzag},
 };
 
 /// The version of the encoding.
-const FORMAT: u8 = 1;
+const FORMAT: u8 = 2;
 
-/// The most labels that get an index, which then takes one byte. Others are always spelled out.
-const MAX_LABELS: usize = 127;
+/// The version whose nodes are all [`Form::Legacy`].
+const LEGACY_FORMAT: u8 = 1;
 
-fn encode_tree(tree: &Tree) -> Vec<u8> {
+/// The most headers that get an index, which then takes one byte. Others are always spelled out.
+const MAX_HEADERS: usize = 127;
+
+/// What many nodes have in common.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Header {
+    label: u32,
+    form: Form,
+    yields: bool,
+    has_origin: bool,
+    has_clock: bool,
+}
+
+impl Header {
+    fn of(node: &Node) -> Self {
+        Self {
+            label: node.label,
+            form: node.form,
+            yields: node.yields,
+            has_origin: node.is_copy(),
+            has_clock: node.clock != 0,
+        }
+    }
+
+    fn encode(self, bytes: &mut Vec<u8>) {
+        let flags = self.form as u8
+            | u8::from(self.yields) << 3
+            | u8::from(self.has_origin) << 4
+            | u8::from(self.has_clock) << 5;
+        bytes.extend_from_slice(&self.label.to_le_bytes());
+        bytes.push(flags);
+    }
+
+    fn decode(input: &mut Input<'_>) -> Option<Self> {
+        let label = u32::from_le_bytes(input.slice(4)?.try_into().ok()?);
+        let flags = if input.format == LEGACY_FORMAT { 0 } else { input.slice(1)?[0] };
+        let form = match flags & 0b1100_0111 {
+            0 => Form::Legacy,
+            1 => Form::Value,
+            2 => Form::Key,
+            3 => Form::Row,
+            4 => Form::Share,
+            5 => Form::Assignment,
+            _ => return None,
+        };
+        let has = |bit: u8| flags >> bit & 1 == 1;
+        Some(Self { label, form, yields: has(3), has_origin: has(4), has_clock: has(5) })
+    }
+}
+
+/// What the numbers of a node are relative to.
+#[derive(Default)]
+struct Previous {
+    dot: Dot,
+    parent: Dot,
+    origin: Dot,
+    clock: u32,
+}
+
+pub(in crate::document) fn encode_tree(tree: &Tree) -> Vec<u8> {
     let mut output = Output::new(&tree.seen, tree.size());
-    let mut dot = Dot::ROOT;
-    let mut parent = Dot::ROOT;
-    let mut labels = Vec::new();
+    let mut previous = Previous::default();
+    let mut headers = Vec::new();
     for node in tree.nodes.iter() {
-        output.dot(&mut dot, node.dot);
-        output.dot(&mut parent, node.parent);
-        let index = labels.iter().position(|label| *label == node.label);
+        output.dot(&mut previous.dot, node.dot);
+        output.dot(&mut previous.parent, node.parent);
+        let header = Header::of(node);
+        let index = headers.iter().position(|other| *other == header);
         output.count(index.map_or(0, |index| index + 1));
         if index.is_none() {
-            output.bytes.extend_from_slice(&node.label.to_le_bytes());
-            if labels.len() < MAX_LABELS {
-                labels.push(node.label);
+            header.encode(&mut output.bytes);
+            if headers.len() < MAX_HEADERS {
+                headers.push(header);
             }
+        }
+        if header.has_origin {
+            output.dot(&mut previous.origin, node.origin);
+        }
+        if header.has_clock {
+            put(&mut output.bytes, zigzag(i64::from(node.clock) - i64::from(previous.clock)));
+            previous.clock = node.clock;
         }
         output.count(node.value.len());
         output.bytes.extend_from_slice(&node.value);
@@ -59,23 +129,26 @@ fn encode_tree(tree: &Tree) -> Vec<u8> {
     output.bytes
 }
 
-fn decode_tree(bytes: &[u8]) -> Option<Tree> {
+pub(in crate::document) fn decode_tree(bytes: &[u8]) -> Option<Tree> {
     let (mut input, seen) = Input::new(bytes)?;
     let mut tree = Tree { seen, ..Tree::default() };
-    let mut last = Dot::ROOT;
-    let mut last_parent = Dot::ROOT;
-    let mut labels = Vec::new();
+    let mut previous = Previous::default();
+    let mut headers = Vec::new();
     while !input.bytes.is_empty() {
-        let dot = input.next_dot(&mut last).filter(|dot| tree.seen.contains(*dot))?;
-        let parent = input.dot(&mut last_parent)?;
-        let label = if let Some(index) = input.count()?.checked_sub(1) {
-            *labels.get(index)?
+        let dot = input.next_dot(&mut previous.dot).filter(|dot| tree.seen.contains(*dot))?;
+        let parent = input.dot(&mut previous.parent)?;
+        let header = if let Some(index) = input.count()?.checked_sub(1) {
+            *headers.get(index)?
         } else {
-            labels.push(u32::from_le_bytes(input.slice(4)?.try_into().ok()?));
-            *labels.last()?
+            headers.push(Header::decode(&mut input)?);
+            *headers.last()?
         };
+        let origin = if header.has_origin { input.origin(&mut previous.origin)? } else { dot };
+        let clock = if header.has_clock { input.clock(&mut previous.clock)? } else { 0 };
         let length = input.count()?;
-        tree.push(Node { dot, parent, label, value: input.slice(length)?.into() });
+        let value = input.slice(length)?.into();
+        let Header { label, form, yields, .. } = header;
+        tree.push(Node { dot, origin, parent, label, clock, form, yields, value });
     }
     let has_orphan = tree.nodes.iter().any(|node| tree.is_removed(node.parent));
     if has_orphan {
@@ -157,7 +230,7 @@ impl Output {
         if dot.writer == last.writer {
             put(&mut self.bytes, 2 + 2 * zigzag(i64::from(dot.number) - i64::from(last.number)));
         } else {
-            if let Ok(index) = self.writers.binary_search(&dot.writer) {
+            if let Ok(index) = self.writers.binary_search(&{ dot.writer }) {
                 self.count(3 + 2 * index);
             } else {
                 self.count(1);
@@ -170,6 +243,7 @@ impl Output {
 }
 
 struct Input<'a> {
+    format: u8,
     bytes: &'a [u8],
     writers: Vec<u64>,
 }
@@ -177,7 +251,8 @@ struct Input<'a> {
 impl<'a> Input<'a> {
     /// Reads the format and the seen dots.
     fn new(bytes: &'a [u8]) -> Option<(Self, Dots)> {
-        let mut input = Self { bytes: bytes.strip_prefix(&[FORMAT])?, writers: Vec::new() };
+        let (&format, bytes) = bytes.split_first().filter(|(format, _)| is_known(**format))?;
+        let mut input = Self { format, bytes, writers: Vec::new() };
         let mut seen = Dots::default();
         let mut writer = 0_u64;
         for _ in 0..input.count()? {
@@ -226,11 +301,26 @@ impl<'a> Input<'a> {
         Some(*last)
     }
 
+    /// Reads a dot that a write can have.
+    fn origin(&mut self, last: &mut Dot) -> Option<Dot> {
+        self.dot(last).filter(|dot| dot.number != 0 && dot.number != u32::MAX)
+    }
+
+    fn clock(&mut self, last: &mut u32) -> Option<u32> {
+        let step = unzigzag(take(&mut self.bytes)?);
+        *last = i64::from(*last).checked_add(step)?.try_into().ok()?;
+        Some(*last)
+    }
+
     /// Reads a dot that must follow the last one.
     fn next_dot(&mut self, last: &mut Dot) -> Option<Dot> {
         let previous = *last;
         self.dot(last).filter(|dot| previous.is_before(*dot))
     }
+}
+
+fn is_known(format: u8) -> bool {
+    format == FORMAT || format == LEGACY_FORMAT
 }
 
 impl Serialize for Tree {
@@ -267,7 +357,7 @@ impl<'de, T> Visitor<'de> for Decoder<T> {
     }
 
     fn visit_bytes<E: Error>(self, bytes: &[u8]) -> Result<T, E> {
-        let is_known = bytes.first() == Some(&FORMAT);
+        let is_known = bytes.first().is_some_and(|&format| is_known(format));
         let reason = if is_known { "the bytes are damaged" } else { "the format is unknown" };
         self.0(bytes).ok_or_else(|| E::custom(reason))
     }

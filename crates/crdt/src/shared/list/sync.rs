@@ -1,24 +1,25 @@
 //! How a list is read from a tree, and how its changes are written.
 //!
 //! A row's node holds its first position. A move is a register below that node, so no number of
-//! moves can double a row.
+//! moves can double a row. A row that several replicas have restored has several instances, whose
+//! contents are merged.
 
 use alloc::vec::Vec;
-use core::mem;
+use core::{mem, slice};
 
 use super::{List, Shared};
 use crate::{
     document::{
         Tree, Visit,
         chunks::Chunks,
-        dots::Dot,
+        dots::{Dot, mix},
         marks::Marks,
-        nodes::Node,
+        nodes::{Form, Node},
         position::Position,
         reader::Reader,
         unknown,
         visit::{Kind, Step},
-        writer::{Role, Writer},
+        writer::Writer,
     },
     error::Error,
 };
@@ -48,26 +49,37 @@ impl<T: Shared> Shared for List<T> {
 
 impl<T: Shared> List<T> {
     fn write(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
-        writer.declare(visit.label, Role::Row);
         let mut rows = Vec::new();
         let stale = if let Some(touched) = self.marks.touched(visit, writer.edit) {
-            let present = touched.iter().filter_map(|node| self.row(node.dot));
+            let present = touched.iter().filter_map(|node| self.row(node.origin));
             rows.extend(present.map(|row| (row.id, row.position.clone())));
             touched.iter().collect()
         } else {
             rows = lasting_positions(&self.order, &self.marks, visit, writer);
             visit.nodes(writer.tree.children())
         };
-        for node in stale {
-            if self.find(node.dot).is_err() && visit.node(writer.tree, node.dot).is_some() {
-                unknown::remove::<T>(node.dot, visit, writer);
+        for node in stale.into_iter().filter(|node| self.find(node.origin).is_err()) {
+            for instance in writer.tree.instances(node.origin).filter(|it| visit.owns(it)) {
+                unknown::remove::<T>(instance.dot, visit, writer);
             }
         }
         for (id, position) in rows {
-            write_position(visit, writer, &position, self.was_sorted);
+            let ids = [position.id()];
+            let instances = Instances::find(visit, writer.tree, position.id());
+            let parents = instances.as_ref().map_or(&ids[..], Instances::dots);
+            match &instances {
+                Some(it) if !self.was_sorted && it.position(writer.tree) == position => {}
+                Some(_) => {
+                    writer.assign(parents, Kind::Move as u32, Form::Value, &position.encode())
+                }
+                None => {
+                    let bytes = position.encode().into();
+                    writer.add(Node::new(ids[0], visit.parents[0], visit.label, Form::Row, bytes));
+                }
+            }
             if let Some(row) = self.row_mut(id) {
-                row.value.visit(visit.enter(&[position.id()], false));
-                unknown::write(&mut row.value, &[position.id()], writer);
+                row.value.visit(visit.enter(&ids, parents, false));
+                unknown::write(&mut row.value, parents, writer);
             }
         }
     }
@@ -83,32 +95,87 @@ impl<T: Shared> List<T> {
         self.has_missed_row = false;
         self.was_sorted = false;
         for node in nodes {
-            let id = node.dot;
-            let node = if is_whole { Some(node) } else { visit.node(reader.tree, id) };
-            let position = node.map(|node| read_position(reader.tree, node));
-            match (self.row_mut(id), position) {
-                (Some(row), Some(position)) => {
-                    row.value.visit(visit.enter(&[id], false));
-                    unknown::attach(&mut row.value, &[id], reader);
-                    if row.position != position {
-                        self.reposition(position);
-                    }
-                }
-                (None, Some(position)) => {
-                    let mut value = T::empty();
-                    value.visit(visit.enter(&[id], true));
-                    unknown::attach(&mut value, &[id], reader);
-                    self.put(position, value);
-                }
-                (_, None) => _ = self.take(id),
+            let instances = if is_whole && !reader.tree.has_copies() {
+                Some(Instances { first: node, all: Vec::new() })
+            } else {
+                Instances::find(visit, reader.tree, node.origin)
+            };
+            match instances {
+                Some(instances) => self.read_row(visit, reader, &instances),
+                None => _ = self.take(node.origin),
             }
         }
     }
 
-    fn reposition(&mut self, position: Position) {
-        if let Some(value) = self.take(position.id()) {
-            self.put(position, value);
+    fn read_row(&mut self, visit: Visit<'_>, reader: &Reader<'_>, instances: &Instances<'_>) {
+        let id = instances.first.origin;
+        let parents = instances.dots();
+        let digest = instances.digest();
+        let position = instances.position(reader.tree);
+        let read = |value: &mut T, is_whole| {
+            value.visit(visit.enter(&[id], parents, is_whole));
+            unknown::attach(value, parents, reader);
+        };
+
+        let Some(row) = self.row_mut(id) else {
+            let mut value = T::empty();
+            read(&mut value, true);
+            self.put(position, digest, value);
+            return;
+        };
+        read(&mut row.value, row.instances != digest);
+        row.instances = digest;
+        if row.position != position {
+            if let Some(value) = self.take(id) {
+                self.put(position, digest, value);
+            }
         }
+    }
+}
+
+/// The nodes that stand for one row.
+struct Instances<'a> {
+    first: &'a Node,
+    /// The dots of all instances in ascending order. Nearly every row has only one, and then this
+    /// is empty, to save an allocation.
+    all: Vec<Dot>,
+}
+
+impl<'a> Instances<'a> {
+    fn find(visit: Visit<'_>, tree: &'a Tree, id: Dot) -> Option<Self> {
+        let mut nodes = tree.instances(id).filter(|node| visit.owns(node));
+        let first = nodes.next()?;
+        let mut all: Vec<_> = nodes.map(|node| node.dot).collect();
+        if !all.is_empty() {
+            // The copies are in order, but the original may belong anywhere among them.
+            all.insert(all.partition_point(|dot| dot.is_before(first.dot)), first.dot);
+        }
+        Some(Self { first, all })
+    }
+
+    fn dots(&self) -> &[Dot] {
+        if self.all.is_empty() { slice::from_ref(&self.first.dot) } else { &self.all }
+    }
+
+    /// A hash of the dots, which is 0 for a row that has only its original.
+    fn digest(&self) -> u64 {
+        if self.dots() == [self.first.origin] {
+            return 0;
+        }
+        self.dots().iter().fold(1, |hash, dot| mix(hash, dot.digest()))
+    }
+
+    /// The position in the winner of the row's moves, or else in the row itself.
+    fn position(&self, tree: &Tree) -> Position {
+        let mut winner = None::<&Node>;
+        for &dot in self.dots() {
+            for node in tree.children().field(dot, Kind::Move as u32) {
+                if winner.is_none_or(|winner| winner.rank() < node.rank()) {
+                    winner = Some(node);
+                }
+            }
+        }
+        Position::decode(&winner.unwrap_or(self.first).value, self.first.origin)
     }
 }
 
@@ -122,7 +189,7 @@ fn lasting_positions(
 ) -> Vec<(Dot, Position)> {
     let mut lasting = order.iter().filter(|position| {
         let id = position.id();
-        visit.node(writer.tree, id).is_some() || marks.has_allocated(writer.edit, id)
+        Instances::find(visit, writer.tree, id).is_some() || marks.has_allocated(writer.edit, id)
     });
     let mut next = lasting.next();
     let mut rows = Vec::<(Dot, Position)>::new();
@@ -137,17 +204,4 @@ fn lasting_positions(
         rows.push((position.id(), in_tree));
     }
     rows
-}
-
-fn write_position(visit: Visit<'_>, writer: &Writer<'_>, position: &Position, is_move: bool) {
-    let id = position.id();
-    match visit.node(writer.tree, id) {
-        Some(row) if !is_move && read_position(writer.tree, row) == *position => {}
-        Some(_) => writer.assign(&[id], Kind::Move as u32, Some(&position.encode())),
-        None => writer.add(id, visit.parents[0], visit.label, &position.encode()),
-    }
-}
-
-fn read_position(tree: &Tree, row: &Node) -> Position {
-    Position::decode(&Position::node(row, tree.children()).value, row.dot)
 }

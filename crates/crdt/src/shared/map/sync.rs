@@ -5,7 +5,10 @@ use core::mem;
 
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{Entry, Map, Shared};
+use super::{
+    Entry, Map, Shared,
+    insertions::{Removed, shown},
+};
 use crate::{
     document::{
         Visit,
@@ -14,7 +17,7 @@ use crate::{
         reader::Reader,
         unknown,
         visit::{Kind, Step},
-        writer::{Role, Writer},
+        writer::Writer,
     },
     error::Error,
     shared::value::{decode, encode_key},
@@ -35,7 +38,6 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Shared for Map<K, V> {
                 }
             }
             Step::Write(writer) => {
-                writer.declare(visit.label, Role::Key);
                 let marks = mem::take(&mut self.marks);
                 match marks.touched(visit, writer.edit) {
                     Some(touched) => self.write_touched(visit, writer, touched),
@@ -52,19 +54,27 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Shared for Map<K, V> {
 
 impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     fn write_touched(&mut self, visit: Visit<'_>, writer: &Writer<'_>, touched: &ByDot) {
+        let mut removed = Removed::default();
         for node in touched.iter() {
-            let is_in_tree = visit.node(writer.tree, node.dot).is_some();
-            match decode(&node.value).and_then(|key| self.entry_of(&key, node)) {
-                Some(entry) if entry.dots[0] == node.dot => {
-                    if !is_in_tree {
-                        writer.add(node.dot, visit.parents[0], visit.label, &node.value);
-                    }
-                    unknown::write(&mut entry.value, &entry.dots, writer);
-                    entry.value.visit(visit.enter(&entry.dots, false));
-                }
-                None if is_in_tree => unknown::remove::<V>(node.dot, visit, writer),
-                _ => {}
+            let Some(in_tree) = visit.node(writer.tree, node.dot) else { continue };
+            let Some(key) = decode(node) else { continue };
+            if self.entry_of(&key, node).is_none() {
+                removed.add(key, in_tree);
             }
+        }
+        removed.write::<V>(visit, writer);
+
+        for node in touched.iter() {
+            let Some(entry) = decode(node).and_then(|key| self.entry_of(&key, node)) else {
+                continue;
+            };
+            if entry.dots[0] != node.dot {
+                continue;
+            }
+            if visit.node(writer.tree, node.dot).is_none() {
+                removed.write_insertion(visit, writer, node.dot, &entry.key, &node.value);
+            }
+            entry.write_value(visit, writer);
         }
     }
 
@@ -74,31 +84,34 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
         // A value that lacks an insertion of its key is inserted afresh. If some insertions stayed,
         // an undo would take them for later writes of others, and not bring the rest back.
         for node in &nodes {
-            let at = decode::<K>(&node.value).and_then(|key| self.find(&key).ok());
+            let at = decode::<K>(node).and_then(|key| self.find(&key).ok());
             let entry = at.and_then(|at| self.entries.get_mut(at));
             if let Some(entry) = entry.filter(|it| it.dots.binary_search(&node.dot).is_err()) {
                 entry.dots.clear();
             }
         }
+        let mut removed = Removed::default();
         for node in nodes {
             // A key that this type can't read belongs to another version of the type, and stays.
-            let Some(key) = decode(&node.value) else { continue };
+            let Some(key) = decode(node) else { continue };
             if self.entry_of(&key, node).is_some() {
                 kept.insert(node.clone());
             } else {
-                unknown::remove::<V>(node.dot, visit, writer);
+                removed.add(key, node);
             }
         }
-        for Entry { key, dots, value } in self.entries.iter_mut() {
-            let is_key = |node: &Node| decode::<K>(&node.value).as_ref() == Some(key);
+        removed.write::<V>(visit, writer);
+
+        for entry in self.entries.iter_mut() {
+            let Entry { key, dots, .. } = entry;
+            let is_key = |node: &Node| decode::<K>(node).as_ref() == Some(key);
             dots.retain(|&dot| kept.get(dot).is_some_and(is_key));
             if dots.is_empty() {
                 let Some(bytes) = encode_key(key) else { return writer.fail(Error::Encoding) };
                 dots.push(writer.allocate());
-                writer.add(dots[0], visit.parents[0], visit.label, &bytes);
+                removed.write_insertion(visit, writer, dots[0], key, &bytes);
             }
-            unknown::write(value, dots, writer);
-            value.visit(visit.enter(dots, false));
+            entry.write_value(visit, writer);
         }
     }
 
@@ -114,12 +127,18 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
         let (is_whole, nodes) = marks.stale(visit, reader);
         if is_whole {
             self.entries = Chunks::new();
+            self.unreadable = ByDot::new();
         }
         // The keys, each with whether its insertions have changed.
         let mut stale = Chunks::<(K, bool)>::new();
         for node in nodes {
             let Some((key, has_changed)) = self.read_insertion(visit, reader, node) else {
                 reader.report_unreadable(node);
+                if visit.node(reader.tree, node.dot).is_some() {
+                    self.unreadable.insert(node.clone());
+                } else {
+                    self.unreadable.remove(node.dot);
+                }
                 continue;
             };
             let at = stale.seek(&|(other, _)| *other < key);
@@ -131,12 +150,13 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
         for (key, has_changed) in stale.iter() {
             let Ok(at) = self.find(key) else { continue };
             let Some(entry) = self.entries.get_mut(at) else { continue };
+            let parents = shown(reader.tree, &entry.dots);
             // Equal keys can differ, for example in case. All replicas show the same one.
-            let first = entry.dots.first().and_then(|&dot| reader.tree.nodes().get(dot));
-            if let Some(key) = first.and_then(|node| decode(&node.value)) {
+            let first = parents.first().and_then(|&dot| reader.tree.nodes().get(dot));
+            if let Some(key) = first.and_then(decode) {
                 entry.key = key;
-                entry.value.visit(visit.enter(&entry.dots, *has_changed));
-                unknown::attach(&mut entry.value, &entry.dots, reader);
+                entry.value.visit(visit.enter(&entry.dots, &parents, *has_changed));
+                unknown::attach(&mut entry.value, &parents, reader);
             } else {
                 self.entries.remove(at);
             }
@@ -150,11 +170,11 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
         reader: &Reader<'_>,
         node: &Node,
     ) -> Option<(K, bool)> {
-        let key = decode(&node.value)?;
+        let key = decode(node)?;
         let at = match self.find(&key) {
             Ok(at) => at,
             Err(at) => {
-                let key = decode(&node.value)?;
+                let key = decode(node)?;
                 self.entries.insert(at, Entry { key, dots: Vec::new(), value: V::empty() })
             }
         };
@@ -165,5 +185,13 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
             _ => return Some((key, false)),
         }
         Some((key, true))
+    }
+}
+
+impl<K, V: Shared> Entry<K, V> {
+    fn write_value(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
+        let parents = shown(writer.tree, &self.dots);
+        unknown::write(&mut self.value, &parents, writer);
+        self.value.visit(visit.enter(&self.dots, &parents, false));
     }
 }

@@ -3,6 +3,9 @@
 //! A piece is the byte [`FORMAT`], a reading of the [application's clock](crate::shared::logical_clock) as a varint,
 //! and the encoded delta. For the server, that is encrypted with XChaCha20-Poly1305 and follows its nonce.
 //! The piece's id is the associated data.
+//!
+//! The delta of a `#[derive(Shared)]` state begins with a format number of its own. A page that does not know one of
+//! the two numbers reports the piece as unreadable, never replaces it, and goes on adding pieces in its own format.
 
 use alloc::vec::Vec;
 

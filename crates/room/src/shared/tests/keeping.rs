@@ -336,3 +336,17 @@ fn an_edit_can_not_be_undone_after_the_history_is_cleared() {
     ana.session.clear_history();
     assert!(!ana.session.can_revert(Direction::Undo));
 }
+
+#[test]
+fn a_backup_fills_another_room_and_is_kept_there() {
+    let mut ana = Tab::new(1, &mut MemoryStore::default());
+    ana.edit(|words| _ = words.push("tea".into()));
+    let server = &mut MemoryStore::default();
+    let mut ben = Tab::new(2, server);
+
+    assert_eq!(ben.session.restore(ben.now, b"[]"), Err(Error::InvalidBackup));
+    assert_eq!(ben.session.restore(ben.now, &ana.session.backup()), Ok(()));
+    ben.pass(SECOND, server);
+
+    assert_eq!(Tab::new(3, server).session.value(), ana.session.value());
+}

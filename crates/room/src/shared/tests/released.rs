@@ -1,6 +1,8 @@
 //! Bytes that released versions have sent and stored, with one value in hexadecimal on each line of a file.
 
-use super::keeping::{MemoryStore, Tab};
+use delta_crdt::document::Tree;
+
+use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
 
 /// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and an ephemeral message.
@@ -12,6 +14,22 @@ const SESSION: &str = include_str!("released/session-0.1.4.txt");
 /// A kept list of words, as a device and a server have it. Each line is a piece's id and its bytes.
 const ON_DEVICE: &str = include_str!("released/device-pieces-1.txt");
 const ON_SERVER: &str = include_str!("released/server-pieces-1.txt");
+
+/// What a tab of 0.1.14 wrote to its device after the pieces above were replaced with one that it could not read. It
+/// stored their content again, changed "tea" to "mate", and added "jam".
+const FROM_OPEN_TAB: &str = include_str!("released/open-tab-pieces-0.1.14.txt");
+
+/// The saved session of a list of words that is not kept.
+const WORDS_SESSION: &str = include_str!("released/words-session-0.1.14.txt");
+
+fn store_with(pieces: &str) -> MemoryStore {
+    let mut memory = MemoryStore::default();
+    for line in lines(pieces) {
+        let (id, bytes) = line.split_first_chunk().unwrap();
+        memory.pieces.insert(*id, bytes.into());
+    }
+    memory
+}
 
 fn lines(text: &str) -> Vec<Vec<u8>> {
     let byte = |line: &str, at| u8::from_str_radix(&line[at..at + 2], 16).unwrap();
@@ -66,18 +84,62 @@ fn a_released_session_opens_with_its_state_and_its_members() {
 #[test]
 fn released_pieces_open_from_the_device_and_from_the_server() {
     for (device, server) in [(ON_DEVICE, ""), ("", ON_SERVER)] {
-        let [device, mut server] = [device, server].map(|text| {
-            let mut memory = MemoryStore::default();
-            for line in lines(text) {
-                let (id, bytes) = line.split_first_chunk().unwrap();
-                memory.pieces.insert(*id, bytes.into());
-            }
-            memory
-        });
+        let [device, mut server] = [device, server].map(store_with);
 
         let mut tab: Tab = Tab::open(2, device, &mut server);
 
         assert_eq!(tab.session.poll_error(), None);
         assert_eq!(tab.words(), ["tea", "oil"]);
     }
+}
+
+#[test]
+fn a_released_session_of_a_derived_state_opens_with_its_row_ids() {
+    let saved = lines(WORDS_SESSION).pop();
+    let config = Config { saved, incarnation: 1, ..config(0, Opening::Create) };
+
+    let mut session: Session<Shared<Tree, (), Edited<Words>>> =
+        Session::open(config, "test", &Setup::default(), Instant::default());
+
+    assert_eq!(session.poll_error(), None);
+    let rows = alloc::format!("{:?}", session.value());
+    assert_eq!(rows, r#"{2271496976086382364-1: "tea", 2271496976086382364-2: "oil"}"#);
+}
+
+/// Releases up to 0.1.14 read only trees of format 1, and would misread today's values if they got them.
+#[test]
+fn every_new_piece_has_a_format_that_a_released_tab_leaves_alone() {
+    let server = &mut store_with(ON_SERVER);
+    let released = store_with(ON_DEVICE);
+    let mut tab: Tab = Tab::open(2, released.clone(), server);
+
+    tab.add("rice", server);
+    tab.edit(Words::clear);
+    tab.pass(SECOND, server);
+
+    tab.device.pieces.retain(|id, _| !released.pieces.contains_key(id));
+    assert!(!tab.device.pieces.is_empty());
+    for bytes in tab.device.pieces.values() {
+        let (_, _, tree): (u8, RoomTime, &[u8]) = frame::decode(bytes).unwrap();
+        assert_eq!(tree[0], 2);
+    }
+}
+
+#[test]
+fn the_edits_of_a_released_tab_that_stayed_open_join_those_of_new_pages() {
+    let server = &mut store_with(ON_SERVER);
+    let mut new: Tab = Tab::open(2, store_with(ON_DEVICE), server);
+    let [tea, oil] = Vec::from_iter(new.session.value().ids()).try_into().unwrap();
+    new.edit(|words| words[oil].set("olive oil".into()));
+    new.edit(|words| words[tea].set("a typo".into()));
+    new.session.revert(new.now, Direction::Undo).unwrap();
+    new.pass(SECOND, server);
+
+    new.device.pieces.extend(store_with(FROM_OPEN_TAB).pieces);
+    let mut reloaded: Tab = Tab::open(3, new.device.clone(), server);
+    reloaded.pass(SECOND, server);
+
+    assert_eq!(reloaded.errors(), []);
+    assert_eq!(reloaded.words(), ["mate", "olive oil", "jam"]);
+    assert_eq!(Tab::new(4, server).words(), ["mate", "olive oil", "jam"]);
 }

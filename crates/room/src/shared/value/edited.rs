@@ -79,6 +79,19 @@ impl<T: Shared> Edited<T> {
         self.document.set_note(writer, &stamp.encode())
     }
 
+    /// Returns the delta to send for an edit, if the edit has changed anything.
+    fn finish_edit(&mut self, author: Author, mut delta: Tree) -> Option<Tree> {
+        if delta.is_empty() {
+            return None;
+        }
+        if self.newest_version_stamp().is_none() {
+            // The room's first edit records which version has made it.
+            let stamp = self.write_version_stamp(author);
+            delta.merge(&stamp);
+        }
+        Some(delta)
+    }
+
     /// The version stamp of the newest page, if any page has written one.
     fn newest_version_stamp(&self) -> Option<VersionStamp> {
         self.document.notes().filter_map(VersionStamp::decode).max()
@@ -134,16 +147,17 @@ impl<T: Shared> Value for Edited<T> {
     fn edit(&mut self, author: Author, edit: Edit<'_, T>) -> Result<Option<Tree>, Error> {
         // The upper half of a writer identifies the member across reloads.
         self.document.set_author(author.writer >> 32);
-        let ((), mut delta) = self.document.edit(author.writer, limits::STATE_BYTES, edit)?;
-        if delta.is_empty() {
-            return Ok(None);
-        }
-        if self.newest_version_stamp().is_none() {
-            // The room's first edit records which version has made it.
-            let stamp = self.write_version_stamp(author);
-            delta.merge(&stamp);
-        }
-        Ok(Some(delta))
+        let ((), delta) = self.document.edit(author.writer, limits::STATE_BYTES, edit)?;
+        Ok(self.finish_edit(author, delta))
+    }
+
+    fn backup(&self) -> Vec<u8> {
+        self.document.backup()
+    }
+
+    fn restore(&mut self, author: Author, backup: &[u8]) -> Result<Option<Tree>, Error> {
+        let delta = self.document.restore(author.writer, limits::STATE_BYTES, backup)?;
+        Ok(self.finish_edit(author, delta))
     }
 
     fn revert(&mut self, author: Author, direction: Direction) -> Result<Option<Tree>, Error> {

@@ -77,6 +77,16 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
         self.engine.borrow().session().can_revert(direction)
     }
 
+    fn backup(&self) -> Vec<u8> {
+        assert!(!self.is_editing.get(), "an edit of a room can't make a backup of that room");
+        self.engine.borrow().session().backup()
+    }
+
+    fn restore(&self, backup: &[u8]) -> Result<(), Error> {
+        assert!(!self.is_editing.get(), "an edit of a room can't restore a backup in that room");
+        self.act(|session| session.restore(clock::now(), backup))
+    }
+
     fn report(&self, error: Error) {
         self.warnings.report(error);
     }

@@ -1,0 +1,243 @@
+//! Assignments to a counter and their undos, by example and beside a naive model.
+
+use std::collections::BTreeSet;
+
+use delta_crdt::{Counter, Map};
+use proptest::prelude::{any, proptest};
+
+use super::concurrency::{page_after, race};
+use super::{Dice, Page};
+
+fn set(number: i64) -> impl Fn(&mut Counter) {
+    move |counter| *counter = number.into()
+}
+
+fn reset(counter: &mut Counter) {
+    *counter = Counter::default();
+}
+
+/// Ana has counted to 100, and Ben has seen that.
+fn at_100() -> [Page<Counter>; 2] {
+    let ana = page_after(|counter: &mut Counter| counter.add(100));
+    let ben = ana.fork(2);
+    [ana, ben]
+}
+
+#[test]
+fn a_reset_removes_all_that_it_has_seen_of_a_writer_who_goes_on_adding() {
+    let [mut ana, mut ben] = at_100();
+    ana.edit(|counter| counter.add(1));
+    ben.edit(reset);
+
+    ana.sync(&mut ben);
+    assert_eq!(ana.state().value(), 1);
+
+    ben.undo();
+    assert_eq!(ben.state().value(), 101);
+}
+
+#[test]
+fn two_equal_assignments_give_that_number() {
+    for start in [0, 100] {
+        let page = page_after(|counter: &mut Counter| counter.add(start));
+        assert_eq!(race(&page, set(90), set(90)), [90.into(), 90.into()]);
+        assert_eq!(race(&page, reset, reset), [0.into(), 0.into()]);
+        assert_eq!(race(&page, set(90), |counter| counter.add(1)), [91.into(), 91.into()]);
+    }
+}
+
+#[test]
+fn two_undone_resets_give_the_old_number() {
+    let [mut ana, mut ben] = at_100();
+    ana.edit(reset);
+    ben.edit(reset);
+    ana.sync(&mut ben);
+
+    ana.undo();
+    ben.undo();
+    ana.sync(&mut ben);
+
+    assert_eq!(ana.state().value(), 100);
+}
+
+#[test]
+fn the_undo_of_an_addition_that_was_reset_subtracts_nothing() {
+    let [mut ana, mut ben] = at_100();
+    ana.edit(|counter| counter.add(5));
+    ben.pull(&ana);
+    ben.edit(reset);
+
+    ana.undo();
+    ana.edit(|counter| counter.add(1));
+    ana.sync(&mut ben);
+
+    assert_eq!(ana.state().value(), 1);
+}
+
+#[test]
+fn an_assignment_covers_all_insertions_of_its_key() {
+    let [mut ana, mut ben] = [1, 2].map(Page::<Map<u8, Counter>>::new);
+    ana.edit(|votes| votes.entry(0).add(1));
+    ben.edit(|votes| votes.entry(0).add(10));
+    ben.pull(&ana);
+
+    ben.edit(|votes| *votes.entry(0) = 5.into());
+    ana.edit(|votes| votes.remove(&0));
+    ana.sync(&mut ben);
+
+    assert_eq!(ana.state().get(&0), Some(&5.into()));
+}
+
+#[test]
+fn a_counter_does_not_grow_with_its_resets() {
+    let mut page = Page::<Counter>::new(1);
+
+    for _ in 0..1_000 {
+        page.edit(|counter| counter.add(1));
+        page.edit(reset);
+    }
+
+    assert!(page.tree().size() < 40, "{}", page.tree().size());
+}
+
+/// An assignment sets this many times its index in the log. All additions together stay far below
+/// that, so a counter shows which assignment has won.
+const MILLION: i64 = 1_000_000;
+
+enum Operation {
+    Add(i64),
+    /// Has the operations that it came after, and the additions that it has replaced.
+    Assign {
+        after: BTreeSet<usize>,
+        additions: BTreeSet<usize>,
+    },
+}
+
+/// An operation's index in the log, and a number that differs each time that it comes into effect.
+type Token = (usize, usize);
+
+/// One edit, undo or redo, as the operations that it puts into effect and out of effect.
+struct Step {
+    starts: BTreeSet<usize>,
+    ends: BTreeSet<usize>,
+}
+
+/// A replica that keeps every operation for ever, and each addition on its own.
+#[derive(Clone, Default)]
+struct Model {
+    started: BTreeSet<Token>,
+    ended: BTreeSet<Token>,
+}
+
+impl Model {
+    fn in_effect(&self) -> BTreeSet<usize> {
+        self.started.difference(&self.ended).map(|(index, _)| *index).collect()
+    }
+
+    /// Returns the inverse step, unless others have ended all that this one was to end.
+    fn apply(&mut self, Step { starts, ends }: Step, time: usize) -> Option<Step> {
+        let ended = &ends & &self.in_effect();
+        if ended.is_empty() && !ends.is_empty() {
+            return None;
+        }
+        self.ended.extend(self.started.iter().filter(|(index, _)| ends.contains(index)));
+        self.started.extend(starts.iter().map(|&index| (index, time)));
+        Some(Step { starts: ended, ends: starts })
+    }
+
+    fn check(&self, log: &[Operation], value: i64) {
+        let in_effect = self.in_effect();
+        let winner = winner(value);
+        assert!(winner == 0 || in_effect.contains(&winner));
+        let mut sum = value / MILLION * MILLION;
+        for index in in_effect {
+            match &log[index] {
+                Operation::Add(_) if replaced_by(&log[winner]).contains(&index) => {}
+                Operation::Add(amount) => sum += amount,
+                Operation::Assign { after, .. } => assert!(winner != 0 && !after.contains(&winner)),
+            }
+        }
+        assert_eq!(value, sum);
+    }
+}
+
+fn winner(value: i64) -> usize {
+    usize::try_from(value / MILLION).expect("nobody subtracts")
+}
+
+fn replaced_by(operation: &Operation) -> BTreeSet<usize> {
+    match operation {
+        Operation::Assign { additions, .. } => additions.clone(),
+        Operation::Add(_) => BTreeSet::new(),
+    }
+}
+
+/// Makes a random edit, logs it, and returns it as a step.
+fn edit(
+    page: &mut Page<Counter>,
+    model: &Model,
+    log: &mut Vec<Operation>,
+    dice: &mut Dice,
+) -> Step {
+    let index = log.len();
+    let number = i64::try_from(index).expect("it is small");
+    if dice.below(3) > 0 {
+        page.edit(|counter| counter.add(number));
+        log.push(Operation::Add(number));
+        return Step { starts: [index].into(), ends: [].into() };
+    }
+
+    let (mut additions, ends): (BTreeSet<_>, _) =
+        model.in_effect().into_iter().partition(|&it| matches!(log[it], Operation::Add(_)));
+    additions.extend(replaced_by(&log[winner(page.state().value())]));
+    let after = model.started.iter().map(|(index, _)| *index).collect();
+    page.edit(set(number * MILLION));
+    log.push(Operation::Assign { after, additions });
+    Step { starts: [index].into(), ends }
+}
+
+fn run(mut dice: Dice) {
+    let mut pages = [0, 7, u64::MAX].map(Page::<Counter>::new);
+    let mut models: [Model; 3] = Default::default();
+    let mut stacks: [[Vec<Step>; 2]; 3] = Default::default();
+    // The index 0 stands for no assignment.
+    let mut log = vec![Operation::Add(0)];
+
+    for time in 0..150 {
+        let [one, other] = [dice.below(3), dice.below(3)];
+        let (other_page, other_model) = (pages[other].clone(), models[other].clone());
+        let page = &mut pages[one];
+        let model = &mut models[one];
+        let [done, undone] = &mut stacks[one];
+        match dice.below(10) {
+            0 | 1 => {
+                assert_eq!(page.undo(), !done.is_empty());
+                undone.extend(done.pop().and_then(|step| model.apply(step, time)));
+            }
+            2 => {
+                assert_eq!(page.redo(), !undone.is_empty());
+                done.extend(undone.pop().and_then(|step| model.apply(step, time)));
+            }
+            3..6 => {
+                page.pull(&other_page);
+                model.started.extend(other_model.started);
+                model.ended.extend(other_model.ended);
+            }
+            _ => {
+                let step = edit(page, model, &mut log, &mut dice);
+                done.extend(model.apply(step, time));
+                undone.clear();
+            }
+        }
+        model.check(&log, page.state().value());
+    }
+}
+
+proptest! {
+    #![proptest_config(super::long_cases())]
+
+    #[test]
+    fn a_counter_shows_what_the_model_shows(seed in any::<u64>()) {
+        run(Dice(seed));
+    }
+}
