@@ -378,7 +378,8 @@ pub const PINGS: Rate = Rate { burst: 80, per_second: 50 };
 
 /// How many checksums and digests of a peer are compared at once, and each second after that. A peer sends
 /// one of them a second, a digest for each checksum that differs from its own, and one whenever the host changes.
-pub const DIGESTS: Rate = Rate { burst: 32, per_second: 4 };
+/// The burst covers a [`BACKLOG`] on the control channel, during which the live channel may keep the link open.
+pub const DIGESTS: Rate = Rate { burst: 160, per_second: 4 };
 
 /// How many pulls of a peer are answered at once, and each second after that. A peer sends one for
 /// each checksum or digest at most.
@@ -390,7 +391,7 @@ pub const ANSWER_BYTES: Rate = Rate { burst: 1 << 20, per_second: 64 << 10 };
 
 /// How many claims of a peer are considered at once, and each second after that. A peer
 /// sends a claim for each change of host, and one for each digest until both know the same term.
-pub const CLAIMS: Rate = Rate { burst: 32, per_second: 2 };
+pub const CLAIMS: Rate = Rate { burst: DIGESTS.burst + 32, per_second: 2 };
 
 /// How many suspicions of a peer are considered at once, and each second after that. The successor sends one for
 /// each [`WATCH_RETRY`] while its host is silent, and the others answer each of them.

@@ -3,6 +3,7 @@
 //!
 //! The bursts are what an honest peer sends at most during a stall. Its link is closed after some seconds of
 //! silence ([`limits::RELAYED_TIMEOUT`] at most), and everything that it has sent in that time may arrive at once.
+//! The control channel alone can be held back for longer, so what a page repeats on it has larger bursts.
 
 use core::time::Duration;
 

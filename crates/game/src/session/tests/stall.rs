@@ -127,3 +127,19 @@ fn a_host_that_was_stalled_after_one_round_does_not_delay_the_next_result() {
     script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
     assert!(script.session.state().stage().unwrap().has_result(NEXT_ROUND));
 }
+
+/// Pings on the live channel keep the link open meanwhile.
+#[test]
+fn the_digests_that_a_control_channel_has_held_back_for_a_minute_are_no_flood() {
+    let mut script = Script::guest(1, 2);
+    let host = script.link(0);
+    let digest = script.session.state().digest();
+
+    // Each second, the host has sent one digest by itself, and one in answer to a checksum.
+    for _ in 0..2 * 60 {
+        script.receive(host, Message::Digest(digest.clone()));
+    }
+
+    assert_eq!(script.refusals(), []);
+    assert!(script.is_open(host));
+}

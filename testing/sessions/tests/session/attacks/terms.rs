@@ -151,12 +151,13 @@ fn a_guest_floods_the_host_with_claims() {
     clients.forget(0);
     let claim = Message::Claim(entries::claim(Term { number: 1, host: replica(1) }));
 
-    for _ in 0..200 {
+    let burst = usize::try_from(limits::CLAIMS.burst).expect("small");
+    for _ in 0..2 * burst {
         try_forge(&mut clients, guest, Channel::Control, &claim);
     }
 
     assert!(clients.link(0, guest).is_none());
-    assert!(clients.sent(0).len() < 120, "{} messages", clients.sent(0).len());
+    assert!(clients.sent(0).len() < 3 * burst, "{} messages", clients.sent(0).len());
     assert_eq!(told(&clients, 0).len(), 1, "it is told why");
 }
 
