@@ -51,9 +51,10 @@ impl Session {
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
         let me = config.player();
-        let (room, game) = Room::open(config, ApplicationId::SEESAW, now, |saved| {
+        let (mut room, game) = Room::open(config, ApplicationId::SEESAW, now, |saved| {
             Game::new(me, saved.map(|saved| &saved.state), now)
         });
+        game.sign_saved_commitments(&mut room);
         Self { room, game }
     }
 

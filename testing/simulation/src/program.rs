@@ -50,12 +50,7 @@ impl Program for Session {
         ledger.destroy(last);
     }
 
-    /// Counts whose commitment is still being signed are not saved.
     fn saved_counts(&self) -> Vec<Entry> {
-        let me = self.replica();
-        let is_signed = |&((round, _), _): &Entry| {
-            self.state().commitments(round, me).iter().any(|it| it.signed_by.is_some())
-        };
-        counts_of(self, me).filter(is_signed).collect()
+        counts_of(self, self.replica()).collect()
     }
 }

@@ -118,7 +118,7 @@ impl Application for Game {
                 });
             }
             Change::Signed(statement, signed_by) => {
-                self.run_rounds(room, |rounds, _, _| rounds.attach_signature(statement, signed_by));
+                self.attach_signature(room, statement, signed_by)
             }
             Change::Stopping => self.reveal_hidden_presses(room, None),
             Change::Leaving(link) => {
@@ -147,7 +147,7 @@ impl Application for Game {
 
     /// The whole state fits into a delta, so the game saves no bytes of its own.
     fn save(&mut self) -> (Delta, Vec<u8>) {
-        (self.replication.state().whole(), Vec::new())
+        (self.replication.state().to_save(), Vec::new())
     }
 
     /// Lists the signatures of a delta's new commitments for the room to verify. Also reports the work of checking the

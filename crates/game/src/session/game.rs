@@ -5,12 +5,13 @@ mod lobby;
 
 use alloc::collections::VecDeque;
 
+use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::delta::{Delta, Profile};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Task;
-use seesaw_room::{Ending, LinkId, Outbox, Output, Room};
+use seesaw_room::{Command, Ending, LinkId, Outbox, Output, Room};
 
 use super::attendance::Attendance;
 use super::replication::Replication;
@@ -147,6 +148,26 @@ impl Game {
             self.with_rounds(room, |rounds, context, _| rounds.reveal(except, context))
         {
             self.route_rounds(room, event);
+        }
+    }
+
+    /// Asks the shell to sign the commitments of an earlier page that was closed before it had their signatures.
+    pub(super) fn sign_saved_commitments(&self, room: &mut Room) {
+        for (round, commitment) in self.replication.state().unsigned_commitments() {
+            room.outbox().command(Command::Sign { statement: commitment.statement(round) });
+        }
+    }
+
+    /// Completes the commitment that waits for a signature, whether this page or an earlier one has made it.
+    pub(super) fn attach_signature(
+        &mut self,
+        room: &mut Room,
+        statement: Statement,
+        signed_by: SignedBy,
+    ) {
+        self.run_rounds(room, |rounds, _, _| rounds.attach_signature(statement, signed_by));
+        if let Some(delta) = self.replication.state().signed_commitment(statement, signed_by) {
+            room.merge(self, &delta);
         }
     }
 

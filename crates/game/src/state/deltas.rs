@@ -4,6 +4,8 @@
 use alloc::vec::Vec;
 use core::hash::Hasher;
 
+use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::commitment::Commitment;
 use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Section};
 use seesaw_protocol::stage::RoundId;
 
@@ -98,6 +100,35 @@ impl GameState {
             keys.extend(&self.section(section));
         }
         self.delta(&keys)
+    }
+
+    /// The [whole](Self::whole) state, and the entries that still wait for this player's signature.
+    pub(crate) fn to_save(&self) -> Delta {
+        let mut delta = self.whole();
+        for id in self.rounds() {
+            self.write_entry(id, &mut delta, Round::write_unsigned);
+        }
+        delta.drop_empty_rounds();
+        delta
+    }
+
+    /// The commitments that wait for this player's signature, each with its round.
+    pub(crate) fn unsigned_commitments(&self) -> impl Iterator<Item = (RoundId, Commitment)> {
+        self.rounds.iter().flat_map(|(&id, round)| round.unsigned().map(move |it| (id, it)))
+    }
+
+    /// The delta that completes the commitment which waits for this signature, if one does.
+    pub(crate) fn signed_commitment(
+        &self,
+        statement: Statement,
+        signed_by: SignedBy,
+    ) -> Option<Delta> {
+        let (round, commitment) =
+            self.unsigned_commitments().find(|(round, it)| it.statement(*round) == statement)?;
+        let mut delta = Delta::default();
+        let signed = Commitment { signed_by: Some(signed_by), ..commitment };
+        round_delta(&mut delta, round).commitments.push(signed);
+        Some(delta)
     }
 
     /// A hash of each section.

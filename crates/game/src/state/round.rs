@@ -55,6 +55,18 @@ impl Proofs {
         self.unused.count > 0
     }
 
+    /// The entry that proves the replica's present count, unless that is zero.
+    fn count(&self, replica: Replica, (positive, negative): (u32, u32)) -> Option<Count> {
+        let has_pressed = (positive, negative) != (0, 0);
+        has_pressed.then_some(Count { replica, positive, negative, elements: self.elements })
+    }
+
+    /// The entry that proves the replica's seal, if it has one.
+    fn seal(&self, replica: Replica) -> Option<Seal> {
+        let Proof { count, element } = self.unused;
+        self.is_sealed().then_some(Seal { replica, unused: count, element })
+    }
+
     /// Whether hashing the element of `new` leads to `known`, the last verified proof of the chain, or else to the
     /// chain's root in the commitment.
     ///
@@ -270,6 +282,23 @@ impl Round {
         delta.commitments.extend(self.commitments(replica).iter().copied().filter(is_signed));
     }
 
+    /// The commitments that this player has not signed yet.
+    pub(super) fn unsigned(&self) -> impl Iterator<Item = Commitment> {
+        let commitments = self.proofs.values().map(|proofs| proofs.commitments[0]);
+        commitments.filter(|commitment| commitment.signed_by.is_none())
+    }
+
+    /// Adds the commitments that this player has not signed yet, with their counts and seals. No peer accepts them.
+    pub(super) fn write_unsigned(&self, delta: &mut RoundDelta) {
+        for commitment in self.unsigned() {
+            let replica = commitment.replica;
+            let Some(proofs) = self.proofs.get(&replica) else { continue };
+            delta.commitments.push(commitment);
+            delta.counts.extend(proofs.count(replica, self.count(replica)));
+            delta.seals.extend(proofs.seal(replica));
+        }
+    }
+
     /// Adds the count of a replica, if it has one.
     pub(super) fn write_count(&self, replica: Replica, delta: &mut RoundDelta) {
         if let Some(count) = self.proved_count(replica) {
@@ -279,10 +308,7 @@ impl Round {
 
     /// The count of a replica with its proofs, if it has one.
     pub(super) fn proved_count(&self, replica: Replica) -> Option<Count> {
-        let (positive, negative) = self.counts.counts(&replica);
-        let elements = self.signed_proofs(replica)?.elements;
-        let has_pressed = (positive, negative) != (0, 0);
-        has_pressed.then_some(Count { replica, positive, negative, elements })
+        self.signed_proofs(replica)?.count(replica, self.count(replica))
     }
 
     /// Adds the seal of a replica, if it has one.
@@ -294,9 +320,7 @@ impl Round {
 
     /// The seal of a replica, if it has one.
     pub(super) fn proved_seal(&self, replica: Replica) -> Option<Seal> {
-        let sealed = self.signed_proofs(replica).filter(|proofs| proofs.is_sealed())?;
-        let Proof { count, element } = sealed.unused;
-        Some(Seal { replica, unused: count, element })
+        self.signed_proofs(replica)?.seal(replica)
     }
 
     /// The proofs of a replica, if its commitment is signed and so may be sent to peers.

@@ -60,6 +60,8 @@ pub struct Script<S: Subject> {
     pub silent: Vec<LinkId>,
     /// Whether the shell answers a request to verify signatures.
     pub verifies: bool,
+    /// Whether the shell answers a request to sign.
+    pub signs: bool,
     has_server: bool,
 }
 
@@ -76,6 +78,7 @@ impl<S: Subject> Script<S> {
             dialled: Vec::new(),
             silent: Vec::new(),
             verifies: true,
+            signs: true,
             has_server,
         };
         script.input(Input::Tick);
@@ -142,7 +145,7 @@ impl<S: Subject> Script<S> {
     /// The input with which the shell, the server or a peer answers a command, if any. Also records dialled addresses.
     fn answer(&mut self, command: &Command) -> Option<Input> {
         match *command {
-            Command::Sign { statement } => Some(Input::Signed {
+            Command::Sign { statement } if self.signs => Some(Input::Signed {
                 statement,
                 signature: ideal::sign(self.room().view().identity.key, statement),
             }),

@@ -1,9 +1,12 @@
-//! The sessions that released versions have saved.
+//! What a saved session brings back, also if a released version has saved it.
 
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::{PlayerId, RoomId};
-use seesaw_room::Saved;
+use seesaw_room::{Input, Saved};
+
+use super::{Play, ROUND, Script, config, replica};
+use crate::{Command, Config, Direction, GameState, Opening};
 
 /// Ana's page of version 0.1.0 saved it on the podium, after a round against Ben.
 #[test]
@@ -40,4 +43,31 @@ fn a_session_in_format_15_opens_whole() {
     expected.format = 15;
     expected.followed = followed;
     assert_eq!(Saved::decode(bytes, game, ana), Some(expected));
+}
+
+/// A slow page may wait for its signature for a whole round.
+#[test]
+fn presses_survive_a_reload_before_their_commitment_is_signed() {
+    let mut script = Script::guest(1, 2);
+    script.signs = false;
+    let mut script = script.in_round();
+    for direction in [Direction::Left, Direction::Right, Direction::Right] {
+        script.press(direction);
+    }
+    script.input(Input::Unloading);
+
+    let reloaded = reload(&script, 1);
+
+    let mut host = GameState::default();
+    let _ = host.merge(&reloaded.session.state().whole());
+    assert_eq!(host.count(ROUND, replica(1)), (2, 1));
+}
+
+/// The next page of player `me`, with what the script's session has saved last.
+fn reload(script: &Script, me: u64) -> Script {
+    let saved = script.commands.iter().rev().find_map(|command| match command {
+        Command::Save(bytes) => Some(bytes.clone()),
+        _ => None,
+    });
+    Script::new(Config { incarnation: 1, saved, ..config(me, Opening::Join) }, true)
 }
