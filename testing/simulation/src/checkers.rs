@@ -100,7 +100,7 @@ impl Checkers {
         } else if !scene.tabs[tab].is_byzantine() {
             self.order.note_sent(&scene.tabs[tab], link, bytes);
         }
-        self.stages.note_sent(scene, tab, bytes);
+        self.stages.note_sent(scene.tabs[tab].replica(), bytes);
         self.messages.check(scene, tab, link, bytes)
     }
 
@@ -158,9 +158,9 @@ impl Checkers {
         self.agreement.host_handed_over(now);
     }
 
-    /// The byzantine players have disappeared. Honest players need some time to notice.
-    pub(crate) fn byzantine_players_left(&mut self, now: Moment) {
-        self.agreement.byzantine_players_left(now);
+    /// A byzantine player has disappeared. Honest players need some time to notice, after its last message has arrived.
+    pub(crate) fn byzantine_player_left(&mut self, last_message_at: Moment) {
+        self.agreement.byzantine_player_left(last_message_at);
     }
 
     /// Whether all honest players agree. To be called ten times a second; no fault has been active

@@ -17,6 +17,7 @@ use crate::program::Program;
 use crate::signalling::Signalling;
 use crate::tab::Tab;
 use crate::tabs::Tabs;
+use crate::time::Moment;
 use crate::violation::Failure;
 
 /// The server's connection to the internet.
@@ -87,6 +88,11 @@ impl<P: Program> Scene<P> {
             || pages.into_iter().all(|page| self.signalling.relays_for(&self.env, page))
     }
 
+    /// When the last message that is on its way arrives, directly or through the server.
+    pub(crate) fn last_arrival(&self) -> Moment {
+        self.connections.last_arrival().max(self.signalling.last_arrival())
+    }
+
     /// The tab at the other end of a session's link, once that is known.
     pub(crate) fn peer(&self, tab: TabId, link: LinkId) -> Option<TabId> {
         let (_, player) = self.tabs[tab].transport()?.links().find(|&(it, _)| it == link)?;
@@ -151,5 +157,28 @@ impl Scene {
             self.tabs[tab].set_removal_known(known);
             self.ledger.destroy(self.tabs[tab].replica());
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use game::SocketId;
+    use seesaw_protocol::id::Address;
+
+    use super::*;
+
+    /// The hello of a page that is gone may still wait there, and make that page look connected once more.
+    #[test]
+    fn the_aftermath_of_a_fault_lasts_while_a_frame_waits_on_a_socket() {
+        let mut rng = Rng::new(0);
+        let mut scene: Scene = Scene::new(Plan::with_only_bad_links(&mut rng), rng, false);
+        let Scene { env, tabs, signalling, game, .. } = &mut scene;
+        let page = &tabs[TabId::new(0)];
+        let address = Address::Player { game: *game, player: page.player() };
+        signalling.open(env, page, SocketId(1), address, String::new());
+
+        signalling.send_frame(env, page.id(), SocketId(1), vec![0]);
+
+        assert!(scene.last_arrival() > scene.env.now());
     }
 }

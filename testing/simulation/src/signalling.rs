@@ -145,6 +145,16 @@ impl Signalling {
         has_relay && self.server.is_up && reaches_server(env, page.id())
     }
 
+    /// When the last message that is on its way to or from the server arrives.
+    pub(crate) fn last_arrival(&self) -> Moment {
+        let last_of = |socket: &Socket| {
+            let to_server = (socket.to_server.len() > 0).then(|| socket.to_server.last());
+            let to_page = (socket.to_page.len() > 0).then(|| socket.to_page.last());
+            to_server.max(to_page)
+        };
+        self.sockets.0.iter().filter_map(last_of).max().unwrap_or_default()
+    }
+
     /// How many sockets a tab's page holds.
     pub(crate) fn socket_count(&self, tab: TabId) -> usize {
         self.held[tab.index()].len()

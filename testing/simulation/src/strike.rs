@@ -69,6 +69,7 @@ pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repai
             }
         }
         Repair::Widen(tab) => {
+            faults.wait_for_arrivals(world.scene().last_arrival());
             let env = &mut world.scene_mut().env;
             let now = env.now();
             if let Some(uplink) = env.network.uplink(tab) {
@@ -78,9 +79,9 @@ pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repai
         }
         Repair::SpeedUp(tab) => world.scene_mut().tabs[tab].set_slowness(Slowness::NONE),
         Repair::Loss => {
-            let Scene { env, plan, connections, .. } = world.scene_mut();
+            let Scene { env, plan, .. } = world.scene_mut();
             env.network.set_quality(plan.quality);
-            faults.wait_for_arrivals(connections.last_arrival());
+            faults.wait_for_arrivals(world.scene().last_arrival());
         }
     }
 }

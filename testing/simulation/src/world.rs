@@ -351,17 +351,17 @@ impl World<'_> {
         self.scene.disconnect(tab, false);
         self.close_page(tab);
         self.scene.tabs[tab].leave();
+        let last_message_at = self.scene.last_arrival().max(self.scene.env.now());
+        self.checkers.byzantine_player_left(last_message_at);
     }
 
     /// Lets all byzantine players disappear, so that only the effects of what they did are left.
-    /// Returns whether there were any.
-    fn dismiss_byzantine_players(&mut self) -> bool {
+    fn dismiss_byzantine_players(&mut self) {
         let present = self.scene.tabs.iter().filter(|tab| tab.is_byzantine() && !tab.has_left());
         let present: Vec<TabId> = present.map(Tab::id).collect();
-        for &tab in &present {
+        for tab in present {
             self.disappear(tab);
         }
-        !present.is_empty()
     }
 }
 
@@ -380,8 +380,8 @@ impl World<'_> {
 
     /// Whether the run is over: no fault has been active since `healed_at`, and all agree.
     pub(crate) fn check_agreement(&mut self, healed_at: Moment) -> bool {
-        if self.checkers.all_finished(&self.scene, healed_at) && self.dismiss_byzantine_players() {
-            self.checkers.byzantine_players_left(self.scene.env.now());
+        if self.checkers.all_finished(&self.scene, healed_at) {
+            self.dismiss_byzantine_players();
         }
         match self.checkers.agreement(&self.scene, healed_at) {
             Ok(verdict) => verdict == Verdict::Over,

@@ -80,8 +80,8 @@ impl AgreementChecker {
         self.quiet_until = self.quiet_until.max(now + OLD_REPORTS_SHOWN);
     }
 
-    pub(super) fn byzantine_players_left(&mut self, now: Moment) {
-        self.quiet_until = now + BYZANTINE_PLAYERS_MISSED;
+    pub(super) fn byzantine_player_left(&mut self, last_message_at: Moment) {
+        self.quiet_until = self.quiet_until.max(last_message_at + BYZANTINE_PLAYERS_MISSED);
     }
 
     /// The time from the end of the last fault to agreement, in milliseconds.

@@ -79,8 +79,14 @@ impl ClockChecker {
             // A relayed message takes two ways, each with its jitter.
             let network = &scene.env.network;
             let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };
-            let Some(backlog) = self.backlog_in_samples(scene, page, host) else { continue };
-            let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed + backlog) / 2;
+            let backlog = self.backlog_in_samples(scene, page, host);
+            let usual_round_trip =
+                network.min_delay(tab, host) + network.min_delay(host, tab) + 2 * network.jitter();
+            let Some(unnoticed) = self.unnoticed_step(now, (tab, host), usual_round_trip) else {
+                continue;
+            };
+            let allowed =
+                CLOCK_ERROR + (network.asymmetry(tab, host) + relayed + backlog) / 2 + unnoticed;
             if by > allowed && !self.is_explained_by_relay(scene, (page, host), by, time) {
                 return Err(Violation::ClockOff { tab, by, allowed });
             }
@@ -112,16 +118,37 @@ impl ClockChecker {
         answers.map(|&(_, sent_at, _)| sent_at).max()
     }
 
+    /// By how much a disturbance may have moved a clock without the guest knowing. Only a ping that was sent after the
+    /// disturbance can show a step, and only a step that is longer than the delay of its answer.
+    ///
+    /// Returns `None` while the guest pings without such an answer, so that its clock can be off by any amount.
+    fn unnoticed_step(
+        &self,
+        now: Moment,
+        (tab, host): (TabId, TabId),
+        usual_round_trip: Duration,
+    ) -> Option<Duration> {
+        let steady_since = self.steady_since[tab.index()];
+        let round_trips = self.round_trips[tab.index()].iter();
+        let fresh =
+            round_trips.filter(|&&(peer, sent_at, _)| peer == host && sent_at >= steady_since);
+        if let Some(quickest) = fresh.map(|&(.., took)| took).min() {
+            return Some(quickest.saturating_sub(usual_round_trip));
+        }
+        let is_pinging =
+            self.pings[tab.index()].values().any(|&sent_at| now.since(sent_at) <= CLOCK_SETTLES);
+        if is_pinging { None } else { Some(Duration::ZERO) }
+    }
+
     /// For how long the samples of a guest's clock have waited for a slow page or a narrow uplink at either end. Such a
     /// backlog delays one direction only, so half of it becomes an error of the clock.
     ///
     /// The clock relies on its quickest samples. This takes the median, because a session ignores some of its pongs.
-    /// Returns `None` while the first pong still waits in the backlog, so that the clock can be off by any amount.
-    fn backlog_in_samples(&self, scene: &Scene, page: &Tab, host: TabId) -> Option<Duration> {
+    fn backlog_in_samples(&self, scene: &Scene, page: &Tab, host: TabId) -> Duration {
         let tab = page.id();
         let Some(limited_at) = self.limited_at[tab.index()].max(self.limited_at[host.index()])
         else {
-            return Some(Duration::ZERO);
+            return Duration::ZERO;
         };
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
@@ -131,18 +158,12 @@ impl ClockChecker {
         let shortest = network.min_delay(tab, host) + network.min_delay(host, tab);
 
         let to_host = self.round_trips[tab.index()].iter().filter(|(peer, ..)| *peer == host);
-        let steady_since = self.steady_since[tab.index()];
-        let is_unanswered =
-            to_host.clone().all(|&(_, sent_at, took)| sent_at + took < steady_since);
-        if is_unanswered && scene.env.now().since(limited_at) < CLOCK_SETTLES {
-            return None;
-        }
         let backlog = |&(_, sent_at, took): &(TabId, Moment, Duration)| {
             if sent_at <= limited_at { took.saturating_sub(shortest) } else { Duration::ZERO }
         };
         let mut backlogs: Vec<Duration> = to_host.rev().take(samples).map(backlog).collect();
         backlogs.sort_unstable();
-        Some(backlogs.get(backlogs.len() / 2).copied().unwrap_or_default())
+        backlogs.get(backlogs.len() / 2).copied().unwrap_or_default()
     }
 
     fn note_bottlenecks(&mut self, scene: &Scene) {
@@ -168,10 +189,6 @@ impl ClockChecker {
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
         let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, ..)| *peer == host);
-        // Samples from before the last disturbance can't show that a clock stood still in it.
-        let steady_since = self.steady_since[page.id().index()];
-        let is_unanswered =
-            to_host.clone().all(|&(_, sent_at, took)| sent_at + took < steady_since);
         // A session that probes its host forgets its pings, so the last pongs need not be its samples.
         let possible = (0..).zip(to_host.rev()).take_while(|&(later, &(_, sent_at, took))| {
             later < samples || (samples > 0 && is_recent(sent_at + took))
@@ -189,7 +206,7 @@ impl ClockChecker {
             .is_some_and(|at| is_recent(at) || Some(at) >= self.last_answered(page.id(), host));
         has_losses
             && (has_no_direct_path || has_relayed_samples)
-            && (is_unanswered || slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2))
+            && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
     }
 
     /// Notes which tabs get bad samples of the host's clock now. That is every tab while losses are high. Otherwise
@@ -228,4 +245,46 @@ fn is_guest(tab: &Tab) -> bool {
 
 fn difference(one: RoomTime, other: RoomTime) -> Duration {
     one.saturating_since(other).max(other.saturating_since(one))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOST: TabId = TabId::new(0);
+    const GUEST: TabId = TabId::new(1);
+    const USUAL: Duration = Duration::from_millis(100);
+
+    fn second(number: u64) -> Moment {
+        Moment::default() + Duration::from_secs(number)
+    }
+
+    /// A disturbance has ended after 10 s. A ping from before was answered after it.
+    fn after_disturbance() -> ClockChecker {
+        let mut checker = ClockChecker::new(2);
+        checker.steady_since[GUEST.index()] = second(10);
+        checker.round_trips[GUEST.index()].push((HOST, second(5), Duration::from_secs(6)));
+        checker
+    }
+
+    #[test]
+    fn a_clock_may_be_off_until_a_ping_from_after_the_disturbance_is_answered() {
+        let mut checker = after_disturbance();
+        checker.pings[GUEST.index()].insert(1, second(13));
+        assert_eq!(checker.unnoticed_step(second(14), (GUEST, HOST), USUAL), None);
+
+        checker.round_trips[GUEST.index()].push((HOST, second(11), 3 * USUAL));
+        assert_eq!(checker.unnoticed_step(second(14), (GUEST, HOST), USUAL), Some(2 * USUAL));
+
+        checker.round_trips[GUEST.index()].push((HOST, second(12), USUAL));
+        assert_eq!(checker.unnoticed_step(second(14), (GUEST, HOST), USUAL), Some(Duration::ZERO));
+    }
+
+    #[test]
+    fn a_guest_that_stops_pinging_has_no_excuse_for_its_clock() {
+        let mut checker = after_disturbance();
+        checker.pings[GUEST.index()].insert(1, second(10));
+
+        assert_eq!(checker.unnoticed_step(second(14), (GUEST, HOST), USUAL), Some(Duration::ZERO));
+    }
 }

@@ -49,11 +49,11 @@ impl StageChecker {
         self.seen[tab.index()] = None;
     }
 
-    /// Notes a stage of its own that an honest host sends. It may call the next one in the same step.
-    pub(super) fn note_sent(&mut self, scene: &Scene, tab: TabId, bytes: &[u8]) {
-        let page = &scene.tabs[tab];
+    /// Notes a stage of its own that the session of `sender` sends, because it may call the next one in the same step.
+    /// The session of a byzantine player is honest too: the lies are added to its messages afterwards.
+    pub(super) fn note_sent(&mut self, sender: Replica, bytes: &[u8]) {
         if let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = peer::decode(bytes) {
-            let is_own = |it: &StageRecord| it.term.host == page.replica() && !page.is_byzantine();
+            let is_own = |it: &StageRecord| it.term.host == sender;
             self.called.extend(delta.stage.filter(is_own));
         }
     }
@@ -83,9 +83,10 @@ impl StageChecker {
         let before = seen.replace(record.clone());
 
         let now = page.local(scene.env.now());
-        // A dishonest host sends what it wants, and its guests pass that on.
-        let had_byzantine_host =
-            term_before.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
+        // A dishonest host sends what it wants, and its guests pass that on. In one step a session may follow such a host
+        // and merge its stage.
+        let mut terms = [term, term_before].into_iter().flatten();
+        let had_byzantine_host = terms.any(|term| scene.tabs.is_byzantine(term.host.player));
         let is_own_call = [term, term_before].map(hosts_in).contains(&Some(record.term));
         if had_byzantine_host || is_own_call {
             self.called.insert(record.clone());
@@ -165,6 +166,7 @@ fn is_possible(record: &StageRecord, now: Option<RoomTime>) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use seesaw_protocol::delta::Delta;
     use seesaw_protocol::settings::Settings;
     use seesaw_protocol::stage::RoundId;
 
@@ -179,6 +181,21 @@ mod tests {
     fn round(start_micros: u64, players: u64) -> Stage {
         let roster = (0..players).map(PlayerId::from_random).collect();
         Stage::Round { starts_at: RoomTime::from_micros(start_micros), roster }
+    }
+
+    #[test]
+    fn each_of_two_stages_that_a_host_calls_in_one_step_is_no_forgery() {
+        let first = called_by(0, Stage::Result);
+        let second = StageRecord { step: 2, ..first.clone() };
+        let forwarded = called_by(1, Stage::Result);
+        let mut checker = StageChecker::new(0);
+
+        for record in [&first, &second, &forwarded] {
+            let delta = Delta { stage: Some(record.clone()), ..Delta::default() };
+            checker.note_sent(first.term.host, &peer::encode(&Message::Delta(delta)).unwrap());
+        }
+
+        assert_eq!(checker.called, [first, second].into());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //! presses, stage and term never go back, a term has one host, queues keep their bounds, and the
 //! sessions of honest players end only for valid reasons.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use game::{Connection, Ending, Session};
 use seesaw_proof::key::Statement;
@@ -28,6 +28,8 @@ pub(super) struct StepChecker {
     hosts: BTreeMap<Term, (TabId, Replica)>,
     /// The statements that each player has asked to sign.
     signed: Vec<(PlayerId, Statement)>,
+    /// The tabs in which a page has had a byzantine host.
+    had_byzantine_host: BTreeSet<TabId>,
     max_links: usize,
 }
 
@@ -46,7 +48,13 @@ type RoundCounts = Vec<(Replica, Pair)>;
 impl StepChecker {
     pub(super) fn new(tabs: usize) -> Self {
         let seen = (0..tabs).map(|_| Seen::default()).collect();
-        Self { seen, hosts: BTreeMap::new(), signed: Vec::new(), max_links: 0 }
+        Self {
+            seen,
+            hosts: BTreeMap::new(),
+            signed: Vec::new(),
+            had_byzantine_host: BTreeSet::new(),
+            max_links: 0,
+        }
     }
 
     /// How many terms have had a host.
@@ -103,10 +111,50 @@ impl StepChecker {
         if links > game::limits::LINKS || scene.signalling.socket_count(tab) > SOCKETS {
             return Err(Violation::QueueOver { tab });
         }
+        if has_byzantine_host(session, scene) {
+            self.had_byzantine_host.insert(tab);
+        }
         if session.next_wake().is_none() {
-            check_end(page, session, scene)?;
+            self.check_end(page, session, scene)?;
         }
         Ok(())
+    }
+
+    /// The session of an honest player ends for valid reasons only.
+    fn check_end(&self, page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violation> {
+        let snapshot = session.snapshot(page.local(scene.env.now()));
+        let Connection::Ended(ending) = snapshot.connection else { return Ok(()) };
+        if page.is_byzantine() || self.is_valid_ending(ending, page, session, scene) {
+            return Ok(());
+        }
+        Err(Violation::Ended { tab: page.id(), ending })
+    }
+
+    fn is_valid_ending(
+        &self,
+        ending: Ending,
+        page: &Tab,
+        session: &Session,
+        scene: &Scene,
+    ) -> bool {
+        match ending {
+            Ending::Left => page.has_left(),
+            _ if page.removal_was_ordered() => true,
+            // A newcomer may come at a bad time. Its user tries again.
+            Ending::NoRoute => !session.state().is_member(page.player()),
+            // The host's user has closed the door, and opens it again; or has replaced the invitation, and this
+            // player gets the new one.
+            Ending::Closed | Ending::Uninvited => true,
+            // The same holds for a player who waits in the lobby when the server cannot be reached.
+            Ending::ServerUnreachable => {
+                session.state().stage().is_none_or(|record| record.stage == Stage::Lobby)
+            }
+            // A dishonest host refuses whom it wants.
+            Ending::Refused => has_byzantine_host(session, scene),
+            // A page believes its present and former hosts, and a lie that one told as a guest may arrive only now.
+            Ending::Removed => self.had_byzantine_host.contains(&page.id()),
+            _ => false,
+        }
     }
 
     /// A term has one host.
@@ -209,31 +257,33 @@ impl Seen {
     }
 }
 
-/// The session of an honest player ends for valid reasons only.
-fn check_end(page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violation> {
-    let snapshot = session.snapshot(page.local(scene.env.now()));
-    let Connection::Ended(ending) = snapshot.connection else { return Ok(()) };
-    let allowed = match ending {
-        Ending::Left => page.has_left(),
-        _ if page.removal_was_ordered() => true,
-        // A newcomer may come at a bad time. Its user tries again.
-        Ending::NoRoute => !session.state().is_member(page.player()),
-        // The host's user has closed the door, and opens it again; or has replaced the invitation, and this
-        // player gets the new one.
-        Ending::Closed | Ending::Uninvited => true,
-        // The same holds for a player who waits in the lobby when the server cannot be reached.
-        Ending::ServerUnreachable => {
-            session.state().stage().is_none_or(|record| record.stage == Stage::Lobby)
-        }
-        // A dishonest host refuses whom it wants.
-        Ending::Refused => session
-            .state()
-            .host_term()
-            .is_some_and(|term| scene.tabs.is_byzantine(term.host.player)),
-        _ => false,
-    };
-    if allowed || page.is_byzantine() {
-        return Ok(());
+fn has_byzantine_host(session: &Session, scene: &Scene) -> bool {
+    session.state().host_term().is_some_and(|term| scene.tabs.is_byzantine(term.host.player))
+}
+
+#[cfg(test)]
+mod tests {
+    use practice::random::Rng;
+
+    use super::*;
+    use crate::plan::Plan;
+
+    #[test]
+    fn a_page_may_end_as_removed_without_a_removal_only_if_it_had_a_byzantine_host() {
+        let mut rng = Rng::new(0);
+        let mut scene: Scene = Scene::new(Plan::with_only_bad_links(&mut rng), rng, false);
+        let tab = TabId::new(1);
+        let invitation = scene.invitation();
+        let config = scene.tabs[tab].next_config(invitation, 0, false);
+        scene.tabs[tab].open(config, Moment::default());
+        let page = &scene.tabs[tab];
+        let session = page.session().unwrap();
+        let mut checker = StepChecker::new(scene.tabs.len());
+        assert!(!checker.is_valid_ending(Ending::Removed, page, session, &scene));
+
+        checker.had_byzantine_host.insert(tab);
+
+        assert!(checker.is_valid_ending(Ending::Removed, page, session, &scene));
+        assert!(!checker.is_valid_ending(Ending::Full, page, session, &scene));
     }
-    Err(Violation::Ended { tab: page.id(), ending })
 }
