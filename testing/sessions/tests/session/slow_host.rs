@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use game::{Direction, Phase};
 use practice::Clients;
-use practice::clients::{Sent, player};
+use practice::clients::{LiveDelivery, Sent, player};
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_room::Input;
 
@@ -83,7 +83,7 @@ fn the_only_player_who_presses_is_heard_at_once() {
 }
 
 #[test]
-fn the_presses_that_wait_at_the_end_of_a_round_count() {
+fn the_presses_that_wait_at_the_host_at_the_end_of_a_round_count() {
     let mut clients = started(30, 16_300);
     for _ in 0..2 {
         press_for_a_second(&mut clients, 700);
@@ -96,6 +96,28 @@ fn the_presses_that_wait_at_the_end_of_a_round_count() {
     assert_eq!(scores, [10; 30]);
 }
 
+#[test]
+fn the_presses_that_wait_at_a_guest_at_the_end_of_a_round_count() {
+    let mut clients = started(30, 16_500);
+    // A guest of a crowd holds its messages back while its pong is overdue.
+    clients.set_live_delivery(LiveDelivery::Never);
+    clients.pass(Duration::from_millis(1_400));
+    clients.forget(GUEST);
+    for direction in [Direction::Left, Direction::Right].repeat(5) {
+        clients.press(GUEST, direction, 1);
+        clients.pass(SECOND / 50);
+    }
+    let is_count = |sent: &&Sent| matches!(sent.message, Message::Counts { .. });
+    assert_eq!(clients.sent(GUEST).iter().filter(is_count).count(), 1, "nine presses wait");
+
+    await_result(&mut clients, GUEST, 4);
+
+    for client in [0, 1, GUEST] {
+        let score = clients.snapshot(client).player(player(GUEST)).map(|guest| guest.balanced);
+        assert_eq!(score, Some(5), "client {client}");
+    }
+}
+
 /// Sent at once, they would overflow the router's queue, and some guests would hear nothing for seconds.
 #[test]
 fn a_host_whose_guests_are_late_spreads_the_seals_and_then_calls_the_result() {
@@ -104,7 +126,10 @@ fn a_host_whose_guests_are_late_spreads_the_seals_and_then_calls_the_result() {
 
     let step = Duration::from_millis(100);
     let mut most_seals = 0;
-    while !matches!(clients.snapshot(0).phase, Phase::Result { .. }) {
+    for _ in 0..50 {
+        if matches!(clients.snapshot(0).phase, Phase::Result { .. }) {
+            break;
+        }
         clients.forget(0);
         clients.pass(step);
         let seals = clients.sent(0).iter().map(|sent| match &sent.message {
