@@ -1,13 +1,16 @@
 //! A shopping list that is shared by everybody who opens the page's address. It works offline, and
 //! is still there tomorrow.
 
+use std::cell::Cell;
+
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
 use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, kept_rooms};
 use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
 use web_sys::js_sys::Reflect;
-use web_sys::{HtmlInputElement, ShareData, window};
+use web_sys::wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, HtmlInputElement, ShareData, window};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -50,6 +53,20 @@ fn NewItem() -> Html {
     }
 }
 
+/// Drops the second click of a double tap, which would hit the row that has moved under the finger.
+fn single_taps(on_tap: Callback<()>) -> Callback<MouseEvent> {
+    thread_local!(static LAST: Cell<(f64, i32)> = const { Cell::new((f64::MIN, 0)) });
+    Callback::from(move |event: MouseEvent| {
+        let (last_ms, last_y) = LAST.replace((event.time_stamp(), event.client_y()));
+        let is_repeat =
+            event.time_stamp() - last_ms < 400.0 && event.client_y().abs_diff(last_y) < 20;
+        let is_key = event.detail() == 0;
+        if is_key || !is_repeat {
+            on_tap.emit(());
+        }
+    })
+}
+
 #[derive(PartialEq, Properties)]
 struct RowProps {
     id: RowId,
@@ -64,23 +81,42 @@ fn Row(&RowProps { id }: &RowProps) -> Html {
         let is_checked = event.target_unchecked_into::<HtmlInputElement>().checked();
         list.items[id].is_done.set(is_checked);
     });
-    let up = room.edit_callback(move |list, _| {
+    let up = room.edit_callback(move |list, ()| {
         if let Some(index @ 1..) = list.items.index_of(id) {
             list.items.move_to(id, index - 1);
         }
     });
-    let remove = room.edit_callback(move |list, _| list.items.remove(id));
+    let remove = room.edit_callback(move |list, ()| list.items.remove(id));
     html! {
         <li>
             <label><input type="checkbox" checked={is_done} onchange={tick} /><span>{ text }</span></label>
-            <button aria-label="Up" onclick={up}>{ "↑" }</button>
-            <button aria-label="Remove" onclick={remove}>{ "×" }</button>
+            <button aria-label="Up" onclick={single_taps(up)}>{ "↑" }</button>
+            <button aria-label="Remove" onclick={single_taps(remove)}>{ "×" }</button>
         </li>
     }
 }
 
+/// A row loses the keyboard's focus when it moves or goes. This returns the focus to that row, or
+/// else passes it to the next row, the previous row, or the field.
+#[hook]
+fn use_steady_focus() {
+    let candidates = [
+        "li :focus-visible",
+        "li:has(:focus-visible) + li input",
+        "li:has(+ li :focus-visible) input",
+        "main:has(li :focus-visible) #new",
+    ];
+    let candidates = candidates.map(|it| gloo::utils::document().query_selector(it).ok().flatten());
+    use_effect(move || {
+        if let Some(element) = candidates.iter().flatten().find(|it| it.is_connected()) {
+            _ = element.unchecked_ref::<HtmlElement>().focus();
+        }
+    });
+}
+
 #[component]
 fn Items() -> Html {
+    use_steady_focus();
     let ids = use_selector(|list: &Shopping| Vec::from_iter(list.items.ids()));
     let hint = match use_origin() {
         Origin::Searching => "Looking for the list…",

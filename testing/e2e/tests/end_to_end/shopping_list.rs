@@ -4,6 +4,7 @@ mod away;
 mod connection;
 mod offline;
 mod page;
+mod rows;
 mod shop;
 mod storage;
 
