@@ -8,7 +8,7 @@ use std::rc::Rc;
 use gloo::timers::callback::{Interval, Timeout};
 use wasm_bindgen::JsValue;
 
-use super::key::RoomKey;
+use super::key::{RoomKey, STRONG_PREFIX};
 use crate::shell::web;
 
 /// The parameter that holds the key in a route.
@@ -65,12 +65,15 @@ impl Destination {
     }
 
     /// Calls `switch_room` when the page's URL gets another key, until the result is dropped. If a router or a
-    /// hyperlink to a heading removes the key from the URL, this puts the key back.
+    /// hyperlink to a heading removes the key from the URL, this puts the key back. A damaged link fails as it does
+    /// in a new tab.
     pub(super) fn watch_address(self, switch_room: impl Fn(Self) + 'static) -> impl Sized {
         let check = Rc::new(move || match find_key(&fragment()) {
             Some(key) if key != self.key => switch_room(Self::from_key(key)),
-            None if !self.is_damaged => write_key(self.key),
-            _ => {}
+            None if self.is_damaged => {}
+            None if is_damaged_link(&fragment()) => switch_room(Self::damaged()),
+            None => write_key(self.key),
+            Some(_) => {}
         });
         let check = move || check();
 
@@ -139,6 +142,20 @@ fn repair_escaped_fragment(url: &str) -> Option<String> {
 fn has_damaged_key(fragment: &str) -> bool {
     let is_route = fragment.starts_with("#/") && first_word(fragment).len() < MIN_DAMAGED_KEY_LEN;
     !fragment.is_empty() && (!is_route || room_parameter(fragment).is_some())
+}
+
+/// Whether a fragment without a valid key is what remains of a link to a room, and not a hyperlink within the page.
+fn is_damaged_link(fragment: &str) -> bool {
+    let is_heading = web::document().get_element_by_id(fragment.trim_start_matches('#')).is_some();
+    !is_heading && has_damaged_key(fragment) && resembles_key(fragment)
+}
+
+/// Whether the word in the place of the key is nearly as long as a key, or begins as a strong key does.
+fn resembles_key(fragment: &str) -> bool {
+    let word = first_word(room_parameter(fragment).unwrap_or(fragment));
+    let has_digit = word.contains(|letter: char| letter.is_ascii_digit());
+    let has_prefix = word.starts_with([STRONG_PREFIX, STRONG_PREFIX.to_ascii_uppercase()]);
+    word.len() >= MIN_DAMAGED_KEY_LEN || (has_prefix && has_digit)
 }
 
 /// Adds `key` to a fragment. A route gets the key as a parameter, and any other fragment is replaced.

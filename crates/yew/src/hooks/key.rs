@@ -19,7 +19,7 @@ use crate::shell::random;
 const HALF_DIGITS: usize = 13;
 
 /// The first letter of a strong key. No other key has it, so a truncated strong key can't pass for another kind.
-const STRONG_PREFIX: char = 'u';
+pub(super) const STRONG_PREFIX: char = 'u';
 
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
 ///

@@ -89,3 +89,39 @@ async fn a_link_with_any_form_of_key_opens_its_room_again() {
         page.unmount().await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_cut_link_fails_in_a_tab_with_a_room_too() {
+    set_address("#");
+    let page = enter("list", None).await;
+    let key = page.room().key();
+    let location = web::window().location();
+    let has_failed = || page.view(|it| it.connection == Connection::Ended(Ending::Uninvited));
+
+    for cut in ["#u3me8hd09c7bckb7fb89qp53n0v", "#u3me8h", "#/about?room=u3me8hd09c"] {
+        location.set_hash(cut).unwrap();
+        until("the failure", has_failed).await;
+        assert_eq!(location.hash().unwrap(), cut);
+
+        location.set_hash(&key.to_string()).unwrap();
+        until("the first room", || page.room().key() == key).await;
+    }
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_hyperlink_within_the_page_stays_in_the_room() {
+    set_address("#");
+    let page = enter("list", None).await;
+    let room = page.room();
+    let location = web::window().location();
+    page.root.set_id("unit3");
+
+    for fragment in ["#top", "#usage", "#unit3", "#a-heading-that-is-not-rendered-yet", "#/users/7"]
+    {
+        location.set_hash(fragment).unwrap();
+        until("the key", || location.hash().unwrap().contains(&room.key().to_string())).await;
+        assert!(page.room() == room, "{fragment}");
+    }
+    page.unmount().await;
+}
