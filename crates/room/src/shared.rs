@@ -64,7 +64,7 @@ use frame::{Ephemeral, Frame};
 use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
-pub use keeping::{Keep, Store, StoreRequest};
+pub use keeping::{Keep, Store, StoreRequest, Upload};
 use logical_clock::LogicalClock;
 use people::People;
 use roster::Roster;
@@ -353,7 +353,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             link.ephemeral.flush(id, &view, out);
         }
 
-        self.keeping.advance(view.now, timestamp, self.value.size(), out);
+        self.keeping.advance(view.now, timestamp, &self.value, out);
     }
 }
 
@@ -460,7 +460,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
                 }
             }
             Change::Stopping => {
-                self.keeping.flush_unconfirmed(self.logical_clock.upper_bound(room.view().now));
+                let timestamp = self.logical_clock.upper_bound(room.view().now);
+                self.keeping.flush_unconfirmed(timestamp, &self.value);
             }
             _ => {}
         }

@@ -32,7 +32,7 @@
 //!
 //! | in a component below [`Room`] | gives |
 //! | --- | --- |
-//! | [`use_room`] | a handle that edits the state, and undoes edits |
+//! | [`use_room`] | a handle that reads and edits the state, and undoes edits |
 //! | [`use_selector`] | a value that is computed from the state |
 //! | [`use_kept`] | whether the changes are on this device, or on the server too |
 //! | [`use_origin`] | whether this page has created the room, or has found nobody in it |

@@ -101,7 +101,8 @@ impl Tree {
     }
 
     /// The part of the size that a removal frees.
-    pub(crate) fn node_bytes(&self) -> usize {
+    #[doc(hidden)]
+    pub fn node_bytes(&self) -> usize {
         self.node_bytes
     }
 

@@ -5,7 +5,9 @@
 mod client;
 mod index;
 mod piece;
+mod purge;
 mod schedule;
+mod upload;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -22,13 +24,14 @@ use crate::outbox::Outbox;
 pub(super) use client::StoreUpdate;
 use client::{Outcome, StoreClient};
 use piece::PieceCipher;
+pub use upload::Upload;
 
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(alias = "persisted")]
 pub enum Kept {
-    /// Some change is not stored yet, or the room is not kept.
+    /// Some change is not stored yet, the room is not kept, or nothing of the room has been found.
     Nowhere,
     /// All changes are on this device, and the server has not confirmed them all.
     OnDevice,
@@ -155,28 +158,33 @@ impl<D: State> Keeping<D> {
     }
 
     /// Starts the requests that are due, and asks to be woken for the others.
-    pub(super) fn advance(
+    pub(super) fn advance<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
         timestamp: RoomTime,
-        state_bytes: usize,
+        value: &V,
         out: &mut Outbox,
     ) {
         for (store, client) in &mut self.clients {
+            client.review_purge(value);
             let Some(due) = client.next_request_at() else { continue };
             if due > now {
                 out.wake_at(due);
                 continue;
             }
-            let request = client.start_request(now, timestamp, state_bytes);
+            let request = client.start_request(now, timestamp, value);
             self.requests.push_back(StoreRequest { store: *store, request, is_awaited: true });
         }
     }
 
     /// Sends all unconfirmed changes at once, because the page stops or is hidden and may never see another response.
-    pub(super) fn flush_unconfirmed(&mut self, timestamp: RoomTime) {
+    pub(super) fn flush_unconfirmed<V: Value<Delta = D>>(
+        &mut self,
+        timestamp: RoomTime,
+        value: &V,
+    ) {
         for (store, client) in &mut self.clients {
-            let Some(request) = client.flush_request(timestamp) else { continue };
+            let Some(request) = client.flush_request(timestamp, value) else { continue };
             if *store == Store::Device {
                 // This write is never confirmed, so the saved session must hold the state too.
                 self.is_device_behind = true;

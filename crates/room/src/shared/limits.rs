@@ -85,3 +85,16 @@ pub(super) const LOOSE_PIECES: usize = 32;
 /// By how much the pieces may exceed twice the state before they are all replaced, so that a small state is not
 /// written whole at every change.
 pub(super) const SLACK_BYTES: usize = 16_000;
+
+/// Up to this size of the state, the write of a removal also purges the removed data. A browser still sends a request
+/// with such a state when its page closes.
+pub(super) const SMALL_STATE_BYTES: usize = 8_000;
+
+/// How long the purge of a larger state waits, so that it delays neither the change nor the opening of the room.
+pub(super) const PURGE_DELAY: Duration = Duration::from_secs(2);
+
+/// On average, a page's purges write a kilobyte a second to each store.
+pub(super) const PURGE_TIME_PER_BYTE: Duration = Duration::from_millis(1);
+
+/// How far purges may run ahead of that rate.
+pub(super) const PURGE_CREDIT: Duration = Duration::from_secs(60);

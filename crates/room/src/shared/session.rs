@@ -13,7 +13,7 @@ use super::error::Error;
 use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
 use super::value::{Author, Direction, Edit, State, Value};
-use super::{EphemeralMessage, Shared, Source, limits};
+use super::{EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
 
 /// What a change may return: a delta, or the result of a method such as `increment_delta`.
@@ -160,7 +160,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     ///
     /// The edit has failed or is refused, or the session is over.
     pub fn edit(&mut self, now: Instant, edit: Edit<'_, V::State>) -> Result<(), Error> {
-        let mut draft = self.lend()?;
+        let mut draft = self.lend();
         let delta = draft.edit(edit);
         self.take_back(now, draft, delta)
     }
@@ -192,7 +192,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     ///
     /// The backup is invalid or too large, or the session is over.
     pub fn restore(&mut self, now: Instant, backup: &[u8]) -> Result<(), Error> {
-        let mut draft = self.lend()?;
+        let mut draft = self.lend();
         let delta = draft.value.restore(draft.author, backup);
         self.take_back(now, draft, delta)
     }
@@ -245,16 +245,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change
     /// the session before [`take_back`](Self::take_back).
     ///
-    /// # Errors
-    ///
-    /// The session is over.
-    pub fn lend(&mut self) -> Result<Draft<V>, Error> {
+    /// Once the session is over, this lends a copy. An edit that only reads then still succeeds.
+    pub fn lend(&mut self) -> Draft<V> {
         let (shared, room) = self.parts_mut();
-        if room.ending().is_some() {
-            return Err(Error::Ended);
-        }
-        let value = take(&mut shared.value);
-        Ok(Draft { value, author: shared.author })
+        let value =
+            if room.ending().is_some() { shared.value.copy() } else { take(&mut shared.value) };
+        Draft { value, author: shared.author }
     }
 
     /// Puts back the state that [`lend`](Self::lend) moved out. `delta` is the result of [`Draft::edit`], and is sent
@@ -262,13 +258,18 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     ///
     /// # Errors
     ///
-    /// The error of the edit.
+    /// The error of the edit, or [`Error::Ended`] if it has changed the state of a session that is over.
     pub fn take_back(
         &mut self,
         now: Instant,
         draft: Draft<V>,
         delta: Result<Option<T>, Error>,
     ) -> Result<(), Error> {
+        if self.room().ending().is_some() {
+            // The draft is a copy.
+            return if matches!(delta, Ok(None)) { Ok(()) } else { Err(Error::Ended) };
+        }
+
         // The state must come back even if the edit has failed.
         self.shared_mut().value = draft.value;
         if let Some(delta) = delta? {
@@ -284,7 +285,12 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// Which store has all that this page shows.
     #[must_use]
     pub fn kept(&self) -> Kept {
-        self.application().keeping.kept()
+        let Shared { origin, version, keeping, .. } = self.application();
+        // A store that has never heard of the room lacks nothing of an empty state, but has saved nothing either.
+        if *origin == Origin::Searching && *version == 0 {
+            return Kept::Nowhere;
+        }
+        keeping.kept()
     }
 
     /// Whether the page is still waiting for its first read of the device's store.
@@ -330,7 +336,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// then discard the page without warning.
     pub fn store_at_once(&mut self, now: Instant) {
         self.act(now, |shared, _| {
-            shared.keeping.flush_unconfirmed(shared.logical_clock.upper_bound(now));
+            shared.keeping.flush_unconfirmed(shared.logical_clock.upper_bound(now), &shared.value);
         });
     }
 

@@ -4,12 +4,14 @@ mod keeping;
 mod links;
 mod logical_clock;
 mod people;
+mod purges;
 mod quiet;
 mod released;
 mod roster;
 mod saves;
 mod status;
 mod stores;
+mod uploads;
 mod versions;
 mod years;
 

@@ -92,11 +92,22 @@ pub trait Value: Default {
     /// The state.
     fn state(&self) -> &Self::State;
 
+    /// A value with the same state, and without a history.
+    #[must_use]
+    fn copy(&self) -> Self;
+
     /// The whole state as an encoded delta.
     fn encoded(&mut self) -> Arc<[u8]>;
 
     /// About the length of [`encoded`](Self::encoded), without the work of encoding.
     fn size(&self) -> usize;
+
+    /// How much data a delta holds, in any unit. If a state is the join of some deltas that together weigh more than
+    /// [the state does](Self::weight), they may hold data that was removed from it. Otherwise they don't.
+    fn weigh(delta: &Self::Delta) -> usize;
+
+    /// The [weight](Self::weigh) of the state.
+    fn weight(&self) -> usize;
 
     /// The hash that a page sends when it subscribes, so that a peer with the same state need not send that state.
     fn hash(&mut self) -> u64;

@@ -144,6 +144,16 @@ impl<T: Shared + 'static> RoomHandle<T> {
 }
 
 impl<T> RoomHandle<T> {
+    /// Returns what `read` computes from the state, also after this page has left the room. This is for callbacks. To
+    /// show a part of the state, use [`use_selector`].
+    ///
+    /// # Panics
+    ///
+    /// Inside an edit of the same room, or if `read` changes that room's state.
+    pub fn read<R>(&self, read: impl FnOnce(&T) -> R) -> R {
+        read(&self.0.state())
+    }
+
     /// The id of this person in the room, as the key of a vote or a seat. It is the same in all tabs of this browser,
     /// and at later visits. In a kept room, it is the id of the member that the browser keeps.
     #[must_use]

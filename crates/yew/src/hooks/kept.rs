@@ -5,6 +5,7 @@ mod cache;
 mod database;
 mod record;
 mod server;
+mod unsent;
 
 use seesaw_protocol::name::Name;
 use seesaw_room::Opening;
@@ -17,6 +18,7 @@ use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
 pub(super) use adapter::{StoreAdapter, StoreEvent, kept_member_token_in_use};
 pub(super) use record::Record;
+pub(super) use unsent::upload_other_rooms;
 
 /// The keys of the rooms of this application that the browser keeps, beginning with the one that was opened last.
 ///
@@ -46,6 +48,7 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     key.forbid_creation();
     saves::forget(room);
     person::forget(room);
+    unsent::mark(room, false);
     if Memory::Person.load(&last_room_storage_key(application)) == Some(key.to_string()) {
         Memory::Person.forget(&last_room_storage_key(application));
     }

@@ -6,12 +6,14 @@
 mod access;
 
 use core::cell::{Cell, RefCell};
+use core::time::Duration;
 use std::rc::{Rc, Weak};
 
 use gloo::events::EventListener;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Task};
 use seesaw_room::shared::{
     EphemeralMessage, Error, Keep, Kept, Origin, Setup, Shared, Store, Value,
@@ -22,7 +24,7 @@ use yew::Callback;
 
 use super::first_content::FirstContent;
 use super::handle::Access;
-use super::kept::{StoreAdapter, StoreEvent};
+use super::kept::{self, StoreAdapter, StoreEvent};
 use super::key::RoomKey;
 use super::listeners::Listeners;
 use super::members::{Member, members_of};
@@ -38,6 +40,10 @@ use crate::shell::{clock, page_lifecycle, web};
 /// A hidden tab gets no animation frames. A timer notifies its components after this time instead, so that they can
 /// still change the tab's title.
 const FRAME_FALLBACK_MS: u32 = 250;
+
+/// The shortest time between two attempts to upload the application's other rooms. An idle page hears from the server
+/// once a minute, and then makes an attempt.
+const UPLOAD_INTERVAL: Duration = Duration::from_secs(30);
 
 type Session<V, M> = seesaw_room::Session<Shared<<V as Value>::Delta, M, V>>;
 
@@ -108,6 +114,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Drop for PageGuard<V, M>
 /// The state that the browser's callbacks and the hooks share.
 pub(super) struct Page<V: Value, M> {
     this: Weak<Self>,
+    application: String,
     key: RoomKey,
     storage_id: RoomId,
     /// Never borrowed mutably while the application's code runs, because that code may use the room.
@@ -126,6 +133,8 @@ pub(super) struct Page<V: Value, M> {
     shown_status: RefCell<Option<Status>>,
     /// Whether the server's socket was working after the last input.
     is_server_reachable: Cell<bool>,
+    /// When the other rooms may be uploaded again. `None` while an upload is under way.
+    next_upload_at: Cell<Option<Instant>>,
     warnings: Warnings,
     state_listeners: Listeners<()>,
     message_listeners: Listeners<(PlayerId, M)>,
@@ -189,6 +198,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         let on_alarm = weak_callback(this, |page| page.enqueue_and_drive(Input::Tick.into()));
         Self {
             this: this.clone(),
+            application: options.application.clone(),
             key: options.key,
             storage_id,
             engine: RefCell::new(Engine::new(session, transport)),
@@ -201,6 +211,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             shown_version: Cell::default(),
             shown_status: RefCell::default(),
             is_server_reachable: Cell::new(false),
+            next_upload_at: Cell::new(Some(clock::now())),
             warnings,
             state_listeners: Listeners::default(),
             message_listeners: Listeners::default(),
@@ -281,6 +292,11 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     fn handle_store_event(&self, event: StoreEvent) {
         match event {
             StoreEvent::Response(store, response) => {
+                if store == Store::Server
+                    && response.as_ref().is_some_and(|it| it.refusal.is_none())
+                {
+                    self.upload_other_rooms();
+                }
                 self.act(|session| {
                     session.set_wall_clock(clock::now(), clock::wall_millis());
                     session.handle_response(clock::now(), store, response);
@@ -301,6 +317,24 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
             }
             StoreEvent::Failure(error) => self.warnings.report(error),
         }
+    }
+
+    /// Sends the server what it lacks of the application's other rooms, unless the last attempt was too recent.
+    fn upload_other_rooms(&self) {
+        if self.next_upload_at.get().is_none_or(|next| clock::now() < next) {
+            return;
+        }
+        self.next_upload_at.set(None);
+
+        let page = self.this.clone();
+        let application = self.application.clone();
+        let key = self.key;
+        web::spawn(async move {
+            kept::upload_other_rooms::<V>(&application, key).await;
+            if let Some(page) = page.upgrade() {
+                page.next_upload_at.set(Some(clock::now() + UPLOAD_INTERVAL));
+            }
+        });
     }
 
     /// Runs the session until no inputs or tasks are left. Then sets the alarm, passes on the session's storage
@@ -326,6 +360,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
 
         let session = engine.session_mut();
+        self.with_adapter(|adapter| adapter.record_sent(session.kept() == Kept::OnServer));
         while let Some(request) = session.poll_request() {
             self.with_adapter(|adapter| adapter.start_request(request));
         }
@@ -451,7 +486,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     /// Closes all connections, and marks the member as free for another page.
     fn release(&self) {
         self.platform.borrow_mut().page_hides();
-        self.with_adapter(|adapter| adapter.release_member());
+        self.with_adapter(|adapter| adapter.release());
     }
 
     /// Resumes when the page is restored from the back/forward cache.

@@ -154,7 +154,7 @@ impl Mounted<Notes> {
     }
 
     fn texts(&self) -> Vec<String> {
-        self.room().0.state().values().map(|it| it.value().clone()).collect()
+        self.room().read(|notes| notes.values().map(|it| it.value().clone()).collect())
     }
 }
 
@@ -164,7 +164,7 @@ impl Mounted<Shopping> {
     }
 
     fn texts(&self) -> Vec<String> {
-        self.room().0.state().items.iter().map(|(_, it)| it.get().clone()).collect()
+        self.room().read(|list| list.items.iter().map(|(_, it)| it.get().clone()).collect())
     }
 }
 

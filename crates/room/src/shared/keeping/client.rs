@@ -16,9 +16,10 @@ use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::index::{Content, PieceIndex};
 use super::piece::{self, PieceCipher};
+use super::purge::Purges;
 use super::schedule::Schedule;
 use crate::shared::error::Error;
-use crate::shared::limits::Pacing;
+use crate::shared::limits::{MERGED_BYTES, Pacing, SMALL_STATE_BYTES};
 use crate::shared::value::{State, Value};
 
 #[derive(Debug)]
@@ -26,6 +27,7 @@ pub(super) struct StoreClient<D> {
     cipher: PieceCipher,
     index: PieceIndex,
     schedule: Schedule,
+    purges: Purges,
     unsent: Unsent<D>,
     in_flight: Option<InFlight<D>>,
     pub(super) best_outcome: Outcome,
@@ -65,12 +67,12 @@ struct Unsent<D> {
 #[derive(Debug)]
 struct Write<D> {
     id: PieceId,
-    /// The piece before encryption.
-    plaintext: Vec<u8>,
+    content: Content,
     /// The new changes in the piece, which become unsent again if the write fails.
     changes: Unsent<D>,
     /// The pieces that were compacted into this one, and that the request deletes.
     replaced: Vec<PieceId>,
+    is_purge: bool,
 }
 
 /// What a response of the store has brought.
@@ -105,6 +107,7 @@ impl<D: State> StoreClient<D> {
             cipher,
             index: PieceIndex::default(),
             schedule: Schedule::new(pacing, now),
+            purges: Purges::default(),
             unsent: Unsent::default(),
             in_flight: None,
             best_outcome: Outcome::Pending,
@@ -114,8 +117,12 @@ impl<D: State> StoreClient<D> {
 
     /// Whether the store has confirmed all of the page's state.
     pub(super) fn has_confirmed_all(&self) -> bool {
-        let is_writing = matches!(self.in_flight, Some(InFlight::Write(_)));
-        self.best_outcome == Outcome::Read && self.unsent.delta.is_none() && !is_writing
+        let is_writing_changes = self.changes_in_flight().is_some();
+        self.best_outcome == Outcome::Read && !self.has_unsent() && !is_writing_changes
+    }
+
+    pub(super) const fn has_unsent(&self) -> bool {
+        self.unsent.delta.is_some()
     }
 
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool) {
@@ -127,71 +134,92 @@ impl<D: State> StoreClient<D> {
         self.schedule.refresh(now);
     }
 
+    /// Cancels the planned purge if the store has no removed data. `value` must have merged the last response.
+    pub(super) fn review_purge<V: Value<Delta = D>>(&mut self, value: &V) {
+        let may_cancel = self.purges.due().is_some() && self.in_flight.is_none();
+        if may_cancel && !self.needs_purge(self.unsent.delta.as_ref(), value) {
+            self.purges.cancel();
+        }
+    }
+
     /// When [`start_request`](Self::start_request) is to be called; `None` while a request is under way.
     pub(super) fn next_request_at(&self) -> Option<Instant> {
         if self.in_flight.is_some() {
             return None;
         }
-        Some(self.schedule.next_request_at())
+        Some(self.schedule.next_request_at(self.purges.due()))
     }
 
     /// Starts the next request. Every request reads the pieces that this page lacks. If the schedule allows a write,
     /// it also adds one piece with the unsent changes, which may replace older pieces.
-    pub(super) fn start_request(
+    pub(super) fn start_request<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
         timestamp: RoomTime,
-        state_bytes: usize,
+        value: &V,
     ) -> Request {
+        let is_purge_due = self.purges.due().is_some_and(|due| due <= now);
+        let has_work = self.has_unsent() || is_purge_due;
+        let is_write = has_work && self.schedule.may_write(self.unsent.is_own || is_purge_due);
+
         let mut request = Request { known: self.index.ids(), ..Request::default() };
         let mut in_flight = InFlight::Read;
-        if self.schedule.may_write(self.unsent.is_own)
-            && let Some(delta) = &self.unsent.delta
-        {
-            // The new piece must contain everything in the pieces that it replaces.
-            let replaced = self.index.to_compact(state_bytes, self.is_full);
-            let mut joined = D::default();
-            for piece in replaced.iter().filter_map(|&id| self.index.delta::<D>(id)) {
-                joined.merge(&piece);
-            }
-            joined.merge(delta);
-
-            let plaintext = piece::encode(timestamp, &joined);
-            let piece = self.cipher.seal(&plaintext);
-            request.delete.clone_from(&replaced);
+        if is_write {
             let changes = take(&mut self.unsent);
-            in_flight = InFlight::Write(Write { id: piece.id, plaintext, changes, replaced });
+            let is_cheap = value.size() <= SMALL_STATE_BYTES && self.purges.allowed_at() <= now;
+            let is_purge =
+                (is_purge_due || is_cheap) && self.needs_purge(changes.delta.as_ref(), value);
+            let replaced = self.index.to_compact(value.size(), self.is_full || is_purge);
+            let joined = self.join(&replaced, changes.delta.as_ref());
+
+            let bytes = piece::encode(timestamp, &joined);
+            if is_purge {
+                self.purges.record(now, bytes.len());
+            }
+            let piece = self.cipher.seal(&bytes);
+            let content = Content::Merged { bytes, weight: V::weigh(&joined) };
+            request.delete.clone_from(&replaced);
+            in_flight =
+                InFlight::Write(Write { id: piece.id, content, changes, replaced, is_purge });
             request.add = Some(piece);
         }
 
-        let is_write = request.add.is_some();
-        self.schedule.record_request(now, is_write, self.unsent.delta.is_some());
+        self.schedule.record_request(now, is_write, self.has_unsent());
         self.in_flight = Some(in_flight);
         request
     }
 
     /// Builds a request that stores all unconfirmed changes, for a page that may be about to close. It includes the
     /// changes of other pages, because their authors may have crashed. Nobody awaits the response, so the changes also
-    /// stay queued. Returns `None` if there are none, or if the store has not been read yet.
-    pub(super) fn flush_request(&mut self, timestamp: RoomTime) -> Option<Request> {
+    /// stay queued. The request purges a small state, whatever the rate of purges has been. Returns `None` if there is
+    /// nothing to do, or if the store has not been read yet.
+    pub(super) fn flush_request<V: Value<Delta = D>>(
+        &mut self,
+        timestamp: RoomTime,
+        value: &V,
+    ) -> Option<Request> {
         if self.best_outcome != Outcome::Read {
             // A page writes only after its first successful read.
             return None;
         }
 
         let mut unconfirmed = Unsent::default();
-        if let Some(InFlight::Write(write)) = &self.in_flight
-            && let Some(delta) = &write.changes.delta
-        {
+        for delta in self.changes_in_flight().into_iter().chain(&self.unsent.delta) {
             unconfirmed.add(delta, true);
         }
-        if let Some(delta) = &self.unsent.delta {
-            unconfirmed.add(delta, true);
+        let changes = unconfirmed.delta.as_ref();
+
+        let is_responsible = changes.is_some() || self.purges.due().is_some();
+        let is_purge =
+            is_responsible && value.size() <= SMALL_STATE_BYTES && self.needs_purge(changes, value);
+        if changes.is_none() && !is_purge {
+            return None;
         }
 
-        let delta = unconfirmed.delta?;
-        let piece = self.cipher.seal(&piece::encode(timestamp, &delta));
-        Some(Request { known: self.index.ids(), add: Some(piece), ..Request::default() })
+        let delete = if is_purge { self.index.to_compact(value.size(), true) } else { Vec::new() };
+        let joined = self.join(&delete, changes);
+        let piece = self.cipher.seal(&piece::encode(timestamp, &joined));
+        Some(Request { known: self.index.ids(), add: Some(piece), delete })
     }
 
     /// Handles the response to the request in flight, and schedules the next request. Returns the new data for the
@@ -215,12 +243,16 @@ impl<D: State> StoreClient<D> {
             response.filter(|response| response.pieces.len().max(response.gone.len()) <= PIECES);
         let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
         match in_flight {
-            InFlight::Write(Write { id, plaintext, replaced, .. }) if has_succeeded => {
+            InFlight::Write(Write { id, content, replaced, is_purge, .. }) if has_succeeded => {
                 for old_id in replaced {
                     self.index.remove(old_id);
                 }
-                self.index.insert(id, Content::Merged(plaintext));
+                self.index.insert(id, content);
                 self.is_full = false;
+                // Two pages that have purged at once would otherwise go on replacing each other's pieces.
+                if !is_purge {
+                    self.purges.plan(now);
+                }
                 update.has_written = true;
             }
             InFlight::Write(Write { changes, .. }) => {
@@ -243,8 +275,12 @@ impl<D: State> StoreClient<D> {
         }
 
         if has_succeeded {
+            if self.best_outcome != Outcome::Read {
+                // An earlier page may have closed before its purge.
+                self.purges.plan(now);
+            }
             self.best_outcome = Outcome::Read;
-            self.schedule.record_success(now, self.unsent.delta.is_some(), update.has_written);
+            self.schedule.record_success(now, self.has_unsent(), update.has_written);
         } else {
             self.schedule.record_failure(now);
         }
@@ -257,6 +293,32 @@ impl<D: State> StoreClient<D> {
         for id in self.index.ids() {
             self.index.insert(id, Content::Unreadable);
         }
+    }
+
+    /// The changes in the write that is under way.
+    const fn changes_in_flight(&self) -> Option<&D> {
+        match &self.in_flight {
+            Some(InFlight::Write(write)) => write.changes.delta.as_ref(),
+            Some(InFlight::Read) | None => None,
+        }
+    }
+
+    /// Whether the store may hold removed data once it has these `changes`, and one piece could replace all.
+    fn needs_purge<V: Value<Delta = D>>(&self, changes: Option<&D>, value: &V) -> bool {
+        let stored_weight = self.index.weight() + changes.map_or(0, V::weigh);
+        stored_weight > value.weight() && value.size() <= MERGED_BYTES
+    }
+
+    /// The content of a new piece, which must contain everything in the pieces that it replaces.
+    fn join(&self, replaced: &[PieceId], changes: Option<&D>) -> D {
+        let mut joined = D::default();
+        for piece in replaced.iter().filter_map(|&id| self.index.delta::<D>(id)) {
+            joined.merge(&piece);
+        }
+        if let Some(changes) = changes {
+            joined.merge(changes);
+        }
+        joined
     }
 
     /// Updates the index with the `pieces` that are new in the store and with those that are `gone`. Then works out
@@ -279,7 +341,7 @@ impl<D: State> StoreClient<D> {
         // A store holds at most `PIECES` pieces. Ignore any more, so that a faulty store can't grow the index for ever.
         let capacity = PIECES.saturating_sub(self.index.ids().len());
         for piece in pieces.into_iter().take(capacity) {
-            self.receive_piece(piece, update);
+            self.receive_piece::<V>(piece, update);
         }
 
         // Returns the part of a delta that the new pieces lack. As a side effect, `absorb` joins the delta into
@@ -305,7 +367,7 @@ impl<D: State> StoreClient<D> {
 
     /// Decrypts and decodes a new piece, and adds its delta or its error to `update`. Even a bad piece enters the
     /// index, so that the store does not send it again.
-    fn receive_piece(&mut self, piece: Piece, update: &mut StoreUpdate<D>) {
+    fn receive_piece<V: Value<Delta = D>>(&mut self, piece: Piece, update: &mut StoreUpdate<D>) {
         let id = piece.id;
         let Some(plaintext) = self.cipher.open(piece) else {
             update.errors.push(Error::Forged);
@@ -320,10 +382,11 @@ impl<D: State> StoreClient<D> {
 
         update.timestamp = update.timestamp.max(timestamp);
         update.bytes += plaintext.len();
+        let weight = V::weigh(&delta);
         match &mut update.delta {
             Some(arrived) => _ = arrived.merge(&delta),
             None => update.delta = Some(delta),
         }
-        self.index.insert(id, Content::Merged(plaintext));
+        self.index.insert(id, Content::Merged { bytes: plaintext, weight });
     }
 }

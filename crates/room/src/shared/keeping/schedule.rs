@@ -40,9 +40,10 @@ impl Schedule {
         }
     }
 
-    /// When the next request may start.
-    pub(super) fn next_request_at(&self) -> Instant {
-        self.due.max(self.not_before)
+    /// When the next request may start, given when a purge is due.
+    pub(super) fn next_request_at(&self, purge_due: Option<Instant>) -> Instant {
+        let due = purge_due.map_or(self.due, |purge_due| purge_due.min(self.due));
+        due.max(self.not_before)
     }
 
     /// Schedules a request for a change. Another page's change waits, because that page will probably store it.

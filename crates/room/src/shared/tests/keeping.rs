@@ -20,7 +20,7 @@ pub(super) struct MemoryStore {
     pub(super) pieces: BTreeMap<PieceId, Vec<u8>>,
     pub(super) refusal: Option<Refusal>,
     pub(super) is_down: bool,
-    written: usize,
+    pub(super) written: usize,
     requests: usize,
 }
 
@@ -43,7 +43,7 @@ impl MemoryStore {
         Some(Response { pieces, gone, refusal })
     }
 
-    fn bytes(&self) -> usize {
+    pub(super) fn bytes(&self) -> usize {
         self.pieces.values().map(Vec::len).sum()
     }
 }
@@ -349,4 +349,23 @@ fn a_backup_fills_another_room_and_is_kept_there() {
     ben.pass(SECOND, server);
 
     assert_eq!(Tab::new(3, server).session.value(), ana.session.value());
+}
+
+#[test]
+fn an_edit_that_only_reads_works_after_the_session_has_ended() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+    ana.add("tea", server);
+    ana.session.act(ana.now, |shared, room| room.end(shared, Ending::Left));
+
+    let mut rows = 0;
+    ana.edit(|words| rows = words.len());
+    let cleared = ana.session.edit(ana.now, &mut |words| {
+        words.clear();
+        Ok(())
+    });
+
+    assert_eq!(rows, 1);
+    assert_eq!(cleared, Err(Error::Ended));
+    assert_eq!(ana.words(), ["tea"]);
 }

@@ -43,10 +43,11 @@ fn refuse(refusal: Refusal) -> Option<Response> {
 fn a_friends_change_is_not_on_a_server_that_is_down() {
     let mut script = Script::alone_in_kept_room();
     let mut server = MemoryStore::default();
+    let link = script.connect_guest(2);
+    script.delta(link, &Board::default());
     script.run_requests(|it| server.answer(it));
     assert_eq!(script.session.kept(), Kept::OnServer);
 
-    let link = script.connect_guest(2);
     script.delta(link, &note(1, 3));
     assert_eq!(script.session.kept(), Kept::Nowhere);
 
@@ -56,6 +57,16 @@ fn a_friends_change_is_not_on_a_server_that_is_down() {
     script.run_requests(|it| server.answer(it));
     assert_eq!(script.session.kept(), Kept::OnServer);
     assert_eq!(server.pieces.len(), 1);
+}
+
+#[test]
+fn a_key_without_a_room_is_not_saved_until_somebody_writes() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+    assert_eq!(ana.session.kept(), Kept::Nowhere);
+
+    ana.add("tea", server);
+    assert_eq!(ana.session.kept(), Kept::OnServer);
 }
 
 #[test]

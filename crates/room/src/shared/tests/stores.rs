@@ -8,7 +8,7 @@ use seesaw_protocol::kept::{PIECES, ROOM_BYTES, Refusal, Response};
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
 use crate::logging::tests::logged;
-use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
+use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES};
 
 const READ: bool = false;
 const WRITE: bool = true;
@@ -141,7 +141,7 @@ fn a_page_that_is_hidden_does_not_download_the_room_again() {
     ana.script.session.store_at_once(ana.script.now);
     let mut requests = core::iter::from_fn(|| ana.script.session.poll_request());
     let last = requests.find(|it| it.store == Store::Server && !it.is_awaited).unwrap();
-    assert_eq!(ana.server.answer(last.request), Some(Response::default()));
+    assert_eq!(ana.server.answer(last.request).unwrap().pieces, []);
 }
 
 #[test]
@@ -187,33 +187,33 @@ fn a_friends_change_goes_to_the_server_only_if_the_friend_has_not_stored_it() {
 #[test]
 fn a_page_joins_all_pieces_if_the_room_is_full_and_for_no_other_refusal() {
     for (refusal, pieces) in [(Refusal::RoomFull, 2), (Refusal::Busy, 4)] {
-        let mut ana = visit();
-        for (key, refusal) in [(0, None), (1, None), (2, Some(refusal))] {
-            ana.server.refusal = refusal;
-            ana.write(&note(key, 3), 2);
+        let server = &mut MemoryStore::default();
+        let mut ana = Tab::new(1, server);
+        for refusal in [None, None, Some(refusal)] {
+            server.refusal = refusal;
+            ana.add("tea", server);
         }
 
-        ana.server.refusal = None;
-        ana.pass(9);
-        ana.write(&note(3, 3), 1);
+        server.refusal = None;
+        ana.pass(9 * SECOND, server);
+        ana.add("tea", server);
 
-        assert_eq!(ana.server.pieces.len(), pieces);
-        assert_eq!(Visit::new(2, ana.server).script.session.state().notes.len(), 4);
+        assert_eq!(server.pieces.len(), pieces);
+        assert_eq!(Tab::new(2, server).words().len(), 4);
     }
 }
 
 #[test]
-fn pieces_are_joined_when_they_are_many_or_mostly_outdated_and_not_before() {
-    for (bytes, most) in [(3, LOOSE_PIECES), (SLACK_BYTES * 2 / 5, 5)] {
-        let server = &mut MemoryStore::default();
-        let mut ana = Tab::new(1, server);
-        for written in 0..=most {
-            assert_eq!(server.pieces.len(), written);
-            ana.edit(|words| *words = Words::from_iter(["x".repeat(bytes).into()]));
-            ana.pass(SECOND, server);
-        }
-        assert_eq!(server.pieces.len(), 1);
+fn pieces_without_removed_data_are_joined_when_they_are_many_and_not_before() {
+    let server = &mut MemoryStore::default();
+    let mut ana = Tab::new(1, server);
+
+    for written in 0..=LOOSE_PIECES {
+        assert_eq!(server.pieces.len(), written);
+        ana.add("tea", server);
     }
+
+    assert!(server.pieces.len() <= 2, "{}", server.pieces.len());
 }
 
 #[test]

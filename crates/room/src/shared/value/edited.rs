@@ -108,12 +108,26 @@ impl<T: Shared> Value for Edited<T> {
         self.document.state()
     }
 
+    fn copy(&self) -> Self {
+        let mut copy = Self::default();
+        copy.document.merge(self.document.tree(), usize::MAX).expect("the merge has no limit");
+        copy
+    }
+
     fn encoded(&mut self) -> Arc<[u8]> {
         frame::encode(self.document.tree()).into()
     }
 
     fn size(&self) -> usize {
         self.document.tree().size()
+    }
+
+    fn weigh(delta: &Tree) -> usize {
+        delta.node_bytes()
+    }
+
+    fn weight(&self) -> usize {
+        Self::weigh(self.document.tree())
     }
 
     /// A constant, because these pages compare their states by exchanging summaries, and ignore the hash.

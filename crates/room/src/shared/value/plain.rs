@@ -47,6 +47,10 @@ impl<T: State> Value for Plain<T> {
         &self.state
     }
 
+    fn copy(&self) -> Self {
+        Self { state: self.state.clone(), encoded: None, size_bound: self.size_bound }
+    }
+
     fn encoded(&mut self) -> Arc<[u8]> {
         let encoded = self.encoded.get_or_insert_with(|| frame::encode(&self.state).into());
         self.size_bound = encoded.len();
@@ -55,6 +59,15 @@ impl<T: State> Value for Plain<T> {
 
     fn size(&self) -> usize {
         self.size_bound
+    }
+
+    /// A constant, because of any two deltas of an unknown lattice, one may remove data from the other.
+    fn weigh(_: &T) -> usize {
+        1
+    }
+
+    fn weight(&self) -> usize {
+        Self::weigh(&self.state)
     }
 
     fn hash(&mut self) -> u64 {

@@ -10,9 +10,9 @@ use seesaw_protocol::name::Name;
 use seesaw_room::shared::{Error, Store, StoreRequest};
 
 use super::cache::Cache;
-use super::database;
 use super::record::Record;
 use super::server::Exchange;
+use super::{database, unsent};
 use crate::shell::storage::Memory;
 use crate::shell::tab_channel::TabChannel;
 use crate::shell::{clock, web};
@@ -43,6 +43,8 @@ pub(in crate::hooks) struct StoreAdapter {
     token: Option<String>,
     device_status: Cell<DeviceStatus>,
     writes: Cell<Writes>,
+    /// What this page has last recorded about whether the server has all changes.
+    is_sent: Cell<Option<bool>>,
     /// The room's access token for the server. `None` if the key is too short for the server to keep the room.
     access_token: Option<[u8; 32]>,
     /// `None` before the first request to the server, and during each.
@@ -96,6 +98,7 @@ impl StoreAdapter {
                 token,
                 device_status: Cell::new(DeviceStatus::Untried),
                 writes: Cell::new(Writes::Allowed { last_ms: 0 }),
+                is_sent: Cell::new(None),
                 access_token,
                 cache: Cell::default(),
                 exchange: RefCell::default(),
@@ -148,10 +151,22 @@ impl StoreAdapter {
         }
     }
 
-    /// Removes the mark that [`mark_member_in_use`](Self::mark_member_in_use) has set.
-    pub(in crate::hooks) fn release_member(&self) {
+    /// Removes the mark that [`mark_member_in_use`](Self::mark_member_in_use) has set, because the page is leaving.
+    pub(in crate::hooks) fn release(&self) {
         if self.token.is_some() {
             Memory::Person.forget(&in_use_key(self.room));
+        }
+        if self.is_sent.get() == Some(false) {
+            // Another tab may have recorded the opposite, before it knew of this page's changes.
+            unsent::mark(self.room, false);
+        }
+    }
+
+    /// Records whether the server has all of this page's changes. If it lacks some, a page in another room sends them.
+    pub(in crate::hooks) fn record_sent(&self, is_sent: bool) {
+        let has_changed = self.is_sent.replace(Some(is_sent)) != Some(is_sent);
+        if has_changed && self.writes.get() != Writes::Forbidden {
+            unsent::mark(self.room, is_sent);
         }
     }
 
@@ -162,25 +177,31 @@ impl StoreAdapter {
         self: &Rc<Self>,
         StoreRequest { store, request, is_awaited }: StoreRequest,
     ) {
-        let this = Rc::clone(self);
-        match (store, self.access_token) {
-            (Store::Server, Some(access_token)) if is_awaited => web::spawn(async move {
-                let response = this.exchange_with_server(request, &access_token).await;
+        if is_awaited {
+            let this = Rc::clone(self);
+            web::spawn(async move {
+                let response = this.exchange(store, request).await;
                 (this.on_event)(StoreEvent::Response(store, response));
-            }),
-            (Store::Server, access_token) => {
-                if let Some(access_token) = access_token
-                    && let Ok(exchange) = Exchange::start(&request, &access_token)
-                {
-                    web::spawn(async move { drop(exchange.response().await) });
-                }
-            }
-            (Store::Device, _) if is_awaited => web::spawn(async move {
-                let response = this.exchange_with_device(&request).await;
-                (this.on_event)(StoreEvent::Response(store, response));
-            }),
+            });
+        } else if store == Store::Device {
             // If this fails, the tab's saved session still has the change.
-            (Store::Device, _) => _ = database::write_without_waiting((self.room, store), &request),
+            _ = database::write_without_waiting((self.room, store), &request);
+        } else if let Some(access_token) = &self.access_token
+            && let Ok(exchange) = Exchange::start(&request, access_token)
+        {
+            web::spawn(async move { drop(exchange.response().await) });
+        }
+    }
+
+    /// Runs a request against IndexedDB or the server. Returns `None` if that store has failed or can't be reached.
+    pub(super) async fn exchange(
+        self: &Rc<Self>,
+        store: Store,
+        request: Request,
+    ) -> Option<Response> {
+        match store {
+            Store::Device => self.exchange_with_device(&request).await,
+            Store::Server => self.exchange_with_server(request, &self.access_token?).await,
         }
     }
 

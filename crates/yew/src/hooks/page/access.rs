@@ -19,10 +19,11 @@ use crate::shell::identity::Identity;
 use crate::shell::{clock, web};
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
-    /// Calls `act` at once, unless the application is in the middle of an edit. The session has then lent out its state
-    /// and must not run, so `act` is deferred until the edit has ended.
+    /// Calls `act` at once, unless the application is in the middle of editing or reading the state. The session must
+    /// not run then, so `act` is deferred.
     fn run_or_defer(&self, act: impl FnOnce(&Self) + 'static) {
-        if self.is_editing.get()
+        let is_reading = self.engine.try_borrow_mut().is_err();
+        if (self.is_editing.get() || is_reading)
             && let Some(page) = self.this.upgrade()
         {
             web::spawn(async move { act(&page) });
@@ -51,6 +52,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
 
 impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Page<V, M> {
     fn state(&self) -> Ref<'_, V::State> {
+        assert!(!self.is_editing.get(), "an edit of a room must use the state that it was given");
         Ref::map(self.engine.borrow(), |engine| engine.session().value())
     }
 
@@ -61,7 +63,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Access<V::State> for Pag
     fn edit(&self, edit: Edit<'_, V::State>) -> Result<(), Error> {
         assert!(!self.is_editing.get(), "an edit of a room can't start another edit of that room");
         // Move the state out of the session, so that the engine is not borrowed while the application's code runs.
-        let mut draft = self.engine.borrow_mut().session_mut().lend()?;
+        let mut draft = self.engine.borrow_mut().session_mut().lend();
         self.is_editing.set(true);
         let delta = draft.edit(edit);
         self.is_editing.set(false);

@@ -116,3 +116,25 @@ async fn an_edit_of_a_row_that_is_gone_fails_and_changes_nothing() {
     assert_eq!(room.0.state().items[id].get(), "");
     page.unmount().await;
 }
+
+#[wasm_bindgen_test]
+async fn a_callback_reads_the_state_after_the_room_has_ended() {
+    let (page, _) = enter().await;
+    let room = page.room();
+    page.add("tea");
+
+    room.read(|_| room.leave());
+    until("the end", || page.view(|it| matches!(it.connection, Connection::Ended(_)))).await;
+
+    assert_eq!(room.edit(|list| list.items.clear()), Err(Error::Ended));
+    assert_eq!(room.read(|list| list.items.len()), 1);
+    assert_eq!(room.edit(|list| list.items.len()), Ok(1));
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn an_application_can_name_the_error_of_an_empty_name() {
+    let (page, _) = enter().await;
+    assert_eq!(page.room().set_name(" "), Err(crate::NameError::Empty));
+    page.unmount().await;
+}

@@ -117,6 +117,48 @@ fn a_friend_sees_the_list_without_waiting_for_a_host() -> Result<()> {
     })
 }
 
+#[test]
+fn a_friend_does_not_download_a_removed_row() -> Result<()> {
+    run_test(async |testbed| {
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
+        let link = ana.open(server.address()).await?;
+        let secret = "a surprise ".repeat(30) + "party";
+        ana.add("tea").await?;
+        ana.add(&secret).await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        ana.press(&secret, "Remove").await?;
+        ana.wait_for_items(&["tea"]).await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        ana.browser().kill()?;
+
+        let ben = start(testbed, "Ben").await?;
+        ben.open(&link).await?;
+        ben.wait_for_items(&["tea"]).await?;
+
+        let first_response = "performance.getEntries().find(it => it.name.endsWith('kept-rooms'))";
+        until_page(&ben, first_response).await?;
+        let script = format!("return {first_response}.decodedBodySize");
+        let bytes: usize = ben.browser().script(&script, Vec::new()).await?;
+        ensure!((1..secret.len()).contains(&bytes), "Ben has downloaded {bytes} bytes");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_key_without_a_room_is_not_called_saved() -> Result<()> {
+    run_test(async |testbed| {
+        let server = serve(testbed).await?;
+        let ana = start(testbed, "Ana").await?;
+
+        ana.open(&format!("{}#u00000000000010000000000002s", server.address())).await?;
+
+        ana.wait_for_text("This list is not stored here").await?;
+        ana.wait_for_status("not saved yet").await?;
+        ana.inspect("shopping-list-missing").await
+    })
+}
+
 async fn start_node(testbed: &Testbed, nats: &Nats) -> Result<Rc<Server>> {
     let options = ["--keep-rooms=nats", &format!("--nats=nats://{}", nats.address)];
     let node = shopping_list::serve(testbed, &options).await?;

@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use e2e::{
     FlakyProxy, Role, StaticSite, Testbed, run_test,
     shopping_list::{self, ON_DEVICE, ON_SERVER, ShoppingList},
+    wait::until_page,
 };
 
 use super::{check_no_error, serve, start};
@@ -143,5 +144,31 @@ fn a_newcomer_keeps_its_changes_over_a_reload_while_the_server_is_down() -> Resu
         ana.wait_for_items(&["tea", "jam"]).await?;
         ben.wait_for_status(ON_SERVER).await?;
         check_no_error(&ben).await
+    })
+}
+
+#[test]
+fn an_offline_edit_reaches_the_server_while_another_list_is_open() -> Result<()> {
+    run_test(async |testbed| {
+        let site = Site::start(testbed).await?;
+        let ana = visit(testbed, "Ana", site.files.address()).await?;
+        let first = ana.browser().address().await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        site.server.set_blocked(true)?;
+        ana.add("jam").await?;
+        ana.browser().click(Role::Button, "New list").await?;
+        ana.wait_for_text("Nothing to buy").await?;
+        ana.add("nails").await?;
+        leave(ana, ON_DEVICE).await?;
+
+        site.server.set_blocked(false)?;
+        let ana = visit(testbed, "Ana", site.files.address()).await?;
+        ana.wait_for_items(&["nails"]).await?;
+        let sent_lists = "Object.keys(localStorage).filter(key => key.endsWith('.sent')).length";
+        until_page(&ana, &format!("{sent_lists} === 2")).await?;
+        leave(ana, ON_SERVER).await?;
+
+        visit(testbed, "Ben", &first).await?.wait_for_items(&["tea", "jam"]).await
     })
 }
