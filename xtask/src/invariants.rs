@@ -14,7 +14,7 @@ use anyhow::{Result, bail};
 use xtask_play::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
-const SANS_IO: [&str; 9] = [
+const SANS_IO: [&str; 8] = [
     "delta-crdt",
     "seesaw-proof",
     "seesaw-protocol",
