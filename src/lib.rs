@@ -17,7 +17,6 @@
 //! | `pages`, `components` | render the result as Yew components |
 //!
 //! In a [`practice`], bots in the same tab take the place of the network.
-//!
 
 mod app;
 mod browser;

@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Result, ensure};
 use which::which;
 use xtask_play::{
-    process::{capture, command, is_root},
+    process::{capture, command},
     progress::{Skip, Step},
     tools::{GECKODRIVER, Toolbox},
     workspace::Workspace,
@@ -43,18 +43,6 @@ const FIREFOX_PACKAGES: &str = "firefox-esr";
 
 /// Debian's packages of WebKit with its driver, of the X server that it needs, and of a font.
 const WEBKIT_PACKAGES: &str = "webkit2gtk-driver xvfb fonts-liberation";
-
-/// Flags for a browser without a window that makes no requests of its own and needs no graphics
-/// card.
-const FLAGS: [&str; 7] = [
-    "--headless=new",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-    "--disable-quic",
-    "--disable-gpu",
-];
 
 /// Chromium or Chrome, and its driver.
 #[derive(Clone)]
@@ -176,16 +164,6 @@ pub(crate) fn version() -> Option<String> {
     let said = capture(command(Chromium::find()?.program, "--version")).ok()?;
     // Debian says where it was built too.
     said.trim().split(" built on ").next().map(str::to_owned)
-}
-
-/// The flags of a Chromium under test.
-pub(crate) fn chromium_flags() -> Vec<&'static str> {
-    let mut flags = FLAGS.to_vec();
-    if is_root() {
-        // Chromium refuses to run as root inside its sandbox, and containers run everything as root.
-        flags.push("--no-sandbox");
-    }
-    flags
 }
 
 #[cfg(test)]

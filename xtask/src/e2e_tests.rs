@@ -46,8 +46,12 @@ pub(crate) const CORE: [&str; 11] = [
     "released::",
 ];
 
-/// The tests in which a page of the last release meets today's.
+/// The tests in which the last release meets today's code.
 pub(crate) const TWO_VERSIONS: &str = "two_versions::";
+
+/// Those of them that need the release's examples.
+const RELEASED_EXAMPLES: [&str; 3] =
+    ["two_versions::examples::", "two_versions::kept::", "two_versions::nodes::"];
 
 /// More threads than tests, so that all tests start at once and the testbed can schedule them itself.
 const THREADS: &str = "--test-threads 512";
@@ -56,7 +60,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some tests need besides Chromium: its name, parts of those tests' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 14] = [
+const NEEDS: [(&str, &[&str], Provide); 17] = [
     ("Firefox", &["firefox"], |step, workspace, command| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(command))
     }),
@@ -98,9 +102,23 @@ const NEEDS: [(&str, &[&str], Provide); 14] = [
             .env("SEESAW_SHOPPING_LIST", example::build(step, workspace, example::SHOPPING_LIST)?);
         Ok(())
     }),
-    ("NATS", &["three_nodes"], |step, _, _| counterparts::obtain_nats(step).map(drop)),
-    ("the released examples", &[TWO_VERSIONS], |step, workspace, command| {
+    ("NATS", &["three_nodes", "two_versions::nodes::"], |step, _, _| {
+        counterparts::obtain_nats(step).map(drop)
+    }),
+    ("the released examples", &RELEASED_EXAMPLES, |step, workspace, command| {
         command.env("SEESAW_RELEASED_EXAMPLES", Release::find(workspace)?.examples(step)?);
+        Ok(())
+    }),
+    ("the released game", &["two_versions::game::"], |step, workspace, command| {
+        command.env("SEESAW_RELEASED_APP", Release::find(workspace)?.app(step)?);
+        Ok(())
+    }),
+    ("the released server", &["two_versions::nodes::"], |step, workspace, command| {
+        command.env("SEESAW_RELEASED_SERVER", Release::find(workspace)?.program(step, SERVER)?);
+        Ok(())
+    }),
+    ("the released workers", &["an_upgrade_of_the_worker"], |_, workspace, command| {
+        command.env("SEESAW_RELEASED_WORKERS", Release::find(workspace)?.workers()?);
         Ok(())
     }),
     ("the app's tests", &["web_tests::"], |step, workspace, command| {

@@ -8,26 +8,23 @@
 //    stays a draft until you re-run that job. After the first release, check in the settings of the image's GitHub
 //    package that it is public.
 // 2. Write the hash of the released commit in two places: the release's heading in `CHANGELOG.md`, and the constant
-//    `COMMIT` here.
+//    `COMMIT` here. Empty `xtask/upgrade.patch`, apart from its introduction.
 // 3. Raise the version in `Cargo.toml`, also in its dependencies on the library's crates, and start a section for that
 //    version in `CHANGELOG.md`.
 
-pub(crate) mod build;
-
 use std::{
-    env::consts::EXE_SUFFIX,
-    io::Write,
+    env::{self, consts::EXE_SUFFIX},
     path::{Path, PathBuf},
     process::Command,
 };
 
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
-use tempfile::{NamedTempFile, TempDir};
+use tempfile::TempDir;
 use xtask_play::{
     files,
-    process::{capture, command},
-    program::BOT,
+    process::{capture, command, run_quietly},
+    program::{BOT, Program, SERVER, executables},
     progress::{Skip, Step},
     rust, tools,
     workspace::Workspace,
@@ -35,8 +32,15 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.13. Each release keeps the API of the releases before it.
-const COMMIT: &str = "b7b7e7ed7fc5c1a02f735cb7f22d148323cf30bc";
+/// The commit of version 0.1.14.
+const COMMIT: &str = "c268514fa80a5232e9c4c90834c79969f32ed872";
+
+/// The changelog's steps for users of the library, applied to the release's examples and documents.
+const UPGRADE: &str = "xtask/upgrade.patch";
+
+/// Selects the whole workspace and one small example. The example brings in the features of all development
+/// dependencies, so cargo reuses the dependencies that it has compiled for the tests.
+pub(crate) const AS_TESTED: &str = "--profile test --workspace --example two_replicas";
 
 /// The last release.
 pub(crate) struct Release<'a> {
@@ -59,52 +63,104 @@ impl<'a> Release<'a> {
         Ok(Self { workspace, cache })
     }
 
-    /// The path of the released `seesaw-bot`.
+    /// The path of the released [`SERVER`] or [`BOT`].
+    ///
+    /// # Errors
+    /// They can't be built.
+    pub(crate) fn program(&self, step: &Step, (_, name): Program) -> Result<PathBuf> {
+        let folder = self.cached("programs", |sources, folder| {
+            let line = format!("build --locked {AS_TESTED} --bin {} --bin {}", SERVER.1, BOT.1);
+            for built in executables(step, self.cargo(sources, &line), |it| it.target.is_bin())? {
+                fs::copy(&built, folder.join(built.file_name().context("it has no name")?))?;
+            }
+            Ok(())
+        })?;
+        Ok(folder.join(format!("{name}{EXE_SUFFIX}")))
+    }
+
+    /// The folder with the plain build of the released game.
     ///
     /// # Errors
     /// It can't be built.
-    pub(crate) fn bot(&self, step: &Step) -> Result<PathBuf> {
-        let cached = self.cache.join(format!("{}{EXE_SUFFIX}", BOT.1));
-        if !cached.exists() {
-            let sources = self.unpack()?;
-            let manifest = sources.path().join("Cargo.toml");
-            // Cargo writes both bots to the same path. Today's bot is put back, because the caller may have its path.
-            let built = build::program(step, self.workspace, Some(&manifest), BOT)?;
-            self.write_to_cache(&cached, &fs::read(built)?)?;
-            build::program(step, self.workspace, None, BOT)?;
-        }
-        Ok(cached)
+    pub(crate) fn app(&self, step: &Step) -> Result<PathBuf> {
+        self.cached("app", |sources, folder| {
+            run_quietly(step, self.cargo(sources, "xtask app --plain"))?;
+            files::copy_below(&sources.join("dist"), folder)
+        })
+    }
+
+    /// The folder with the released service workers: the game's `sw.js`, and the shopping list's `offline.js`.
+    ///
+    /// # Errors
+    /// A file can't be read or written.
+    pub(crate) fn workers(&self) -> Result<PathBuf> {
+        self.cached("workers", |sources, folder| {
+            let worker = fs::read_to_string(sources.join("examples/shopping-list/offline.js"))?;
+            let settings = fs::read_to_string(sources.join("static/sw-settings.js"))?;
+            fs::write(folder.join("sw.js"), settings + &worker)?;
+            Ok(fs::write(folder.join("offline.js"), worker)?)
+        })
     }
 
     /// Builds each released example twice, and returns a folder with a folder for each: `released.html` has the
-    /// released crates, and `today.html` has today's.
+    /// released crates, and `today.html` has today's, after the changelog's steps.
     ///
     /// # Errors
     /// An example does not compile with one of them.
     pub(crate) fn examples(&self, step: &Step) -> Result<PathBuf> {
-        let sources = self.unpack()?;
-        let build = |name: &str, root: &Path, sites: &Path| -> Result<()> {
-            for example in ["shared-counter", "shopping-list"] {
-                let folder = sources.path().join("examples").join(example);
+        let build = |name: &str, sources: &Path, library: &Path, sites: &Path| -> Result<()> {
+            for example in ["mini-game", "shared-counter", "shopping-list"] {
+                let folder = sources.join("examples").join(example);
                 let project = Project::copy(self.workspace, &folder)?;
-                project.depend_on_path(&root.join("crates/yew"))?;
+                project.depend_on_path(&library.join("crates/yew"))?;
                 project.bundle(&project.compile(step)?, name, &sites.join(example))?;
             }
             Ok(())
         };
-
-        let cached = self.cache.join("examples");
-        if !cached.exists() {
-            let fresh = TempDir::new_in(&self.cache)?;
-            build("released", sources.path(), fresh.path())?;
-            fs::rename(fresh.keep(), &cached)?;
-        }
+        let released =
+            self.cached("examples", |sources, sites| build("released", sources, sources, sites))?;
 
         let sites = self.workspace.scratch().join("released-examples");
-        files::copy_below(&cached, &sites)?;
-        build("today", self.workspace.root(), &sites)
+        files::copy_below(&released, &sites)?;
+        build("today", self.upgraded_sources()?.path(), self.workspace.root(), &sites)
             .context("a released example does not compile with today's crates")?;
         Ok(sites)
+    }
+
+    /// The released sources in a temporary folder, after the changelog's steps.
+    ///
+    /// # Errors
+    /// The patch does not fit the release.
+    pub(crate) fn upgraded_sources(&self) -> Result<TempDir> {
+        let sources = self.unpack()?;
+        let mut apply = command("git", "apply --allow-empty");
+        apply.arg(self.workspace.root().join(UPGRADE)).current_dir(sources.path());
+        // Below another repository, git would skip the patch's files in silence.
+        apply.env("GIT_CEILING_DIRECTORIES", env::temp_dir());
+        capture(apply)?;
+        Ok(sources)
+    }
+
+    /// The folder `name` of the cache. If it is missing, `fill` gets the released sources and an empty folder, which
+    /// takes that name only when it is complete.
+    fn cached(&self, name: &str, fill: impl FnOnce(&Path, &Path) -> Result<()>) -> Result<PathBuf> {
+        let cached = self.cache.join(name);
+        if !cached.exists() {
+            let fresh = TempDir::new_in(&self.cache)?;
+            fill(self.unpack()?.path(), fresh.path())?;
+            fs::rename(fresh.keep(), &cached)?;
+        }
+        Ok(cached)
+    }
+
+    /// Cargo for the released `sources`. It shares today's compiled dependencies, but has a target folder of its own, so
+    /// that its programs do not replace today's.
+    fn cargo(&self, sources: &Path, line: &str) -> Command {
+        let mut cargo = self.workspace.cargo(line);
+        cargo.current_dir(sources);
+        cargo.env("CARGO_TARGET_DIR", sources.join("target"));
+        cargo.env("CARGO_BUILD_BUILD_DIR", self.workspace.target());
+        cargo
     }
 
     /// Writes the released sources into a temporary folder.
@@ -119,15 +175,6 @@ impl<'a> Release<'a> {
         tar.current_dir(folder.path());
         capture(tar)?;
         Ok(folder)
-    }
-
-    /// Writes a file of the cache in one step, so that an interrupted run leaves no half of it.
-    fn write_to_cache(&self, path: &Path, content: &[u8]) -> Result<()> {
-        let mut file = NamedTempFile::new_in(&self.cache)?;
-        file.write_all(content)?;
-        files::permit(file.path(), 0o755)?;
-        file.persist(path)?;
-        Ok(())
     }
 }
 

@@ -78,6 +78,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         parts.push(TestPart::Clippy);
     }
     let parts = TestPart::in_order(&parts);
+    let runs_every_e2e_test = all && parts.contains(&TestPart::E2e);
 
     // The end-to-end tests mostly wait, so the parts without a time limit run in the background beside them.
     let overlaps = parts.contains(&TestPart::E2e) && !options.serial && Background::is_possible();
@@ -107,7 +108,12 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             TestPart::Packages => {
                 suite.quiet("the packaged library", |step| packaged::check(step, workspace));
             }
-            TestPart::Released => released::check(suite, workspace),
+            TestPart::Released => {
+                released::check(suite, workspace);
+                if !runs_every_e2e_test {
+                    released::check_pages(suite, workspace);
+                }
+            }
             TestPart::Counts => count(suite, workspace),
             TestPart::Size => drop(suite.open("size", size::run)),
             TestPart::Load => attack(suite, workspace),

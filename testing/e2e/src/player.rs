@@ -239,7 +239,7 @@ impl Player {
     }
 
     /// All text that the page shows.
-    pub(crate) async fn text(&self) -> Result<String> {
+    pub async fn text(&self) -> Result<String> {
         self.browser.script("return document.body.innerText", Vec::new()).await
     }
 

@@ -8,7 +8,10 @@ use std::{
 };
 
 use anyhow::{Result, bail};
-use harness::{Process, http::Request};
+use harness::{
+    Process,
+    http::{Request, Response},
+};
 use tokio::net::TcpStream;
 
 use crate::{
@@ -31,9 +34,14 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts a server with these options on `host`, and on a free port unless they name one. Its log is written to
+    /// Starts the server `program` with these options on `host`, and on a free port unless they name one. Its log is written to
     /// `folder`.
-    pub(crate) async fn start(host: &str, options: &[String], folder: &Path) -> Result<Self> {
+    pub(crate) async fn start(
+        program: &Path,
+        host: &str,
+        options: &[String],
+        folder: &Path,
+    ) -> Result<Self> {
         let has_port = options.iter().any(|option| option.starts_with("--port="));
         let mut arguments = vec!["--listen", host];
         if !has_port {
@@ -41,7 +49,7 @@ impl Server {
         }
         arguments.extend(options.iter().map(String::as_str));
 
-        let process = Process::start_group(program()?, arguments, folder)?;
+        let process = Process::start_group(program, arguments, folder)?;
         let address = until_line(&process, "listening on").await?;
         Ok(Self { process, address })
     }
@@ -66,12 +74,16 @@ impl Server {
     /// Waits until it is ready, which a node is when it has reached NATS.
     pub async fn wait_until_ready(&self) -> Result<()> {
         until("the server to be ready", async || {
-            let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
-            let response =
-                Request::new("GET", "localhost", "/readyz").exchange(stream, b"").await?;
+            let response = self.request("GET", "/readyz").await?;
             Ok(Poll::ready_if(response.status == 200, response.text()))
         })
         .await
+    }
+
+    /// Sends a request without a body.
+    pub async fn request(&self, method: &str, path: &str) -> Result<Response> {
+        let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
+        Ok(Request::new(method, "localhost", path).exchange(stream, b"").await?)
     }
 
     /// The log so far.
@@ -97,7 +109,7 @@ impl Server {
 }
 
 /// The path of the server's binary.
-fn program() -> Result<PathBuf> {
+pub(crate) fn program() -> Result<PathBuf> {
     let default = || Path::new(env!("CARGO_MANIFEST_DIR")).join(DEFAULT_PATH);
     let program = env::var_os(PATH_VARIABLE).map_or_else(default, PathBuf::from);
     if !program.is_file() {

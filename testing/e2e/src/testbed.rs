@@ -23,7 +23,7 @@ use crate::{
     measurement::print_measurement,
     player::Player,
     players::gather_in_lobby,
-    server::Server,
+    server::{self, Server},
 };
 
 /// Where screenshots and logs of failed tests are saved.
@@ -181,7 +181,8 @@ pub struct Testbed {
 impl Testbed {
     async fn start(permits: SemaphorePermit<'static>) -> Result<Self> {
         let folder = tempfile::tempdir().context("can't create a temporary folder")?;
-        let server = Server::start(server_host(), &[], &folder.path().join("server")).await?;
+        let log = folder.path().join("server");
+        let server = Server::start(&server::program()?, server_host(), &[], &log).await?;
         let home = RefCell::new(server.address().to_owned());
         let permits = RefCell::new(Some(permits));
         Ok(Self {
@@ -210,8 +211,17 @@ impl Testbed {
     /// Starts another server with these options, whose landing page further players open. It runs until
     /// the end of the test.
     pub async fn start_server(&self, options: &[String]) -> Result<Rc<Server>> {
+        self.start_server_from(&server::program()?, options).await
+    }
+
+    /// Like [`start_server`](Self::start_server), with another build of the server.
+    pub async fn start_server_from(
+        &self,
+        program: &Path,
+        options: &[String],
+    ) -> Result<Rc<Server>> {
         let folder = self.path(&format!("server-{}", self.programs.borrow().len()));
-        let server = self.keep(Server::start(server_host(), options, &folder).await?);
+        let server = self.keep(Server::start(program, server_host(), options, &folder).await?);
         self.set_home(server.address());
         Ok(server)
     }

@@ -482,11 +482,6 @@ mod copy_of_shopping_list {
     }
 
     #[test]
-    fn an_upgrade_of_a_worker_named_sw_js_keeps_the_copy() -> Result<()> {
-        run_test(async |testbed| upgrade::keeps_the_copy_of_sw_js(testbed, game(), list()?).await)
-    }
-
-    #[test]
     fn the_tutorials_recipe_caches_a_picture_at_the_first_visit() -> Result<()> {
         run_test(async |testbed| caches_a_picture(testbed, Engine::Chromium).await)
     }

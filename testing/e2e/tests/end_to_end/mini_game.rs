@@ -14,7 +14,7 @@ async fn create(testbed: &Testbed, host: &Player) -> Result<String> {
     host.browser().address().await
 }
 
-async fn enter(player: &Player, address: &str) -> Result<()> {
+pub(crate) async fn enter(player: &Player, address: &str) -> Result<()> {
     player.browser().open(address).await?;
     sees(player, "Status: connected.").await
 }
@@ -47,6 +47,18 @@ async fn sees_counts(player: &Player, (p, n): (usize, usize)) -> Result<()> {
     .await
 }
 
+/// Ana, who hosts, starts a round, and Ben wins it.
+pub(crate) async fn play_worked_example(ana: &Player, ben: &Player) -> Result<()> {
+    let ben_name = name_of(ben).await?;
+    start_round(ana).await?;
+    play(ana, (2, 4)).await?;
+    play(ben, (5, 4)).await?;
+    for player in [ana, ben] {
+        sees(player, &format!("{ben_name} won the pot of 7.")).await?;
+    }
+    Ok(())
+}
+
 #[test]
 fn chromium_and_firefox_play_a_match_through_a_reload_and_the_loss_of_the_host() -> Result<()> {
     run_test_alone(async |testbed| {
@@ -56,13 +68,7 @@ fn chromium_and_firefox_play_a_match_through_a_reload_and_the_loss_of_the_host()
         let ana_name = name_of(ana).await?;
         let ben_name = name_of(ben).await?;
 
-        // The worked example.
-        start_round(ana).await?;
-        play(ana, (2, 4)).await?;
-        play(ben, (5, 4)).await?;
-        for player in [ana, ben] {
-            sees(player, &format!("{ben_name} won the pot of 7.")).await?;
-        }
+        play_worked_example(ana, ben).await?;
         ana.inspect("mini-game").await?;
 
         start_round(ana).await?;

@@ -188,17 +188,22 @@ async fn wait_until_cached(player: &Player, file: &str) -> Result<()> {
 }
 
 /// A copy of the built app, the folder `dist`, which a test changes while a server serves it.
-struct Build(PathBuf);
+pub(crate) struct Build(pub(crate) PathBuf);
 
 impl Build {
     fn copy(testbed: &Testbed) -> Result<Self> {
-        let dist = testbed.path("dist");
-        copy_folder(Path::new(DIST), &dist)
+        let build = Self(testbed.path("dist"));
+        build
+            .upload(Path::new(DIST))
             .with_context(|| format!("`cargo xtask test` builds the app into {DIST}"))?;
-        let worker = fs::read_to_string(dist.join("sw.js"))?;
-        let build = Self(dist);
-        build.replace("sw.js", &format!("{LONG_TIMEOUTS}{worker}"))?;
         Ok(build)
+    }
+
+    /// Copies an app over what is there. Its worker waits for the server even on a busy machine.
+    pub(crate) fn upload(&self, app: &Path) -> Result<()> {
+        copy_folder(app, &self.0)?;
+        let worker = fs::read_to_string(app.join("sw.js"))?;
+        self.replace("sw.js", &format!("{LONG_TIMEOUTS}{worker}"))
     }
 
     /// Turns the app into another version, whose style sheet has this hash in its name, and returns

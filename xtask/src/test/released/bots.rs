@@ -1,4 +1,4 @@
-//! Lets the bots of two programs play one round through a server on this machine.
+//! Lets the bots of two processes meet through a server on this machine.
 
 use std::{
     path::{Path, PathBuf},
@@ -9,16 +9,17 @@ use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use harness::Process;
 use serde::Deserialize;
+use tempfile::TempDir;
 use xtask_play::process::command;
 
 /// Far longer than the countdown, the round and the wait for the final counts take.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// A hosting bot and a guest of the same program. They press much faster than the other program's bots, so one of the
+/// A hosting bot and a guest in one process. They press much faster than the other process's bots, so one of the
 /// two wins.
 const HOSTING: &str = "--host --players 2 --start-with 4 --rounds 1 --round-length 5 --presses 12";
 
-/// Two guests, which learn of each other's presses only through the other program's host.
+/// Two guests, which learn of each other's presses only through the other process's host.
 const JOINING: &str = "--players 2 --presses 4";
 
 /// The way that the guests' messages take.
@@ -44,32 +45,62 @@ struct Bots {
     report: PathBuf,
 }
 
-/// Plays the round.
+/// A server, and bots that wait there for guests.
+struct Lobby {
+    hosts: Bots,
+    link: String,
+    _server: Process,
+    folder: TempDir,
+}
+
+/// Lets two processes of the program `bot` play a round.
 ///
 /// # Errors
-/// A program fails, a press is not counted, or the two programs name different winners.
-pub(super) fn play(server: &Path, host: &Path, guest: &Path, route: Route) -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    let mut server = command(server, "--listen 127.0.0.1 --port 0");
-    server.current_dir(folder.path());
-    let server = Process::start(&mut server)?;
-    let address = server.wait_for_line("listening on")?;
-    let hosts = Bots::start(host, &format!("{HOSTING} {address}"), &folder.path().join("host"))?;
-    let link = format!("http{}", hosts.process.wait_for_line("http")?);
-    hosts.process.wait_for_line("has joined")?;
+/// A process fails, a press is not counted, or the two name different winners.
+pub(super) fn play(server: &Path, bot: &Path, route: Route) -> Result<()> {
+    let lobby = Lobby::open(server, bot)?;
     let route = match route {
         Route::Direct => "",
         Route::Relay => "--relay-only",
     };
-    let guests =
-        Bots::start(guest, &format!("{JOINING} {route} {link}"), &folder.path().join("guest"))?;
-    let guests = guests.finish().context("the guests")?;
-    let hosts = hosts.finish().context("the host")?;
+    let guests = lobby.join(bot, route)?.finish().context("the guests")?;
+    let hosts = lobby.hosts.finish().context("the host")?;
     ensure!(
         !hosts.winners.is_empty() && hosts.winners == guests.winners,
         "the host and the guests do not agree on a winner: {hosts:?}, {guests:?}"
     );
     Ok(())
+}
+
+/// Lets `guest` try to join a `host` of another version.
+///
+/// # Errors
+/// The guest does not name the version as its reason to leave.
+pub(super) fn refuse(server: &Path, host: &Path, guest: &Path) -> Result<()> {
+    let lobby = Lobby::open(server, host)?;
+    let guests = lobby.join(guest, "")?;
+    guests.process.wait_for_line("another version of Seesaw").map(drop)
+}
+
+impl Lobby {
+    fn open(server: &Path, host: &Path) -> Result<Self> {
+        let folder = tempfile::tempdir()?;
+        let mut server = command(server, "--listen 127.0.0.1 --port 0");
+        server.current_dir(folder.path());
+        let server = Process::start(&mut server)?;
+        let address = server.wait_for_line("listening on")?;
+
+        let hosts =
+            Bots::start(host, &format!("{HOSTING} {address}"), &folder.path().join("host"))?;
+        let link = format!("http{}", hosts.process.wait_for_line("http")?);
+        hosts.process.wait_for_line("has joined")?;
+        Ok(Self { hosts, link, _server: server, folder })
+    }
+
+    fn join(&self, guest: &Path, options: &str) -> Result<Bots> {
+        let line = format!("{JOINING} {options} {}", self.link);
+        Bots::start(guest, &line, &self.folder.path().join("guest"))
+    }
 }
 
 impl Bots {
