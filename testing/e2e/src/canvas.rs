@@ -56,10 +56,4 @@ impl Player {
         ])
         .await
     }
-
-    /// The former name of [`Self::wait_for_canvas`].
-    #[deprecated(since = "0.1.4", note = "use `wait_for_canvas`")]
-    pub async fn wait_for_stage(&self) -> Result<()> {
-        self.wait_for_canvas().await
-    }
 }

@@ -24,5 +24,4 @@ pub const FAULT: u8 = 40;
 
 /// The longest round that the game allows. For tests that end before their round does, so that its
 /// length costs nothing.
-#[doc(alias = "MAX")]
 pub const LONGEST: u8 = 60;

@@ -66,8 +66,7 @@ impl Server {
     }
 
     /// The CPU time that it has used.
-    #[doc(alias = "cpu_time")]
-    pub fn processor_time(&self) -> Result<Duration> {
+    pub fn cpu_time(&self) -> Result<Duration> {
         cpu_time(self.process.id())
     }
 

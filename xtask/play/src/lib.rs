@@ -20,7 +20,7 @@ pub mod files;
 mod npm;
 #[cfg(feature = "app")]
 pub mod play;
-pub mod poll;
+mod poll;
 pub mod process;
 pub mod program;
 pub mod progress;

@@ -11,7 +11,7 @@ const INTERVAL: Duration = Duration::from_millis(200);
 ///
 /// # Errors
 /// The first error of `poll`.
-pub fn until<T>(mut poll: impl FnMut() -> Result<Option<T>>) -> Result<T> {
+pub(crate) fn until<T>(mut poll: impl FnMut() -> Result<Option<T>>) -> Result<T> {
     loop {
         if let Some(value) = poll()? {
             return Ok(value);

@@ -34,7 +34,7 @@ pub fn run_quietly(step: &Step, command: Command) -> Result<String> {
 ///
 /// # Errors
 /// The program can't be started, or it fails; then the error contains its standard error.
-pub fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
+pub(crate) fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
     let mut output = tempfile::tempfile()?;
     run_with_progress(step, command, Some(output.try_clone()?.into()))?;
     output.rewind()?;

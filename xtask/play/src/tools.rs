@@ -68,13 +68,13 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
 };
 
 /// Contains wasm-opt, which makes the app a quarter smaller.
-pub const BINARYEN: Tool = Tool::npm("binaryen", "binaryen", &["wasm-opt"]);
+pub(crate) const BINARYEN: Tool = Tool::npm("binaryen", "binaryen", &["wasm-opt"]);
 
 /// Minifies JavaScript and CSS.
 pub const ESBUILD: Tool = Tool::npm("esbuild", "esbuild", &["esbuild"]);
 
 /// Cuts the app's WebAssembly in two.
-pub const WASM_SPLIT: Tool = Tool {
+pub(crate) const WASM_SPLIT: Tool = Tool {
     name: "wasm-split-cli",
     source: Source::Crates("wasm_split_cli_support", "--features build-binary"),
     programs: &["wasm-split-cli"],
@@ -143,7 +143,7 @@ pub const FRAMEWORKS: Tool = Tool::npm("react", "e2e", &[]);
 pub const YJS: Tool = Tool::npm("yjs", "yjs", &[]);
 
 /// The tools that make the released app small. It can be built without them.
-pub const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
+pub(crate) const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 
 /// Trunk, and the tools that it runs.
 pub const WITH_TRUNK: [&Tool; 3] = [&TRUNK, &WASM_BINDGEN, &BINARYEN];
@@ -203,7 +203,7 @@ impl Toolbox {
     }
 
     /// Whether the optional `tool` is in the toolbox.
-    pub fn has(&self, tool: &Tool) -> bool {
+    pub(crate) fn has(&self, tool: &Tool) -> bool {
         self.installed.iter().any(|installed| installed.name == tool.name)
     }
 

@@ -36,11 +36,11 @@ fn measure(games: usize, bots: usize) -> Result<Value> {
         let length = ROUND_SECS.to_string();
         let host = ["--host", "--start-with", &all, "--round-length", &length, "--pause", "60"];
         let options = [&host[..], &["--relay-only"]].concat();
-        let before = server.processor_time()?;
+        let before = server.cpu_time()?;
         let start = |_| Crowd::start(testbed, server.address(), bots, &options);
         let crowds = (0..games).map(start).collect::<Result<Vec<_>>>()?;
         let reports = try_join_all(crowds.iter().map(Crowd::report)).await?;
-        let cores = (server.processor_time()? - before).as_secs_f64() / f64::from(ROUND_SECS);
+        let cores = (server.cpu_time()? - before).as_secs_f64() / f64::from(ROUND_SECS);
         let sum = |of: fn(&CrowdReport) -> u64| reports.iter().map(of).sum::<u64>();
         let worst = |of: fn(&CrowdReport) -> f64| reports.iter().map(of).fold(0.0, f64::max);
         Ok(json!([
