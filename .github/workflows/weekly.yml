@@ -38,7 +38,6 @@ jobs:
       # xtask unpacks the servers that tests run, but only root can update apt's index.
       - run: sudo apt-get update
 
-      # Without `--strict`, because the checks that read rustdoc's unstable format are skipped with a newer Rust.
       - name: Run the tests in Chrome, which matches the runner's driver
         run: CHROME=$(command -v google-chrome) CHROMEDRIVER="$CHROMEWEBDRIVER/chromedriver" cargo xtask test
 
