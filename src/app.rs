@@ -16,10 +16,10 @@ mod view;
 use game::Opening;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::{self, JoinCode};
+use seesaw_protocol::profile::Profile;
 use yew::prelude::*;
 
 use self::content::Content;

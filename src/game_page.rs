@@ -35,8 +35,8 @@ use std::rc::Rc;
 
 use game::{Connection, Control, Ending, GameEvent};
 use gloo::timers::callback::Timeout;
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::RoomId;
+use seesaw_protocol::profile::Profile;
 use yew::prelude::*;
 
 use self::confirmation::Confirmation;

@@ -40,6 +40,7 @@ mod words;
 use game::party::Light;
 use game::{Connection, Direction, GameEvent, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::peer::DecodeError;
 use seesaw_room::Event;
 
 use self::pause::waiting_in_pause;
@@ -185,7 +186,9 @@ fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<Strin
         Event::HostChanged { host } => {
             return Some(fill(words.hosts(), &[&name(words, snapshot, snapshot.player(*host)?)]));
         }
-        Event::Refused { reason: RefusalReason::Outdated, .. } => {
+        Event::Refused {
+            reason: RefusalReason::Undecodable(DecodeError::Version { .. }), ..
+        } => {
             return Some(words.outdated().into());
         }
         // See `departure`.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::browser::focus;

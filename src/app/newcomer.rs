@@ -3,9 +3,9 @@
 
 use game::Opening;
 use gloo::events::EventListener;
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Profile};
 use yew::Callback;
 
 use super::own_players::{OwnPlayers, Tab};

@@ -1,7 +1,7 @@
 //! The players that this browser has in a game, in open tabs and in closed ones.
 
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::RoomId;
+use seesaw_protocol::profile::Profile;
 use yew::Callback;
 
 use crate::storage::identity::{self, TabState};

@@ -1,8 +1,8 @@
 //! Chooses the page for the content at the present address.
 
-use seesaw_protocol::delta::{Participation, Profile};
+use game::settings::Settings;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::Settings;
+use seesaw_protocol::profile::{Participation, Profile};
 use yew::prelude::*;
 
 use super::content::Content;

@@ -1,8 +1,8 @@
 //! Shows the reactions that float over the players' characters. This needs no render: each reaction is appended to an
 //! empty element in its sender's row, and removed when it has faded.
 
+use game::gesture::Reaction;
 use gloo::timers::callback::Timeout;
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
 use web_sys::{Element, Node};
 

@@ -1,7 +1,7 @@
 //! The names and colours of the bots in a practice.
 
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Profile};
 
 use crate::text;
 

@@ -1,8 +1,8 @@
 //! Ghosts of recorded rounds: a challenge's ghost, from the page's address, and the ghost of the person's best round.
 
+use game::settings::Settings;
 use practice::{Ghost, GhostError, Opponent};
-use seesaw_protocol::delta::{Colour, Profile};
-use seesaw_protocol::settings::Settings;
+use seesaw_protocol::profile::{Colour, Profile};
 
 use super::bots;
 use crate::browser::address;

@@ -6,9 +6,9 @@ use game::{Connection, Control, Ending, Opening, Snapshot};
 use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use seesaw_proof::ideal;
-use seesaw_protocol::delta::{Colour, Participation, Profile};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Participation, Profile};
 use yew::Callback;
 
 use super::challenge::{self, Opposition};

@@ -3,8 +3,8 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
+use game::gesture::Reaction;
 use gloo::events::EventListener;
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
 
 use crate::browser::{self, page_lifecycle, reactions, sound, vibration};

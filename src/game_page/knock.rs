@@ -2,9 +2,9 @@
 
 use game::reception::{Answer, Knocker, Side};
 use log::Level;
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_protocol::profile::Profile;
 use yew::prelude::*;
 
 use super::copy_details::CopyDetailsAfterWait;

@@ -6,9 +6,9 @@ use game::{Connection, Control, Ending, Snapshot};
 use gloo::events::EventListener;
 use practice::Ghost;
 use seesaw_proof::key::PublicKey;
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::profile::{Colour, Profile};
 use yew::Callback;
 
 use super::feedback;

@@ -3,7 +3,7 @@
 
 use game::Snapshot;
 use practice::Ghost;
-use seesaw_protocol::delta::Profile;
+use seesaw_protocol::profile::Profile;
 
 use super::challenge;
 use crate::storage::scores::Scores;

@@ -3,7 +3,7 @@
 
 use game::party::Light;
 use game::{Direction, Phase, Snapshot};
-use seesaw_protocol::delta::Participation;
+use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
 
 use crate::components::canvas;

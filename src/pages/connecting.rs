@@ -1,7 +1,7 @@
 //! The pages on which a person waits to get into a game.
 
-use seesaw_protocol::delta::Colour;
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::components::{Frame, PlainSeesaw, Rider, use_wake_lock, use_words};

@@ -1,6 +1,6 @@
 //! The page after a game ended with a failure, or could not be joined.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::components::{Frame, PlainSeesaw, Rider, use_words};

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use game::{Control, Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::profile::{Participation, Profile};
 use yew::prelude::*;
 
 use super::parts::{end_match, profile};

@@ -1,6 +1,6 @@
 //! The page that asks for a name before a game with others, or before a challenge.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_keys, use_words};

@@ -1,6 +1,6 @@
 //! The landing page, whose seesaw can be played at once.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::components::{

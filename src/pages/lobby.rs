@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use game::{Control, Snapshot, StartGate};
-use seesaw_protocol::delta::{Profile, Team};
+use game::team::Team;
+use game::{Control, GameProfile, Snapshot, StartGate};
 use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, profile, rest, trouble};
@@ -144,7 +144,7 @@ fn rules(words: &Words, snapshot: &Rc<Snapshot>, on_control: &Callback<Control>)
 fn team(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let team = snapshot.player(snapshot.me)?.team?;
     let other = if team == Team::Left { Team::Right } else { Team::Left };
-    let control = Control::Profile(Profile { team: Some(other), ..profile(snapshot)? });
+    let control = Control::Profile(profile(snapshot)?.with_team(Some(other)));
     let onclick = on_control.reform(move |_| control.clone());
     Some(html! { <button class="team" {onclick}>{ words.change_team() }</button> })
 }

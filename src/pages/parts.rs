@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use game::{Control, Phase, Snapshot};
-use seesaw_protocol::delta::{Participation, Profile};
+use game::{Control, GameProfile, Phase, Snapshot};
+use seesaw_protocol::profile::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{
@@ -21,7 +21,7 @@ pub(super) fn trouble(words: &Words, snapshot: &Snapshot) -> Html {
 pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
     let me = snapshot.player(snapshot.me)?;
     let profile = Profile::new(me.name.clone(), me.colour);
-    Some(Profile { participation: me.participation, team: me.chosen_team, ..profile })
+    Some(Profile { participation: me.participation, ..profile.with_team(me.chosen_team) })
 }
 
 /// What a pause waits for.

@@ -4,14 +4,15 @@ use core::cell::RefCell;
 use core::time::Duration;
 use std::rc::Rc;
 
+use game::settings::{Settings, Twist};
+use game::team::Team;
 use game::{Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate};
 use gloo::timers::future::TimeoutFuture;
-use seesaw_protocol::delta::{Colour, Participation, Profile, Team};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::{Settings, Twist};
+use seesaw_protocol::profile::{Colour, Participation, Profile};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlDocument, HtmlElement, HtmlInputElement};

@@ -1,6 +1,6 @@
 //! The settings that the person last chose as a host. The next game that the person starts begins with them.
 
-use seesaw_protocol::settings::{Settings, Twist};
+use game::settings::{Settings, Twist};
 
 use crate::browser::storage::Memory;
 

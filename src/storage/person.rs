@@ -1,7 +1,7 @@
 //! The name and the colour of the person at this device, for all tabs and all games.
 
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Profile};
 
 use super::{scores, suggested_name};
 use crate::browser::random;

@@ -5,8 +5,8 @@
 //! suggested. Versions up to 0.1.3 stored `seesaw.KIND.SECONDS`. Those entries stay where they are and belong to one
 //! owner, whose newer entries take precedence.
 
+use game::settings::Settings;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::Settings;
 
 use super::suggested_name;
 use crate::browser;

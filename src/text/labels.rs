@@ -1,7 +1,8 @@
 //! The names of teams, twists and symbols.
 
-use seesaw_protocol::delta::{Colour, Team};
-use seesaw_protocol::settings::Twist;
+use game::settings::Twist;
+use game::team::Team;
+use seesaw_protocol::profile::Colour;
 
 use super::Words;
 
@@ -31,7 +32,7 @@ impl Words {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::delta::COLOURS;
+    use seesaw_protocol::profile::COLOURS;
 
     use super::*;
 

@@ -63,7 +63,7 @@ fn look(name: &Name) -> impl Iterator<Item = char> {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::delta::Colour;
+    use seesaw_protocol::profile::Colour;
 
     use super::*;
     use crate::view_model::tests::snapshot;

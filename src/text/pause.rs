@@ -2,8 +2,8 @@
 
 use core::time::Duration;
 
+use game::settings::{Settings, Twist};
 use game::{Phase, Snapshot};
-use seesaw_protocol::settings::{Settings, Twist};
 
 use super::{Words, fill, fill_in, listing};
 use crate::view_model::{self, Lack};

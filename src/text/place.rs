@@ -1,8 +1,9 @@
 //! Strings about places: those of players and teams, the winners, and the steps of the podium.
 
+use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::{Colour, Team};
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::profile::Colour;
 
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, joined, listing, name};

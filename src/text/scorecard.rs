@@ -1,8 +1,8 @@
 //! The texts of a scorecard. On the podium, they add up to the numbers on the steps.
 
 use game::party::RoundKind;
+use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 
 use super::Words;
 use super::number::{is_rounded, team_numbers};

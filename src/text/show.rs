@@ -82,7 +82,7 @@ mod tests {
     use core::time::Duration;
 
     use game::Direction;
-    use seesaw_protocol::settings::Twist;
+    use game::settings::Twist;
 
     use super::super::language::tests::words_of;
     use super::*;

@@ -2,8 +2,8 @@
 //! about that player, and a shared screen about the leader.
 
 use game::party::RoundKind;
+use game::team::Team;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
-use seesaw_protocol::delta::Team;
 
 use super::number::{points, team_numbers};
 use super::show::final_rule;

@@ -113,7 +113,7 @@ fn tenths(time: Duration) -> String {
 #[cfg(test)]
 mod tests {
     use game::Phase;
-    use seesaw_protocol::settings::Twist;
+    use game::settings::Twist;
 
     use super::*;
     use crate::view_model::tests::{snapshot, statistics_at};

@@ -743,7 +743,7 @@ catalogue_with_groups! {
         party_rule: "Every place earns a share of the pot, the leader starts late, and the final counts double.",
         /// Offered after a one-sided match.
         try_party: "Make it closer: play Party",
-        outdated: "Somebody’s page is too old for Party, and must be reloaded",
+        outdated: "Somebody has another version of the game. Everybody must reload.",
         /// The name of a round in which the leader starts late.
         chase: "Chase",
         chase_rule: "Whoever leads starts after the others.",

@@ -3,14 +3,15 @@
 
 use std::rc::Rc;
 
+use game::gesture::Reaction;
+use game::settings::Settings;
+use game::stage::RoundId;
 use game::{Connection, Ending, GameEvent, RefusalReason, Snapshot, StartGate};
-use seesaw_protocol::delta::Colour;
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::DecodeError;
+use seesaw_protocol::profile::Colour;
 use seesaw_room::Event;
 
 use super::game_view::GameView;
@@ -238,9 +239,10 @@ impl Shown {
         event: &'event GameEvent,
     ) -> Option<Effect<'event>> {
         match event {
-            GameEvent::Room(Event::Refused { reason: RefusalReason::Outdated, .. }) => {
-                Some(Effect::ToastEvent(event))
-            }
+            GameEvent::Room(Event::Refused {
+                reason: RefusalReason::Undecodable(DecodeError::Version { .. }),
+                ..
+            }) => Some(Effect::ToastEvent(event)),
             GameEvent::Room(Event::Refused { reason, .. }) => Some(Effect::LogRefusal(*reason)),
             // Before the first snapshot the page shows none of the players.
             _ if self.view.is_none() => None,

@@ -4,11 +4,11 @@
 use std::time::{Duration, Instant};
 
 use ed25519_dalek::{Signer, SigningKey, Verifier};
+use game::message::encode;
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::entries::bytes_without_proofs;
 use seesaw_proof::chain::{Chain, ChainId, Proof};
-use seesaw_protocol::peer::encode;
 use serde_json::{Value, json};
 
 /// The time between two presses of a player: ten a second.

@@ -11,9 +11,9 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use game::limits::{FINAL_PATIENCE, INPUT_QUEUE};
+use game::settings::Settings;
 use game::{Action, Control, Ending, Opening, Session};
 use practice::random::Rng;
-use seesaw_protocol::settings::Settings;
 use seesaw_room::engine::{Engine, Queued};
 use seesaw_room::transport::Transport;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};

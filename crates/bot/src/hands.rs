@@ -4,10 +4,10 @@
 use core::ops::Range;
 use core::time::Duration;
 
+use game::stage::{RoundId, StageRecord};
 use game::{Direction, Session};
 use practice::Attention;
 use practice::random::Rng;
-use seesaw_protocol::stage::{RoundId, StageRecord};
 use seesaw_protocol::time::Instant;
 
 /// How far a pause between two presses differs from the mean at most, in percent.
@@ -94,10 +94,10 @@ impl Hands {
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Settings;
     use game::{Action, Control, limits};
     use practice::Clients;
     use practice::clients::player;
-    use seesaw_protocol::settings::Settings;
 
     use super::*;
 

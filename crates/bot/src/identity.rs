@@ -4,9 +4,9 @@ use core::time::Duration;
 
 use game::{Config, Opening};
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::profile::Profile;
 
 use crate::keys::KeyPair;
 

@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::mem::replace;
 use std::rc::Rc;
 
+use game::stage::RoundId;
 use game::{
     Action, Connection, Control, Ending, LeadershipRole, Phase, Session, Snapshot, StartGate,
     Writer,
 };
-use seesaw_protocol::delta::{COLOURS, Colour, Profile};
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::profile::{COLOURS, Colour, Profile};
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Engine, Queued, Task};

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use game::limits::HIDDEN_FINISH;
 use game::rules::Tally;
+use game::stage::RoundId;
 use game::{Phase, PlayerSnapshot, Session, Snapshot};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 
 use crate::report::{Delays, PlayerReport, Rate, RoundReport};

@@ -1,10 +1,11 @@
 //! What a player can do. Everything else that happens to a session is an [input of the room](seesaw_room::Input).
 
-use seesaw_protocol::delta::Profile;
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::settings::Settings;
+use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
+
+use crate::gesture::Reaction;
+use crate::settings::Settings;
 
 /// Something that the player does, for [`Session::act`](crate::Session::act).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -17,12 +17,13 @@
 //   Ana, and after `OWN_ENTRIES` the original round again. Ana's page then starts a second count, which contradicts her
 //   first.
 
-use seesaw_protocol::delta::{Delta, RoundDelta};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{StageRecord, Term};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::{Instant, RoomTime};
 
+use crate::delta::{Delta, RoundDelta};
 use crate::match_numbers::MatchRateLimit;
+use crate::stage::StageRecord;
 use crate::state::GameState;
 use crate::{pace, plausible};
 
@@ -42,8 +43,8 @@ impl HostDeltaFilter<'_> {
     /// arrived too early are removed without blame.
     pub(crate) fn screen(&self, delta: &mut Delta, match_rate_limit: &mut MatchRateLimit) -> bool {
         let mut has_lied = false;
-        let Delta { claim, stage, members, rounds, .. } = delta;
-        let highest_term = self.state.host_term().max(claim.map(|claim| claim.term));
+        let Delta { room, stage, rounds } = delta;
+        let highest_term = self.state.host_term().max(room.claim.map(|claim| claim.term));
         if let Some(record) = stage {
             let is_accepted = self.try_accept_stage(record, highest_term, match_rate_limit);
             if !is_accepted {
@@ -53,7 +54,7 @@ impl HostDeltaFilter<'_> {
         }
 
         // The rounds are checked against the members and the stage that the state will have after the merge.
-        let is_member = |player: PlayerId| self.state.room().remembers_with(members, player);
+        let is_member = |player: PlayerId| self.state.room().remembers_with(&room.members, player);
         let merged_stage = stage.as_ref().max(self.state.stage());
         for round in rounds {
             let had_impossible_count = self.screen_round(round, merged_stage, &is_member);
@@ -126,14 +127,16 @@ mod tests {
     use alloc::vec;
 
     use seesaw_proof::chain::Element;
-    use seesaw_protocol::commitment::Commitment;
-    use seesaw_protocol::delta::Seal;
     use seesaw_protocol::id::Replica;
     use seesaw_protocol::membership::Member;
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::{Claim, RoundId, Stage};
+    use seesaw_protocol::term::Claim;
+
+    use seesaw_protocol::delta::RoomDelta;
 
     use super::*;
+    use crate::commitment::{Commitment, Seal};
+    use crate::settings::Settings;
+    use crate::stage::{RoundId, Stage};
 
     const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -158,9 +161,8 @@ mod tests {
             .to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
         let _ = state.merge(&Delta {
-            claim: claim(5),
+            room: RoomDelta { claim: claim(5), members, ..RoomDelta::default() },
             stage: Some(stage),
-            members,
             ..Delta::default()
         });
         let now = Instant::from_micros(0);

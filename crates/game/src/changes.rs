@@ -2,9 +2,10 @@
 //! so an entry that changes ten times before it is sent is sent once, with its latest value.
 
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::RoundId;
 
 use seesaw_room::Keys;
+
+use crate::stage::RoundId;
 
 /// The key of a commitment, a count or a seal.
 pub(crate) type EntryKey = (RoundId, Replica);

@@ -1,7 +1,8 @@
 //! What a shell may show once, as it happens. State that lasts is in the [`Snapshot`](crate::Snapshot).
 
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
+
+use crate::gesture::Reaction;
 
 /// Something that has happened in a game.
 #[derive(Clone, Debug, PartialEq, Eq)]

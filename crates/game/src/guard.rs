@@ -47,12 +47,13 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::delta::{Count, Delta, RoundDelta};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::{RoundId, StageRecord, Term};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 
+use crate::delta::{Count, Delta, RoundDelta};
 use crate::limits;
+use crate::stage::{RoundId, StageRecord};
 use crate::state::GameState;
 use crate::{pace, plausible};
 use seesaw_room::RefusalReason;
@@ -104,27 +105,27 @@ impl Guard<'_> {
     /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
     /// merged then.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let has_host_only_entries = delta.claim.is_some()
+        let has_host_only_entries = delta.room.claim.is_some()
             || delta.stage.is_some()
-            || !delta.members.is_empty()
-            || !delta.removals.is_empty();
+            || !delta.room.members.is_empty()
+            || !delta.room.removals.is_empty();
         if has_host_only_entries && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
         // A profile is signed by its player, so a guest may include other players' profiles in the answer to a pull.
         let is_foreign = |(player, _): &(PlayerId, _)| *player != self.guest.player;
-        if !delivery.answers_pull() && delta.profiles.iter().any(is_foreign) {
+        if !delivery.answers_pull() && delta.room.profiles.iter().any(is_foreign) {
             return Err(RefusalReason::ForeignProfile);
         }
 
-        self.held.room().screen_from_guest(delta, self.term, self.guest.player);
-        let Delta { stage, members, rounds, .. } = delta;
+        self.held.room().screen_from_guest(&mut delta.room, self.term, self.guest.player);
+        let Delta { room, stage, rounds } = delta;
         if stage.as_ref().is_some_and(|record| !self.is_stage_credible(record)) {
             *stage = None;
         }
 
         // The rounds are checked against the members and the stage that the state will have after the merge.
-        let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
+        let is_member = |player: PlayerId| self.held.room().remembers_with(&room.members, player);
         let Some(merged_stage) = stage.as_ref().max(self.held.stage()) else {
             rounds.clear();
             return Ok(());
@@ -150,7 +151,7 @@ impl Guard<'_> {
         if round > stage.round {
             *delta = RoundDelta::new(round);
             // An answer may hold a later round that the guest played in a partitioned group, so that is no offence.
-            return if answers_pull { Ok(()) } else { Err(RefusalReason::ClosedRound) };
+            return if answers_pull { Ok(()) } else { Err(RefusalReason::Untimely) };
         }
 
         // A guest may forward the entries of other players only if the host has asked for them.
@@ -159,7 +160,7 @@ impl Guard<'_> {
             && delta.counts.iter().all(|count| is_own(count.replica))
             && delta.seals.iter().all(|seal| is_own(seal.replica));
         if !answers_pull && !are_all_own {
-            return Err(RefusalReason::ForeignCount);
+            return Err(RefusalReason::ForeignEntry);
         }
 
         delta.retain_members(is_member);

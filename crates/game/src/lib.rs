@@ -48,6 +48,7 @@
 //!
 //! - [`rules`]: how a round and a match are scored; [`party`]: the same by the Party rules.
 //! - [`GameState`]: the replicated state, a product of CRDTs; [`Changes`] names what a merge changed.
+//! - [`settings`], [`stage`], [`delta`] and [`message`]: what players send each other, and its encoding.
 //! - [`Writer`]: how a replica proves its counts, so that nobody else can raise them.
 //! - [`guard`]: what a host accepts from a guest.
 //! - [`Session`]: who sends what to whom, and when; [`Clock`] is its estimate of the game's time.
@@ -62,33 +63,42 @@ extern crate alloc;
 mod action;
 mod belief;
 mod changes;
+pub mod commitment;
+pub mod delta;
 mod event;
+pub mod gesture;
 pub mod guard;
 pub mod limits;
 mod match_numbers;
+pub mod message;
 #[doc(hidden)]
 pub mod mutants;
 mod pace;
 pub mod party;
 mod plausible;
+mod profile;
 pub mod reception;
 pub mod rules;
 mod session;
+pub mod settings;
 mod snapshot;
+pub mod stage;
 mod state;
+pub mod team;
 mod writer;
 
 pub use action::{Action, Control, Direction};
 pub use changes::{Changes, MergeOutcome};
 pub use event::GameEvent;
 pub use pace::max_presses;
+pub use profile::GameProfile;
 #[doc(hidden)]
 pub use seesaw_room::claims;
 pub use seesaw_room::{
     Clock, ClockJump, Command, Config, Connection, Ending, Keys, Leadership, LeadershipRole,
     LinkId, LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };
-pub use session::Session;
+pub use session::{Session, application_id};
 pub use snapshot::{
     Away, Caveats, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
 };

@@ -4,23 +4,22 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::limits::{PLAYERS, ROUNDS};
+use seesaw_protocol::limits::PLAYERS;
 pub(crate) use seesaw_room::limits::AWAY_TIME;
 pub use seesaw_room::limits::{
     ABSENT_RETRY, ANSWER_BYTES, BACKLOG, BACKOFF, BEACON_INTERVAL, BEACON_SOCKETS, BEACON_TIMEOUT,
     BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_PATIENCE, CLAIMS, CLOCK_BURST,
     CLOCK_BURST_INTERVAL, CLOCK_INTERVAL, CLOCK_RETRY, CLOCK_STEP, CONFIRMING_INTERVAL,
     CONFIRMING_PINGS, DIGESTS, DISCOVERY_RETRY, EARLY_MESSAGES, ENTRIES_PER_MESSAGE, EVENTS,
-    FALSE_PROOFS, FIRST_TERM, FIRST_TIME, GESTURES, GUEST_QUIET, HAND_BACK_INTERVAL,
-    HAND_BACK_PAUSE, HAND_BACK_TIME, HANDSHAKE_TIMEOUT, HOST_ADDRESS_RETRY, HOST_ADDRESSES,
-    ICE_RESTART_AFTER, INCARNATION_JUMP, INPUT_QUEUE, LATE_MESSAGES as LATE_COUNTS, LATE_TICK,
-    LATEST_TIME, LINK_TIMEOUT, LINKS, LONE_WATCH_QUIET, LONGEST_STALL, MEMBERS, MESSAGES,
-    NEW_HOST_PATIENCE, NEXT_HOST_ADDRESS_AFTER, NO_ROUTE_SWEEPS as NO_ROUTE_ROUNDS, NOTICES,
-    OFFERS, OWN_TERM_COST, PING_RETRY, PING_TIMEOUT, PINGS, PULLS, REACTIONS, REFUSALS,
-    RELAYED_SUSPICION, RELAYED_TIMEOUT, RELOAD_TIME, Rate, SAVE_INTERVAL, SEATS, SERVER_ATTEMPTS,
-    SHORT_ABSENCE, SIGNATURES, SILENCE_AT_CLAIM, SLEEP_THRESHOLD, STANDBY_QUIET, STANDBY_RETRY,
-    STRANGERS, SUSPICION, SUSPICIONS, TAKEN_RETRY, TERMS, UNVERIFIED_BYTES, VOTES, WAKING,
-    WATCH_QUIET, WATCH_RETRY,
+    FALSE_PROOFS, FIRST_TERM, FIRST_TIME, GUEST_QUIET, HAND_BACK_INTERVAL, HAND_BACK_PAUSE,
+    HAND_BACK_TIME, HANDSHAKE_TIMEOUT, HOST_ADDRESS_RETRY, HOST_ADDRESSES, ICE_RESTART_AFTER,
+    INCARNATION_JUMP, INPUT_QUEUE, LATE_MESSAGES as LATE_COUNTS, LATE_TICK, LATEST_TIME,
+    LINK_TIMEOUT, LINKS, LONE_WATCH_QUIET, LONGEST_STALL, MEMBERS, MESSAGES, NEW_HOST_PATIENCE,
+    NEXT_HOST_ADDRESS_AFTER, NO_ROUTE_SWEEPS as NO_ROUTE_ROUNDS, OFFERS, OWN_TERM_COST, PING_RETRY,
+    PING_TIMEOUT, PINGS, PULLS, REFUSALS, RELAYED_SUSPICION, RELAYED_TIMEOUT, RELOAD_TIME, Rate,
+    SAVE_INTERVAL, SEATS, SERVER_ATTEMPTS, SHORT_ABSENCE, SIGNATURES, SILENCE_AT_CLAIM,
+    SLEEP_THRESHOLD, STANDBY_QUIET, STANDBY_RETRY, STRANGERS, SUSPICION, SUSPICIONS, TAKEN_RETRY,
+    TERMS, UNVERIFIED_BYTES, WAKING, WATCH_QUIET, WATCH_RETRY,
 };
 
 // A change of host.
@@ -29,6 +28,25 @@ pub use seesaw_room::limits::{
 pub const LONE_TERMS: usize = 16;
 
 // Rounds.
+
+/// The most incarnations of one player that may write into one round: a reload every four seconds of
+/// the longest round. The lowest ones are kept, and entries of further incarnations are refused.
+pub const INCARNATIONS: usize = 16;
+
+/// The most rounds of a match.
+pub const ROUNDS: u8 = 9;
+
+/// The fastest pace that counts as human, in presses a second of both keys together. Faster counts
+/// are refused.
+pub const PRESSES_PER_SECOND: u32 = 50;
+
+/// How many presses may arrive at once beyond the steady pace: one second's worth. It covers the
+/// difference between two clocks and the jitter between a press and its delta.
+pub const PRESS_BURST: u32 = 50;
+
+/// How many sections one pull may ask for: all that a game can have (the three fixed sections and
+/// two for each round of two matches). Further sections wait for the next digest.
+pub const SECTIONS_IN_PULL: usize = 3 + 2 * 2 * ROUNDS as usize;
 
 /// How long after the host's call a countdown starts, so that every player sees the 3.
 pub const COUNTDOWN_LEAD: Duration = Duration::from_millis(400);
@@ -46,7 +64,7 @@ pub(crate) const MEETING_DURATION: Duration = Duration::from_secs(10);
 
 /// A page counts only as many presses as its host would have accepted this long ago, because the page's clock may be
 /// ahead of the host's. The margin also leaves at least one press unused, which a seal needs. It takes up half of
-/// [`PRESS_BURST`](seesaw_protocol::limits::PRESS_BURST), and the other half allows for an uneven pace.
+/// [`PRESS_BURST`], and the other half allows for an uneven pace.
 pub(crate) const PACE_MARGIN: Duration = Duration::from_millis(500);
 
 /// A player closes its count this long after the round's end. A key event with a time stamp before
@@ -207,6 +225,21 @@ pub const GESTURE_INTERVAL: Duration = Duration::from_millis(100);
 pub const GESTURES_PER_MESSAGE: usize = 43;
 
 // Rate limits on what a peer sends. They apply per link, or per player for expensive requests.
+
+/// The rate limit on a peer's votes: one for each click of an impatient player, also during a stall of
+/// [`RELAYED_TIMEOUT`](seesaw_room::limits::RELAYED_TIMEOUT).
+pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
+
+/// The rate limit on a peer's gestures. An honest peer sends about ten a second, also during such a stall.
+pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
+
+/// The rate limit on the gestures that are reactions. The burst covers what an honest peer sends during such a stall.
+/// The rate is twice the sender's, since a network may duplicate messages.
+pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
+
+/// The rate limit on the messages about seals, scores and departures from a peer that does not host. Such a peer sends
+/// one every few seconds at most. None of a host's is answered, so those need no limit of their own.
+pub const NOTICES: Rate = Rate { burst: 64, per_second: 4 };
 
 /// How many hashes take as long as the verification of a signature.
 pub const HASHES_PER_SIGNATURE: usize = 200;

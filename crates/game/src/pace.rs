@@ -3,11 +3,11 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::delta::{Count, RoundDelta};
-use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::RoomTime;
 
+use crate::delta::{Count, RoundDelta};
+use crate::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
 
 /// The most presses that one player can make in `time`, with a burst.
@@ -95,10 +95,10 @@ mod tests {
     use alloc::vec;
 
     use seesaw_protocol::id::{PlayerId, Replica};
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::Term;
+    use seesaw_protocol::term::Term;
 
     use super::*;
+    use crate::settings::Settings;
 
     #[test]
     fn earlier_rounds_were_played_to_their_end() {

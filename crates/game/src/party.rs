@@ -30,9 +30,9 @@ use core::time::Duration;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::rules::{self, Outcome, Standing, Tally};
+use crate::settings::{Settings, Twist};
 pub use fouls::Fouls;
 pub use lights::{Light, Lights, Signal, Stop};
 

@@ -1,10 +1,10 @@
 //! Plausibility checks. They reject stages with values that no honest player would write.
 
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::stage::{Stage, StageRecord};
 use seesaw_protocol::time::RoomTime;
 
 use crate::limits;
+use crate::stage::{Stage, StageRecord};
 
 /// Whether an honest host could have called this stage. `now` is the game's time. If it is unknown, the stage's times
 /// are not checked.
@@ -44,12 +44,13 @@ mod tests {
     use alloc::vec::Vec;
     use core::time::Duration;
 
-    use seesaw_protocol::delta::Team;
     use seesaw_protocol::id::{PlayerId, Replica};
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::{RoundId, Term};
+    use seesaw_protocol::term::Term;
 
     use super::*;
+    use crate::settings::Settings;
+    use crate::stage::RoundId;
+    use crate::team::Team;
 
     const NOW: RoomTime = RoomTime::from_micros(1_000_000_000);
     const MICRO: Duration = Duration::from_micros(1);

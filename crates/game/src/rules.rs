@@ -18,11 +18,11 @@ use core::cmp::Reverse;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::action::Direction;
+use crate::settings::{Settings, Twist};
+use crate::team::Team;
 
 /// A player's presses of a round, over all its incarnations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

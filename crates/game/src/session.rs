@@ -16,8 +16,10 @@ mod application;
 mod attendance;
 mod game;
 mod messages;
+mod rate_limits;
 mod replication;
 mod rounds;
+mod saved;
 mod snapshot;
 #[cfg(test)]
 mod tests;
@@ -25,7 +27,6 @@ mod tests;
 use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Config, Connection, Input, Leadership, LinkId, Peer, Room, SessionStatistics};
@@ -35,8 +36,15 @@ use crate::action::Action;
 use crate::event::GameEvent;
 use crate::party::{Fouls, Lights};
 use crate::snapshot::{Away, Caveats, Snapshot};
+use crate::stage::RoundId;
 use crate::state::GameState;
 use crate::writer::Writer;
+
+/// The id by which the game's pages recognise each other.
+#[must_use]
+pub fn application_id() -> ApplicationId {
+    ApplicationId::named("seesaw")
+}
 
 /// A player's session in a game. See the [crate]'s example.
 #[derive(Clone, Debug)]
@@ -49,10 +57,11 @@ impl Session {
     /// A session that begins at `now`: it opens its address at the signalling server, and then
     /// hosts the game or looks for its host.
     #[must_use]
-    pub fn new(config: Config, now: Instant) -> Self {
+    pub fn new(mut config: Config, now: Instant) -> Self {
         let me = config.player();
-        let (mut room, game) = Room::open(config, ApplicationId::SEESAW, now, |saved| {
-            Game::new(me, saved.map(|saved| &saved.state), now)
+        config.saved = config.saved.map(saved::upgrade);
+        let (mut room, game) = Room::open(config, application_id(), now, |saved| {
+            Game::new(me, saved.map(saved::state).as_ref(), now)
         });
         game.sign_saved_commitments(&mut room);
         Self { room, game }

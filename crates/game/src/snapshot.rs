@@ -4,15 +4,16 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::delta::{Colour, Participation, Team};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::profile::{Colour, Participation};
 use seesaw_room::Connection;
 
 use crate::rules::{Outcome, Tally};
+use crate::settings::Settings;
+use crate::stage::RoundId;
+use crate::team::Team;
 
 mod party;
 

@@ -13,17 +13,18 @@ use alloc::vec::Vec;
 
 use delta_crdt::Max;
 use litemap::LiteMap;
-use seesaw_protocol::commitment::{Commitment, SealHash};
-use seesaw_protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::limits::ROUNDS;
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::stage::{Claim, RoundId, StageRecord, Term};
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_room::RoomState;
 
 use crate::changes::{Changes, MergeOutcome};
-use crate::limits;
+use crate::commitment::{Commitment, SealHash};
+use crate::delta::{Count, Delta, RoundDelta};
+use crate::limits::{self, ROUNDS};
 use crate::rules::Tally;
+use crate::stage::{RoundId, StageRecord};
 use round::{Merged, Round};
 
 mod deltas;
@@ -248,7 +249,7 @@ impl GameState {
         mut changes: Changes,
         delta: &Delta,
     ) -> MergeOutcome {
-        let room_changes = self.room.merge(delta);
+        let room_changes = self.room.merge(&delta.room);
         // The host's claim has no key of its own, and is sent together with the stage.
         if room_changes.claim {
             changes.stage = true;

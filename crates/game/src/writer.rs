@@ -5,14 +5,14 @@ use core::time::Duration;
 
 use seesaw_proof::chain::Chain;
 use seesaw_proof::key::{Secret, SignedBy, Statement};
-use seesaw_protocol::commitment::{ChainKind, Commitment, SealHash};
-use seesaw_protocol::delta::{Count, Delta, RoundDelta, Seal};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::stage::RoundId;
 
 use crate::action::Direction;
+use crate::commitment::{ChainKind, Commitment, Seal, SealHash};
+use crate::delta::{Count, Delta, RoundDelta};
 use crate::limits::PACE_MARGIN;
 use crate::pace;
+use crate::stage::RoundId;
 use crate::state::GameState;
 
 /// A replica's own entries of a round. They are kept outside the replicated state, so that a replica that starts over

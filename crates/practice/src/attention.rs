@@ -54,9 +54,9 @@ impl Attention {
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Settings;
+    use game::stage::RoundId;
     use seesaw_protocol::id::RoomId;
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::RoundId;
 
     use super::*;
 

@@ -2,14 +2,14 @@
 
 use core::time::Duration;
 
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Action, Config, Direction, GameEvent, Opening, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};

@@ -23,13 +23,14 @@
 use core::time::Duration;
 use std::collections::BTreeSet;
 
+use game::message::Message;
 use game::{Action, Config, Control, Direction, GameEvent, LinkId, Opening, Session, Snapshot};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
-use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Queued};
@@ -276,7 +277,7 @@ impl Clients {
         &self.clients[client].events
     }
 
-    /// The messages that a client has sent since the last [`Self::forget`], without extension frames.
+    /// The messages that a client has sent since the last [`Self::forget`].
     #[must_use]
     pub fn sent(&self, client: usize) -> &[Sent] {
         &self.clients[client].sent

@@ -3,18 +3,18 @@
 
 use core::time::Duration;
 
+use game::commitment::Commitment;
+use game::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
+use game::message::{self, Message};
+use game::stage::{RoundId, StageRecord};
 use game::{GameState, Opening, Writer};
 use seesaw_proof::chain::ELEMENT_BYTES;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{
-    Count, Delta, LiveCount, PlacedReplica, Profile, RoundDelta, StampedProfile,
-};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::peer::{self, Message};
-use seesaw_protocol::stage::{Claim, RoundId, StageRecord, Term};
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 
 use crate::clients::{config, key, player};
 
@@ -82,13 +82,13 @@ pub fn bytes_without_proofs(message: &Message) -> usize {
             2 * proved.len()
         }
         Message::Delta(delta) | Message::Push { delta, .. } => {
-            if let Some(claim) = &mut delta.claim {
+            if let Some(claim) = &mut delta.room.claim {
                 claim.signed_by = None;
             }
-            for member in &mut delta.members {
+            for member in &mut delta.room.members {
                 member.request = None;
             }
-            for (_, profile) in &mut delta.profiles {
+            for (_, profile) in &mut delta.room.profiles {
                 profile.signed_by = None;
             }
             for round in &mut delta.rounds {
@@ -98,7 +98,7 @@ pub fn bytes_without_proofs(message: &Message) -> usize {
         }
         _ => 0,
     };
-    peer::encode(&message).expect("a message that was sent").len() - elements * ELEMENT_BYTES
+    message::encode(&message).expect("a message that was sent").len() - elements * ELEMENT_BYTES
 }
 
 /// The delta with the commitments of all replicas that have counts or seals in it.

@@ -5,8 +5,8 @@
 use core::time::Duration;
 
 use game::Direction;
-use seesaw_protocol::delta::{Colour, Profile};
-use seesaw_protocol::settings::Settings;
+use game::settings::Settings;
+use seesaw_protocol::profile::{Colour, Profile};
 
 /// The maximum length of a packed ghost, in letters. It keeps the whole URL below 1.5 kB, which every chat program
 /// accepts. A round of a minute fits at thirteen presses a second.

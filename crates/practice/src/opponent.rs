@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::Direction;
-use seesaw_protocol::delta::Profile;
+use seesaw_protocol::profile::Profile;
 
 use crate::ghost::Ghost;
 use crate::user::User;

@@ -2,8 +2,8 @@
 
 use game::{Command, Direction};
 use seesaw_proof::key::PublicKey;
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::Task;

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use game::settings::Settings;
 use game::{Action, Control, Direction, Opening, Phase, Session, Snapshot, StartGate};
 use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
-use seesaw_protocol::settings::Settings;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};

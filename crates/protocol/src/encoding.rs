@@ -13,9 +13,34 @@ pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
     append(Vec::new(), data)
 }
 
+/// As [`plain_bytes`], into a buffer whose contents are replaced.
+///
+/// # Panics
+///
+/// As [`plain_bytes`].
+pub fn plain_bytes_into(data: &impl Serialize, bytes: &mut Vec<u8>) {
+    bytes.clear();
+    *bytes = append(core::mem::take(bytes), data);
+}
+
 /// Appends the encoding of plain data to `bytes`.
 pub(crate) fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
     postcard::serialize_with_flavor(data, Appender(bytes)).expect("plain data is always encodable")
+}
+
+/// Encodes [`Bytes`](crate::peer::Bytes) in one piece, where their own implementation goes byte by byte.
+pub(crate) mod as_bytes {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use crate::peer::Bytes;
+
+    pub(crate) fn serialize<S: Serializer>(bytes: &Bytes, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_bytes(bytes)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Bytes, D::Error> {
+        <&[u8]>::deserialize(from).map(Bytes::from_slice)
+    }
 }
 
 /// A postcard flavor that appends to a vector. Ids and chain elements are serialised byte by byte, and

@@ -7,7 +7,7 @@ use seesaw_proof::key::Statement;
 
 use crate::base32;
 use crate::peer::Hello;
-use crate::stage::Claim;
+use crate::term::Claim;
 
 /// The hash of one part of a [`Transcript`].
 pub type PartHash = [u8; 32];

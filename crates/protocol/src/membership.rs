@@ -7,7 +7,7 @@ use seesaw_proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::id::PlayerId;
-use crate::stage::Term;
+use crate::term::Term;
 
 /// A member of the game and its place in the order of arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

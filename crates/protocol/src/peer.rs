@@ -1,41 +1,43 @@
 //! The messages between two peers on their data channels, in [postcard]'s wire format.
 //!
-//! The first two bytes of [`Message::Hello`] and all of [`Refusal::Version`] keep their encoding in
-//! every version of the protocol, so that peers of different versions can report the difference.
+//! A message is one byte for its kind, followed by its fields. The kinds from 128 on are the application's, so that its
+//! most frequent messages need no header of the room. A reader skips a kind that it does not know, and bytes after the
+//! fields that it knows.
+//!
+//! The first two bytes of [`Message::Hello`] and all of [`Refusal::Version`] keep their
+//! encoding in every version of the protocol, so that peers of different versions can report the difference.
 //!
 //! [postcard]: https://postcard.jamesmunns.com/wire-format
 
 use alloc::vec::Vec;
 
-use seesaw_proof::chain::Element;
 use seesaw_proof::key::{PublicKey, Signature, SignedBy};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::commitment::SealHash;
-use crate::delta::{Checksum, Delta, Digest, LiveCount, Section, StampedProfile};
-use crate::encoding::append;
-pub use crate::encoding::plain_bytes;
-use crate::gesture::Gesture;
+use crate::application::ApplicationId;
+use crate::delta::RoomDelta;
+use crate::encoding::as_bytes;
+pub use crate::encoding::{plain_bytes, plain_bytes_into};
 use crate::id::{PlayerId, Replica, RoomId};
 use crate::invitation::InviteProof;
 use crate::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
-use crate::stage::{Claim, RoundId, StageTag, Term};
+use crate::profile::StampedProfile;
+use crate::term::{Claim, Term};
 use crate::time::RoomTime;
 
-/// An encoded message. A message whose [`ProvedCounts`] fit inline also fits inline here, without an allocation.
+/// An encoded message, or an application's bytes in one. Short ones are stored inline, without an allocation.
 pub type Bytes = SmallVec<[u8; 160]>;
 
-/// Counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)). Up to seven are
-/// stored inline. A host of more than eight players sends a [`Message::Broadcast`] instead.
-pub type ProvedCounts = SmallVec<[(LiveCount, [Element; 2]); 7]>;
+/// The bit that marks a kind as one of the application.
+const APPLICATION_KIND: u8 = 0x80;
 
 /// The two data channels of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Channel {
-    /// Reliable and ordered: membership, stages, seals, anti-entropy.
+    /// Reliable and ordered: the handshake, the election and the replicated state.
     Control,
-    /// Unordered, without retransmission: counts of the round that runs, pings.
+    /// Unordered, without retransmission: pings, and data that is soon replaced.
     Live,
 }
 
@@ -63,7 +65,7 @@ impl Channel {
     }
 }
 
-/// A message between two peers.
+/// A message between two peers. The room does not read the [`Bytes`] in it, which belong to the application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
     /// The first message on every link, from each side, on the control channel. It proves nothing
@@ -88,38 +90,18 @@ pub enum Message {
         /// The sender's estimate of the game's time when it answered.
         now: RoomTime,
     },
-    /// Entries of the replicated state that changed. On the control channel.
-    Delta(Delta),
-    /// A summary of the sender's state. It is sent on a new link, when the host changes, and when two states differ in
-    /// more than the current round's counts. On the control channel.
-    Digest(Digest),
-    /// Asks for whole sections. On the control channel.
-    Pull {
-        /// The sections, at most [`SECTIONS_IN_PULL`](crate::limits::SECTIONS_IN_PULL) of them.
-        sections: Vec<Section>,
-        /// Whether the answer must also include the entries of players who are connected to the host. Those players
-        /// normally send their entries themselves.
-        everything: bool,
-    },
-    /// Answers a pull, in one message or several. On the control channel.
-    Push {
-        /// One part of the answer.
-        delta: Delta,
-        /// Whether this is the last part.
-        last: bool,
-    },
+    /// Entries of the room's replicated state, and those of the application that must be merged with them. On the
+    /// control channel.
+    Delta(RoomDelta, #[serde(with = "as_bytes")] Bytes),
+    /// The highest term that the sender knows, and the application's summary of its state. A host and its guest send
+    /// it from time to time. On the control channel.
+    Digest(Option<Claim>, #[serde(with = "as_bytes")] Bytes),
     /// Announces the host's term: the sender's own, when it takes over as host, or another's, when
     /// the sender knows a higher term than the receiver. On the control channel.
     Claim(Claim),
-    /// From the host, on the control channel: who is connected, and in a pause who is ready.
-    Presence {
-        /// The present pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)); `None` in a
-        /// round.
-        pause: Option<RoundId>,
-        /// The connected players in the order of their seats, and displays after them. The first that is not
-        /// the host is its successor.
-        players: Vec<Present>,
-    },
+    /// From the host, on the control channel: the connected players, and what the application knows about them. They
+    /// are in the order of their seats, with displays last. The first that is not the host is its successor.
+    Presence(Vec<Present>, #[serde(with = "as_bytes")] Bytes),
     /// The second message on every link, from each side, on the control channel, once the other
     /// side's hello has arrived. Both parts cover the sender's statement of the handshake
     /// ([`Transcript::statement`](crate::handshake::Transcript::statement)).
@@ -129,50 +111,17 @@ pub enum Message {
         /// Proves that the sender knows the game's invite codes. A member may know older ones.
         invitation: InviteProof,
     },
-    /// From a guest: its vote on ending a pause. On the control channel.
-    Vote {
-        /// The id of the pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)). A vote that arrives
-        /// after that pause has ended is ignored.
-        pause: RoundId,
-        /// The vote.
-        vote: Vote,
-    },
     /// From the host: the receiver is to claim the next term. On the control channel.
     HandOver,
-    /// From a guest: a gesture of its own. On the live channel.
-    Gesture(Gesture),
-    /// From the host: gestures of these players. On the live channel.
-    Gestures(Vec<(PlayerId, Gesture)>),
     /// Between guests: the sender hears nothing from the host of this term. On the live channel. The host's successor
     /// sends it repeatedly as a question, and each guest that does not hear the host either sends it back.
     Suspect(Term),
-    /// Counts that changed in the round that runs. On the live channel.
-    Counts {
-        /// The stage of the round. The counts name their players by position in this stage's roster.
-        stage: StageTag,
-        /// The counts.
-        counts: ProvedCounts,
-    },
-    /// From the host of many players, the same to all guests: counts that changed in the round that runs. On
-    /// the live channel.
-    Broadcast {
-        /// As in [`Message::Counts`].
-        stage: StageTag,
-        /// Some of the counts, with their proofs.
-        proved: ProvedCounts,
-        /// Counts whose proofs come later. Until then they are only to be shown.
-        unproved: Vec<LiveCount>,
-    },
-    /// Two hashes of the sender's state. On the control channel.
-    Checksum(Checksum),
-    /// The form in which some [`Notice`](crate::extension::Notice)s travel. Use [`wire`](crate::wire) to read and write
-    /// them by their names.
-    SealHash {
-        /// The round.
-        round: RoundId,
-        /// The notice's hash, if it has one.
-        hash: Option<SealHash>,
-    },
+    /// Any other message of the application, on either channel. Its first byte is its kind, which must be below 128.
+    #[serde(skip)]
+    Data(Bytes),
+    /// A kind of message that a later version has added. It is never sent.
+    #[serde(other)]
+    Unknown,
 }
 
 impl Message {
@@ -181,38 +130,45 @@ impl Message {
         match self {
             Self::Claim(claim) => Some(claim),
             Self::Hello(Hello { claim, .. })
-            | Self::Digest(Digest { claim, .. })
-            | Self::Delta(Delta { claim, .. })
-            | Self::Push { delta: Delta { claim, .. }, .. } => claim.as_mut(),
+            | Self::Digest(claim, _)
+            | Self::Delta(RoomDelta { claim, .. }, _) => claim.as_mut(),
             Self::Proof { .. }
             | Self::Refused(_)
             | Self::Bye
             | Self::Ping { .. }
             | Self::Pong { .. }
-            | Self::Checksum(_)
-            | Self::Pull { .. }
+            | Self::Data(_)
             | Self::HandOver
             | Self::Suspect(_)
-            | Self::Presence { .. }
-            | Self::Vote { .. }
-            | Self::Gesture(_)
-            | Self::Gestures(_)
-            | Self::Counts { .. }
-            | Self::Broadcast { .. }
-            | Self::SealHash { .. } => None,
+            | Self::Presence(..)
+            | Self::Unknown => None,
+        }
+    }
+
+    /// The channel on which the message must travel, or `None` if either will do.
+    #[must_use]
+    pub const fn channel(&self) -> Option<Channel> {
+        match self {
+            Self::Ping { .. } | Self::Pong { .. } | Self::Suspect(_) => Some(Channel::Live),
+            Self::Hello(_)
+            | Self::Proof { .. }
+            | Self::Refused(_)
+            | Self::Bye
+            | Self::Delta(..)
+            | Self::Digest(..)
+            | Self::Claim(_)
+            | Self::HandOver
+            | Self::Presence(..) => Some(Channel::Control),
+            Self::Data(_) | Self::Unknown => None,
         }
     }
 }
 
-/// A player's wish for the end of a pause.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Vote {
-    /// The player is ready to go on.
-    Ready,
-    /// The player is not ready any more.
-    NotReady,
-    /// The pause must not end by itself.
-    Hold,
+/// A delta without entries of the application.
+impl From<RoomDelta> for Message {
+    fn from(delta: RoomDelta) -> Self {
+        Self::Delta(delta, Bytes::new())
+    }
 }
 
 /// A player that is connected to the host.
@@ -223,8 +179,6 @@ pub struct Present {
     /// The last round-trip time between the player and the host, in milliseconds. `None` for the
     /// host itself and before the first measurement.
     pub round_trip_ms: Option<u16>,
-    /// Whether the player is ready for the next round, in a pause.
-    pub ready: bool,
 }
 
 /// The first half of the handshake: the sender's version, game and identity.
@@ -234,6 +188,8 @@ pub struct Hello {
     pub version: u32,
     /// The sender's game.
     pub game: RoomId,
+    /// The sender's application.
+    pub application: ApplicationId,
     /// The sender's public key, from which its id is derived.
     pub key: PublicKey,
     /// Fresh bytes that the other side's proof must cover, so that an old proof can't be replayed.
@@ -252,19 +208,6 @@ pub struct Hello {
 
 /// Bytes that are used once.
 pub type Nonce = serde_bytes::ByteArray<16>;
-
-/// The additions to protocol 14 that a peer's hello shows. Each revision includes those before it. Later additions are
-/// [`Feature`](crate::extension::Feature)s only.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
-pub enum Revision {
-    /// The classic rules only.
-    Classic,
-    /// The [Party rules](crate::settings::Settings::party).
-    Party,
-    /// [Graded shares](crate::settings::Settings::graded), and [final scores](crate::extension::Notice::FinalScores).
-    Crowds,
-}
 
 impl Hello {
     /// The sender's replica. The receiver can trust it only after verifying the sender's proof.
@@ -293,7 +236,7 @@ pub enum Refusal {
     },
     /// The other side is in another game.
     #[error("another game is played here")]
-    OtherGame,
+    OtherRoom,
     /// The host has removed the player.
     #[error("the host has removed you from this game")]
     Removed,
@@ -336,15 +279,9 @@ pub enum DecodeError {
         /// The version of the peer.
         theirs: u32,
     },
-    /// A truncated message, an unknown kind, or a value out of its bounds.
+    /// A truncated message, or a value out of its bounds.
     #[error("the bytes are not a message")]
     Malformed,
-    /// A valid message followed by further bytes.
-    #[error("{extra} bytes follow the message")]
-    TrailingBytes {
-        /// The number of further bytes.
-        extra: usize,
-    },
 }
 
 /// A message is longer than [`MESSAGE_BYTES`] and cannot be sent.
@@ -371,30 +308,39 @@ pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
 ///
 /// [`TooLongError`] if the message is longer than [`MESSAGE_BYTES`].
 pub fn encode_into(message: &Message, bytes: &mut Vec<u8>) -> Result<(), TooLongError> {
-    bytes.clear();
-    *bytes = append(core::mem::take(bytes), message);
+    if let Message::Data(data) = message {
+        bytes.clear();
+        bytes.extend_from_slice(data);
+        if let Some(kind) = bytes.first_mut() {
+            debug_assert!(*kind < APPLICATION_KIND, "an application has 128 kinds");
+            *kind |= APPLICATION_KIND;
+        }
+    } else {
+        plain_bytes_into(message, bytes);
+    }
     if bytes.len() > MESSAGE_BYTES { Err(TooLongError { len: bytes.len() }) } else { Ok(()) }
 }
 
-/// Decodes a message. [`wire::decode`](crate::wire::decode) also reads extensions.
+/// Decodes a message.
 ///
 /// # Errors
 ///
-/// A [`DecodeError`] with the reason if the bytes are not exactly one valid message.
+/// A [`DecodeError`] with the reason if the bytes do not begin with a valid message.
 pub fn decode(bytes: &[u8]) -> Result<Message, DecodeError> {
     if bytes.len() > MESSAGE_BYTES {
         return Err(DecodeError::TooLong { len: bytes.len() });
+    }
+    if bytes.first().is_some_and(|kind| kind & APPLICATION_KIND != 0) {
+        let mut data = Bytes::from_slice(bytes);
+        data[0] &= !APPLICATION_KIND;
+        return Ok(Message::Data(data));
     }
     if let Some(theirs) = hello_version(bytes)
         && theirs != PROTOCOL_VERSION
     {
         return Err(DecodeError::Version { theirs });
     }
-    match postcard::take_from_bytes(bytes) {
-        Ok((message, [])) => Ok(message),
-        Ok((_, rest)) => Err(DecodeError::TrailingBytes { extra: rest.len() }),
-        Err(_) => Err(DecodeError::Malformed),
-    }
+    postcard::from_bytes(bytes).map_err(|_| DecodeError::Malformed)
 }
 
 /// The protocol version of an encoded [`Message::Hello`] of any version; `None` if the bytes are

@@ -1,6 +1,6 @@
 //! Why a page refuses a message, and which [`Refusal`] the sender gets for it.
 
-use crate::limits::{PARTY_VERSION, PROTOCOL_VERSION};
+use crate::limits::PROTOCOL_VERSION;
 use crate::peer::{DecodeError, Refusal};
 
 /// Why a message was refused.
@@ -15,14 +15,14 @@ pub enum RefusalReason {
     OutOfPlace,
     /// The hello names another game.
     #[error("another game")]
-    OtherGame,
+    OtherRoom,
     /// The hello names another player than the address of the link does.
     #[error("another player's name")]
     Impersonation,
     /// A player's signature is missing, or was not made with that player's key.
     #[error("false signature")]
     FalseSignature,
-    /// A count or a seal does not follow from its player's commitment.
+    /// An entry of the application has a false proof.
     #[error("false proof")]
     FalseProof,
     /// The sender was removed from the game.
@@ -34,27 +34,24 @@ pub enum RefusalReason {
     /// The host lets nobody new in.
     #[error("nobody is let in")]
     Closed,
-    /// The match has the Party rules, which the sender does not know.
-    #[error("no Party rules")]
-    Outdated,
     /// The sender is new, and does not know the game's invite code.
     #[error("old link")]
     Uninvited,
-    /// A guest wrote another player's count.
-    #[error("another player's count")]
-    ForeignCount,
-    /// A guest wrote what only a host writes (a stage, a member or a removal), or claimed a term that it
+    /// A guest wrote another player's entry of the application.
+    #[error("another player's entry")]
+    ForeignEntry,
+    /// A guest wrote what only a host writes (such as a member or a removal), or claimed a term that it
     /// can't have.
     #[error("only a host may write this")]
     HostOnly,
     /// A guest wrote another player's profile.
     #[error("another player's profile")]
     ForeignProfile,
-    /// A count of a round that is closed or has not begun.
-    #[error("closed round")]
-    ClosedRound,
-    /// A number that no honest player has: a term, match, seat or incarnation out of reach, or
-    /// a stage that no host calls.
+    /// An entry that can no longer be written, or not yet.
+    #[error("too late or too early")]
+    Untimely,
+    /// A number that no honest player has: a term, a seat or an incarnation out of reach, or an entry
+    /// that the application knows to be false.
     #[error("impossible")]
     Impossible,
     /// The host's clock was stepped by more than an honest host's can be.
@@ -63,10 +60,10 @@ pub enum RefusalReason {
     /// More messages than an honest player sends.
     #[error("too many messages")]
     Flood,
-    /// A count that rose faster than anybody can press.
+    /// An entry that changed faster than a person can change it.
     #[error("too fast")]
     TooFast,
-    /// More incarnations of a player than [`INCARNATIONS`](crate::limits::INCARNATIONS).
+    /// More incarnations of a player than the application stores.
     #[error("too many incarnations")]
     OverBound,
     /// The hello is that of another application.
@@ -75,11 +72,11 @@ pub enum RefusalReason {
 }
 
 impl RefusalReason {
-    /// Whether an honest peer sends many such messages while it is behind the others. It sends counts of a closed round
-    /// until it learns of the round's end, and its counts seem too fast if it has played the round with another group.
+    /// Whether an honest peer sends many such messages while it is behind the others. It writes entries until it
+    /// learns that their time is over, and they seem too fast if it has written them in another group.
     #[must_use]
     pub const fn may_be_late(self) -> bool {
-        matches!(self, Self::ClosedRound | Self::TooFast)
+        matches!(self, Self::Untimely | Self::TooFast)
     }
 
     /// The refusal with which the link is closed at once. `None` if the link survives a few such messages.
@@ -90,8 +87,7 @@ impl RefusalReason {
                 Refusal::Version { ours: PROTOCOL_VERSION }
             }
             Self::Undecodable(_) | Self::OutOfPlace => Refusal::Malformed,
-            Self::Outdated => Refusal::Version { ours: PARTY_VERSION },
-            Self::OtherGame | Self::OtherApplication => Refusal::OtherGame,
+            Self::OtherRoom | Self::OtherApplication => Refusal::OtherRoom,
             Self::Removed => Refusal::Removed,
             Self::Full => Refusal::Full,
             Self::Closed => Refusal::Closed,

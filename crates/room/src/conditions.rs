@@ -1,6 +1,5 @@
 //! The few facts about an application that the room's decisions depend on.
 
-use seesaw_protocol::extension::Feature;
 use seesaw_protocol::invitation::InviteCodes;
 
 /// What an application needs of its room at one instant. The default needs nothing.
@@ -18,8 +17,6 @@ pub struct Conditions {
     /// host has a state of its own, so its session is saved, and does not end while the server or the host can't be
     /// reached.
     pub newcomer_may_host: bool,
-    /// The addition to the protocol without which the host refuses a guest.
-    pub required_feature: Option<Feature>,
     /// The invite codes, if the application replicates them so that a host can
     /// [replace](crate::Room::replace_invitation) them.
     pub invite_codes: Option<InviteCodes>,

@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_proof::key::{PublicKey, Secret};
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::{Name, NameError};
+use seesaw_protocol::profile::{Colour, Profile};
 
 /// The configuration of a session.
 #[derive(Clone, Debug)]

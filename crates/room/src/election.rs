@@ -30,7 +30,7 @@ use core::time::Duration;
 
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::{DecodeError, Refusal};
-use seesaw_protocol::stage::{Claim, RoundId, Term};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::Instant;
 
 use self::log::ElectionLog;
@@ -41,6 +41,7 @@ use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::peers::{LostPeer, Peer, PingPace};
 use crate::role::Role;
+use crate::room::LobbyId;
 use crate::state::RoomState;
 use crate::status::Ending;
 use crate::token_bucket::TokenBucket;
@@ -253,7 +254,7 @@ impl Election {
     }
 
     /// Records which lobby the application is in. A host that was lost in a lobby gets nothing back after its end.
-    pub(crate) fn set_lobby(&mut self, id: Option<RoundId>) {
+    pub(crate) fn set_lobby(&mut self, id: Option<LobbyId>) {
         if id == self.lobby.id() {
             return;
         }
@@ -700,7 +701,10 @@ impl Election {
         match discovery.next_step(now, has_server) {
             Some(DiscoveryStep::Conclude) => {
                 let had_found_nobody = discovery.found_nobody();
-                let conclusion = discovery.conclude(now, context.searcher(), has_server);
+                // A page that may host on its own merges its state with that of older pages once they are reloaded.
+                let needs_same_host = !context.conditions.newcomer_may_host;
+                let conclusion =
+                    discovery.conclude(now, context.searcher(), has_server, needs_same_host);
                 if discovery.found_nobody() && !had_found_nobody {
                     self.log.found_nobody(context);
                 }

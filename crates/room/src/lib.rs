@@ -129,7 +129,7 @@ pub use {
     outbox::Outbox,
     peers::{Checks, Peer, Peers},
     role::{Relation, Role},
-    room::{Application, Change, Received, Room, Step, View},
+    room::{Application, Change, LobbyId, Room, Step, View},
     state::{RoomKeys, RoomState},
 };
 

@@ -324,7 +324,7 @@ pub(crate) const SPARED_REMOVALS: usize = 100;
 
 // Deltas.
 
-/// The maximum number of entries in one control message. Profiles have 199 bytes each at most, so a message stays
+/// The maximum number of entries in one control message. Profiles have 201 bytes each at most, so a message stays
 /// below 16 KiB.
 pub const ENTRIES_PER_MESSAGE: usize = 80;
 
@@ -376,7 +376,7 @@ pub(crate) const LATE: Rate = Rate { burst: LATE_MESSAGES, per_second: 100 };
 /// [`CONFIRMING_PINGS`] for each [`WATCH_QUIET`] and for each clock ping.
 pub const PINGS: Rate = Rate { burst: 80, per_second: 50 };
 
-/// How many checksums and digests of a peer are compared at once, and each second after that. A peer sends
+/// How many digests of a peer are compared at once, and each second after that. A peer sends
 /// one of them a second, a digest for each checksum that differs from its own, and one whenever the host changes.
 /// The burst covers a [`BACKLOG`] on the control channel, during which the live channel may keep the link open.
 pub const DIGESTS: Rate = Rate { burst: 160, per_second: 4 };
@@ -396,23 +396,6 @@ pub const CLAIMS: Rate = Rate { burst: DIGESTS.burst + 32, per_second: 2 };
 /// How many suspicions of a peer are considered at once, and each second after that. The successor sends one for
 /// each [`WATCH_RETRY`] while its host is silent, and the others answer each of them.
 pub const SUSPICIONS: Rate = Rate { burst: 80, per_second: 20 };
-
-/// The rate limit on a peer's [`Vote`](seesaw_protocol::peer::Message::Vote) messages: one for each click of an
-/// impatient player, also during a stall of [`RELAYED_TIMEOUT`].
-pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
-
-/// The rate limit on a peer's [`Gesture`](seesaw_protocol::peer::Message::Gesture) messages. An honest peer sends about
-/// ten a second, also during a stall of [`RELAYED_TIMEOUT`].
-pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
-
-/// The rate limit on the gestures that are reactions. The burst covers what an honest peer sends during a stall of
-/// [`RELAYED_TIMEOUT`]. The rate is twice the sender's, since a network may duplicate messages.
-pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
-
-/// The rate limit on the notices of a peer that does not host. Such a peer announces each feature once, and sends one
-/// notice every few seconds at most. A host repeats notices with its presence reports, so only [`MESSAGES`] bounds
-/// those. No notice of a host is answered.
-pub const NOTICES: Rate = Rate { burst: 64, per_second: 4 };
 
 /// The rate limit on verifying a host's signatures. The burst covers the largest state that a newcomer gets, with
 /// the [further work](crate::Checks::add_work) that its application needs to check it. A host with

@@ -14,11 +14,12 @@ use core::time::Duration;
 
 use delta_crdt::GSet;
 use seesaw_proof::key::SignedBy;
-use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::{InviteCode, InviteCodes};
 use seesaw_protocol::membership::Member;
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::Instant;
 
 use crate::conditions::Conditions;
@@ -172,7 +173,7 @@ impl Membership {
 impl Membership {
     /// Prepares this player to host `term`. Returns the delta to merge: the unsigned claim, and this player's own entry
     /// if it is not a member yet.
-    pub(crate) fn begin_hosting(&mut self, term: Term, context: &Context) -> Delta {
+    pub(crate) fn begin_hosting(&mut self, term: Term, context: &Context) -> RoomDelta {
         let Context { now, state, .. } = *context;
         // Wait for the former host's guests, which need a moment to connect to this player.
         let former = state.host_term().map(|term| term.host.player);
@@ -185,7 +186,8 @@ impl Membership {
         // becoming the host must not make that invitation valid again.
         self.codes = context.conditions.invite_codes.unwrap_or(self.codes);
 
-        let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
+        let mut delta =
+            RoomDelta { claim: Some(Claim { term, signed_by: None }), ..RoomDelta::default() };
         if !state.is_member(self.me) {
             delta.members.push(Member {
                 player: self.me,

@@ -11,11 +11,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::application::{DATA, DATA_BYTES};
-use seesaw_protocol::delta::Delta;
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{self, Bytes, Channel, Hello, Message};
 use seesaw_protocol::time::Instant;
+use serde::Serialize;
 
 use crate::input::LinkId;
 use crate::limits;
@@ -117,7 +116,7 @@ impl Outbox {
     }
 
     /// As [`send`](Self::send), for a message that is encoded already.
-    pub(crate) fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
+    fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
         // The control channel is ordered, so a message must not overtake one that waits for its signature.
         let must_wait = self.blocked_messages.iter().any(|(other, _)| *other == link);
         if must_wait {
@@ -135,19 +134,19 @@ impl Outbox {
         }
     }
 
-    /// Sends bytes that only the application understands. The peer gets them as [`Received::Data`](crate::Received).
-    ///
-    /// # Panics
-    ///
-    /// If there are more than [`DATA_BYTES`].
-    pub fn send_data(&mut self, link: LinkId, channel: Channel, data: &[u8]) {
-        assert!(data.len() <= DATA_BYTES, "the data does not fit a message");
-        let mut bytes = Bytes::from_slice(&[DATA]);
-        bytes.extend_from_slice(data);
+    /// Sends a message on this channel.
+    #[inline]
+    pub fn send_on(&mut self, link: LinkId, channel: Channel, message: Message) {
         match channel {
-            Channel::Control => self.send_encoded(link, bytes),
-            Channel::Live => self.command(Command::Send { link, channel, bytes }),
+            Channel::Control => self.send(link, message),
+            Channel::Live => self.send_live(link, &message),
         }
+    }
+
+    /// Encodes a value of the application, to be sent as the bytes in a [`Message`]. A short one needs no allocation.
+    pub fn encode_data(&mut self, data: &impl Serialize) -> Bytes {
+        peer::plain_bytes_into(data, &mut self.encoded);
+        Bytes::from_slice(&self.encoded)
     }
 
     /// Schedules a save, because something has changed that must survive a reload.
@@ -194,21 +193,12 @@ impl Outbox {
         self.command(Command::Close { link });
     }
 
-    /// Encodes a message. Returns `None` if it exceeds the size limit, which is a bug: deltas and pushes are split to
+    /// Encodes a message. Returns `None` if it exceeds the size limit, which is a bug: deltas are split to
     /// fit, and every other message is small.
     pub fn encode(&mut self, message: &Message) -> Option<Bytes> {
         let fits = peer::encode_into(message, &mut self.encoded).is_ok();
         debug_assert!(fits, "a message of our own is over the bound");
         fits.then(|| Bytes::from_slice(&self.encoded))
-    }
-
-    /// Sends a delta on the control channel, in as many messages as it needs.
-    pub fn send_delta(&mut self, link: LinkId, delta: Delta) {
-        if !delta.is_empty() {
-            for part in delta.into_parts(limits::ENTRIES_PER_MESSAGE) {
-                self.send(link, Message::Delta(part));
-            }
-        }
     }
 }
 
@@ -221,10 +211,10 @@ fn lacks_signature(message: &mut Message) -> bool {
 #[cfg(test)]
 mod tests {
     use seesaw_proof::ideal;
-    use seesaw_protocol::delta::StampedProfile;
     use seesaw_protocol::id::{PlayerId, Replica, RoomId};
     use seesaw_protocol::limits::PROTOCOL_VERSION;
-    use seesaw_protocol::stage::{Claim, Term};
+    use seesaw_protocol::profile::StampedProfile;
+    use seesaw_protocol::term::{Claim, Term};
 
     use super::*;
 
@@ -268,6 +258,7 @@ mod tests {
         let hello = Hello {
             version: PROTOCOL_VERSION,
             game: RoomId::from_random(1),
+            application: crate::testing::application(),
             key: ideal::key(1),
             nonce: Default::default(),
             incarnation: 0,

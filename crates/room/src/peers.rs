@@ -21,16 +21,14 @@ mod verification;
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::Removal;
 use seesaw_protocol::name::Name;
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
 
 use crate::input::LinkId;
 use crate::limits;
-use crate::outbox::Outbox;
 use crate::role::Role;
 use crate::state::RoomState;
 use contact::Contact;
@@ -40,7 +38,6 @@ pub(crate) use liveness::{Liveness, PingPace};
 pub(crate) use peer::LostPeer;
 pub use peer::Peer;
 use rate_limits::PlayerLimits;
-pub(crate) use receiving::Read;
 pub use verification::Checks;
 pub(crate) use verification::Context;
 
@@ -139,22 +136,6 @@ impl Peers {
         let was_follower = peer.follows(me);
         peer.claim = Some(claim);
         role.is_host() && !was_follower && peer.follows(me)
-    }
-
-    /// Records that a peer understands a feature. Returns `true` if that was not known yet.
-    pub(crate) fn record_feature(&mut self, id: LinkId, feature: Feature) -> bool {
-        let Some(peer) = self.get_mut(id) else { return false };
-        let is_news = !peer.understands(feature);
-        peer.features = peer.features.with(feature);
-        is_news
-    }
-
-    /// Sends a notice on an established link, if its peer understands it.
-    pub fn notify(&self, id: LinkId, notice: &Notice, out: &mut Outbox) {
-        let Some(peer) = self.get(id) else { return };
-        if notice.needs().is_none_or(|feature| peer.understands(feature)) {
-            out.send_encoded(id, seesaw_protocol::wire::encode(notice).into());
-        }
     }
 
     /// Records that a peer leaves on purpose. Returns its player.

@@ -1,8 +1,10 @@
 //! Saving the session, so that after a reload the same player returns with its state.
 
+mod format_15;
+
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::time::{Instant, RoomTime};
 use serde::{Deserialize, Serialize};
@@ -13,9 +15,9 @@ use crate::limits;
 /// The version of the format in which a session is saved, independent of the protocol version. Raise it when the
 /// encoding of [`Saved`] changes, even through a protocol type, and keep [`Saved::decode`] able to read the earlier
 /// formats.
-pub(crate) const FORMAT: u32 = 15;
+pub(crate) const FORMAT: u32 = 16;
 
-/// The oldest format. It ends before [`Saved::followed`].
+/// The oldest format.
 const FIRST_FORMAT: u32 = 14;
 
 /// Whether there is anything to save, and when the session was last saved.
@@ -84,13 +86,13 @@ pub struct Saved {
     pub player: PlayerId,
     /// The room's time when the session was saved.
     pub now: RoomTime,
-    /// The whole state of the room, and any entries of the application that a delta can hold.
-    pub state: Delta,
+    /// The whole state of the room.
+    pub state: RoomDelta,
     /// The players who were connected.
     pub presence: Vec<PlayerId>,
     /// The players who have been this player's host.
     pub followed: Vec<PlayerId>,
-    /// Further bytes of the application. They follow the other fields, without a length.
+    /// The bytes of the application. They follow the other fields, without a length.
     #[serde(skip)]
     pub data: Vec<u8>,
 }
@@ -111,9 +113,7 @@ impl Saved {
                 let (saved, data) = postcard::take_from_bytes(bytes).ok()?;
                 Some(Self { data: data.to_vec(), ..saved })
             }
-            // This format lacks the last field, `followed`. An appended zero byte decodes as an empty list.
-            FIRST_FORMAT => postcard::from_bytes(&[bytes, &[0]].concat()).ok(),
-            _ => None,
+            _ => format_15::decode_without_entries(bytes),
         }
     }
 
@@ -155,7 +155,7 @@ mod tests {
             room,
             player,
             now,
-            state: Delta::default(),
+            state: RoomDelta::default(),
             presence: Vec::from([player]),
             followed: Vec::from([PlayerId::from_random(4)]),
             data: Vec::from([1, 2, 3]),

@@ -30,28 +30,7 @@ impl Relation {
     /// Whether to handle this message from a peer in this relation. An ignored message comes from a player that hosted
     /// a moment ago, or that mistakes this player for its guest or its host.
     pub(crate) fn may_send(self, message: &Message) -> bool {
-        match message {
-            Message::HandOver
-            | Message::Presence { .. }
-            | Message::Gestures(_)
-            | Message::Broadcast { .. } => self == Self::Host,
-            Message::Vote { .. } | Message::Gesture(_) => self == Self::Guest,
-            Message::Hello(_)
-            | Message::Proof { .. }
-            | Message::Refused(_)
-            | Message::Bye
-            | Message::Ping { .. }
-            | Message::Pong { .. }
-            | Message::Delta(_)
-            | Message::Digest(_)
-            | Message::Checksum(_)
-            | Message::Pull { .. }
-            | Message::Push { .. }
-            | Message::Claim(_)
-            | Message::Suspect(_)
-            | Message::Counts { .. }
-            | Message::SealHash { .. } => true,
-        }
+        self == Self::Host || !matches!(message, Message::HandOver | Message::Presence(..))
     }
 }
 

@@ -46,7 +46,7 @@ use crate::persistence::{FORMAT, Saved, Start};
 use crate::state::RoomState;
 use crate::status::Ending;
 use crate::terms::{self, Terms};
-pub use application::{Application, Change, Received, Step};
+pub use application::{Application, Change, LobbyId, Step};
 use link_log::LinkLog;
 pub use view::View;
 
@@ -348,10 +348,9 @@ impl Room {
         self.elect(app, election::Input::Tick);
     }
 
-    /// Lets the application make its due changes, and then refuses the guests that lack a feature which it requires.
+    /// Lets the application make its due changes.
     fn advance_application(&mut self, app: &mut dyn Application) {
         app.advance(self, Step::Decide);
-        self.refuse_outdated(app);
     }
 
     /// Lets the application send its unreplicated messages, and announces the players who have come or left.

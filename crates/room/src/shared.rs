@@ -42,7 +42,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::time::{Instant, RoomTime};
@@ -53,7 +53,7 @@ use crate::conditions::Conditions;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::role::Relation;
-use crate::room::{Application, Change, Received, Room, Step, View};
+use crate::room::{Application, Change, Room, Step, View};
 use crate::state::RoomState;
 use crate::status::Ending;
 use directory::Directory;
@@ -224,14 +224,14 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         frame: Frame<'_>,
     ) -> Result<(), RefusalReason> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
-        if frame.channel() != channel {
+        if frame != Frame::Unknown && frame.channel() != channel {
             return Err(RefusalReason::OutOfPlace);
         }
         match frame {
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
-            Frame::Part { bytes, is_last } => self.receive_part(room, id, bytes, is_last),
-            Frame::TimedPart { reading: timestamp, bytes } => {
+            Frame::Part { bytes } => self.receive_part(room, id, bytes, false),
+            Frame::LastPart { reading: timestamp, bytes } => {
                 self.advance_clock(room.view().now, timestamp, Source::Link(id));
                 self.receive_part(room, id, bytes, true)
             }
@@ -240,6 +240,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             }
             Frame::People(pairs) => self.people.receive(pairs, &self.directory, &room.view()),
             Frame::Ephemeral(messages) => self.receive_ephemeral(room, id, messages),
+            Frame::PullRoster => link.roster.answer_pull(&self.directory, room, id),
+            Frame::Unknown => Ok(()),
         }
     }
 
@@ -303,18 +305,25 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     }
 
     /// Merges a peer's delta of the [`RoomState`], without the entries that the peer can't be trusted with.
-    fn receive_roster(
-        &mut self,
-        room: &mut Room,
-        id: LinkId,
-        delta: &mut Delta,
-    ) -> Result<(), RefusalReason> {
-        let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
+    fn receive_roster(&mut self, room: &mut Room, id: LinkId, delta: &mut RoomDelta) {
+        let Some(link) = self.links.get_mut(&id) else { return };
         let should_merge = link.roster.screen(&self.directory, room, id, delta);
         if should_merge {
-            room.merge_received(self, id, delta)?;
+            room.merge_with(self, delta, Some(id), |shared, room| {
+                shared.merge_roster(room, delta, Some(id));
+            });
         }
-        Ok(())
+    }
+
+    /// Merges a delta of the [`RoomState`], and queues the changed entries for every link except `from`.
+    fn merge_roster(&mut self, room: &mut Room, delta: &RoomDelta, from: Option<LinkId>) {
+        let changes = self.directory.merge(delta, room.view().identity.me.player);
+        if !changes.is_empty() {
+            room.outbox().mark_unsaved();
+            for (_, link) in self.links.iter_mut().filter(|(id, _)| Some(**id) != from) {
+                link.roster.queue(&changes);
+            }
+        }
     }
 
     fn flush_rosters(&mut self, room: &mut Room) {
@@ -347,7 +356,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             // Each arrival can change this list, so it waits with the names. A first list does not.
             let waits = link.may_hold_names(&view) && link.sent_people != People::default();
             if link.stream.is_subscribed_to_peer() && !waits {
-                people.send_if_changed(&mut link.sent_people, id, &view, out);
+                people.send_if_changed(&mut link.sent_people, id, out);
             }
             link.stream.flush(id, timestamp, &view, out);
             link.ephemeral.flush(id, &view, out);
@@ -366,55 +375,40 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         Conditions { newcomer_may_host: true, ..Conditions::default() }
     }
 
-    /// Merges a delta of the [`RoomState`], and queues the changed entries for every link except `from`.
-    fn merge(
-        &mut self,
-        room: &mut Room,
-        delta: &Delta,
-        from: Option<LinkId>,
-    ) -> Result<(), RefusalReason> {
-        let changes = self.directory.merge(delta, room.view().identity.me.player);
-        if !changes.is_empty() {
-            room.outbox().mark_unsaved();
-            for (_, link) in self.links.iter_mut().filter(|(id, _)| Some(**id) != from) {
-                link.roster.queue(&changes);
-            }
-        }
-        Ok(())
+    fn merge(&mut self, room: &mut Room, delta: &RoomDelta) {
+        self.merge_roster(room, delta, None);
     }
 
     fn receive(
         &mut self,
         room: &mut Room,
         link: LinkId,
-        received: Received<'_>,
+        channel: Channel,
+        message: &mut Message,
     ) -> Result<(), RefusalReason> {
-        match received {
-            Received::Data(channel, bytes) => {
-                self.receive_frame(room, link, channel, frame::decode(bytes)?)
+        match message {
+            Message::Data(bytes) => {
+                self.receive_frame(room, link, channel, Frame::decode(bytes)?)?
             }
-            Received::Message(Message::Delta(delta)) => self.receive_roster(room, link, delta),
-            Received::Message(Message::Pull { .. }) => {
-                roster::answer_pull(&self.directory, room, link)
-            }
+            Message::Delta(delta, _) => self.receive_roster(room, link, delta),
             // Each guest sends a digest periodically. Reply with the list of connected players, because the guest has
             // ignored this host's earlier lists if it followed another host for a while.
-            Received::Message(Message::Digest(_)) if room.role().is_host() => {
+            Message::Digest(..) if room.role().is_host() => {
                 // A postponed report goes to all guests soon, after the entries of the players that it lists.
                 if !room.view().presence().is_report_postponed() {
                     room.send_presence(self, link);
                 }
-                Ok(())
             }
-            Received::Message(_) | Received::Notice(_) => Ok(()),
+            _ => {}
         }
+        Ok(())
     }
 
     fn handle_change(&mut self, room: &mut Room, change: Change<'_>) {
         match change {
             Change::Linked(id) => {
                 let link = LinkReplication {
-                    roster: Roster::new(&self.directory),
+                    roster: Roster::new(&self.directory, room.view().now),
                     stream: Stream::default(),
                     ephemeral: Queue::default(),
                     sent_people: People::default(),
@@ -451,12 +445,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     let (view, out) = room.split();
-                    link.stream.flush_at_once(
-                        id,
-                        self.logical_clock.upper_bound(view.now),
-                        &view,
-                        out,
-                    );
+                    link.stream.flush_at_once(id, self.logical_clock.upper_bound(view.now), out);
                 }
             }
             Change::Stopping => {
@@ -479,7 +468,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         }
     }
 
-    fn save(&mut self) -> (Delta, Vec<u8>) {
+    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
         // A state that the device's store holds need not be in the saved session too.
         let is_on_device = self.keeping.is_on_device();
         let state = if is_on_device { Vec::new() } else { self.value.encoded().to_vec() };

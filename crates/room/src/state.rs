@@ -13,11 +13,12 @@ use core::cmp::Reverse;
 use delta_crdt::{LwwRegister, Max, Min};
 use litemap::LiteMap;
 use seesaw_proof::key::SignedBy;
-use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::name::Name;
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 
 use crate::keys::Keys;
 use crate::limits;
@@ -206,9 +207,9 @@ impl RoomState {
 
     /// A delta with the present values of these keys.
     #[must_use]
-    pub fn delta(&self, keys: &RoomKeys) -> Delta {
+    pub fn delta(&self, keys: &RoomKeys) -> RoomDelta {
         let claim = if keys.claim { self.claim() } else { None };
-        let mut delta = Delta { claim, ..Delta::default() };
+        let mut delta = RoomDelta { claim, ..RoomDelta::default() };
         self.write_players(&keys.members, &keys.profiles, &mut delta);
         delta
     }
@@ -219,7 +220,7 @@ impl RoomState {
         &self,
         members: &Keys<PlayerId>,
         profiles: &Keys<PlayerId>,
-        delta: &mut Delta,
+        delta: &mut RoomDelta,
     ) {
         for &player in members {
             if let Some(member) = self.member(player) {
@@ -237,7 +238,7 @@ impl RoomState {
     }
 
     /// Merges the term, the members, the removals and the profiles of a delta. Returns the keys of the changed entries.
-    pub fn merge(&mut self, delta: &Delta) -> RoomKeys {
+    pub fn merge(&mut self, delta: &RoomDelta) -> RoomKeys {
         let claim_changed = self.claim.raise(delta.claim);
         let mut changes = RoomKeys { claim: claim_changed, ..RoomKeys::default() };
         self.merge_members(delta, &mut changes);
@@ -264,7 +265,7 @@ impl RoomState {
 
     /// Merges the seats and removals of a delta, and adds the affected players to `changes`. If a player has two seats,
     /// the lower one wins.
-    fn merge_members(&mut self, delta: &Delta, changes: &mut RoomKeys) {
+    fn merge_members(&mut self, delta: &RoomDelta, changes: &mut RoomKeys) {
         for &Member { player, seat, request } in &delta.members {
             let seat = (seat, Reverse(request));
             let changed = match self.seats.get_mut(&player) {

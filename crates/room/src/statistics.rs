@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::Offset;
 
 use crate::input::LinkId;

@@ -1,7 +1,7 @@
 //! Limits how fast term numbers may rise. They never fall, so a peer that could raise them at will could reach the
 //! largest value, and then nobody could host any more.
 
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::Instant;
 
 use crate::conditions::Conditions;

@@ -12,13 +12,15 @@ use core::time::Duration;
 
 use seesaw_proof::ideal;
 use seesaw_proof::key::{Secret, SignedBy, Statement};
-use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::application::ApplicationId;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{Address, PlayerId, Replica, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{Hello, Nonce};
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 
 use crate::config::{Config, Opening};
 pub use owners::Owners;
@@ -30,6 +32,11 @@ pub const ROOM: RoomId = RoomId::from_random(77);
 pub const SECOND: Duration = Duration::from_secs(1);
 /// The resolution of a session's time.
 pub const MICRO: Duration = Duration::from_micros(1);
+
+/// The application of all tests.
+pub fn application() -> ApplicationId {
+    ApplicationId::named("seesaw")
+}
 
 /// The player with this number.
 pub fn player(index: u64) -> PlayerId {
@@ -82,9 +89,9 @@ pub fn stamped(index: u64, stamp: u32, profile: Profile) -> StampedProfile {
 }
 
 /// A delta in which a player changes its name.
-pub fn renaming(index: u64) -> Delta {
+pub fn renaming(index: u64) -> RoomDelta {
     let profiles = Vec::from([(player(index), stamped(index, 9, profile("Bo")))]);
-    Delta { profiles, ..Delta::default() }
+    RoomDelta { profiles, ..RoomDelta::default() }
 }
 
 /// A term of the player with the number `host`.
@@ -104,11 +111,11 @@ pub fn member(index: u64) -> Member {
 }
 
 /// A delta in which the first host removes a player.
-pub fn removal(index: u64) -> Delta {
+pub fn removal(index: u64) -> RoomDelta {
     let player = player(index);
     let term = term(1, 0);
     let signed_by = sign(term.host.player, Removal::statement(player, term));
-    Delta { removals: Vec::from([Removal { player, term, signed_by }]), ..Delta::default() }
+    RoomDelta { removals: Vec::from([Removal { player, term, signed_by }]), ..RoomDelta::default() }
 }
 
 /// The hello of a player that knows this term. If it holds the term, it has guests.
@@ -116,6 +123,7 @@ pub fn hello(index: u64, term: Option<Term>) -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
         game: ROOM,
+        application: application(),
         key: ideal::key(index),
         nonce: Nonce::default(),
         incarnation: 0,
@@ -127,12 +135,12 @@ pub fn hello(index: u64, term: Option<Term>) -> Hello {
 }
 
 /// The state of this many players in the first term of player 0.
-pub fn founding(players: u64) -> Delta {
-    Delta {
+pub fn founding(players: u64) -> RoomDelta {
+    RoomDelta {
         claim: Some(claim(term(1, 0))),
         members: (0..players).map(member).collect(),
         profiles: (0..players).map(|index| (player(index), hello(index, None).profile)).collect(),
-        ..Delta::default()
+        ..RoomDelta::default()
     }
 }
 

@@ -17,17 +17,16 @@ mod terms;
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::application::ApplicationId;
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::Message;
+use seesaw_protocol::peer::{Channel, Message};
 use seesaw_protocol::time::Instant;
 
 use crate::terms::Terms;
 use crate::testing::{self, Owners, Subject};
 use crate::{
-    Application, Change, Conditions, Config, Event, Input, LinkId, Received, RefusalReason,
-    Relation, Room, RoomState, Session, Step, election, membership,
+    Application, Change, Conditions, Config, Event, Input, LinkId, RefusalReason, Relation, Room,
+    RoomState, Session, Step, election, membership,
 };
 
 /// An application that merges what it gets, except for the removals of guests, and sends nothing.
@@ -48,35 +47,28 @@ impl Application for Plain {
         self.conditions
     }
 
-    fn merge(
-        &mut self,
-        room: &mut Room,
-        delta: &Delta,
-        _: Option<LinkId>,
-    ) -> Result<(), RefusalReason> {
+    fn merge(&mut self, room: &mut Room, delta: &RoomDelta) {
         if !self.state.merge(delta).is_empty() {
             room.outbox().mark_unsaved();
         }
-        Ok(())
     }
 
     fn receive(
         &mut self,
         room: &mut Room,
         link: LinkId,
-        received: Received<'_>,
+        _: Channel,
+        message: &mut Message,
     ) -> Result<(), RefusalReason> {
-        match received {
-            Received::Message(Message::Delta(delta))
-                if room.role().relation_to(link) != Relation::Other =>
-            {
-                if room.role().is_host() {
-                    delta.removals.clear();
-                }
-                room.merge_received(self, link, delta)
+        if let Message::Delta(delta, _) = message
+            && room.role().relation_to(link) != Relation::Other
+        {
+            if room.role().is_host() {
+                delta.removals.clear();
             }
-            _ => Ok(()),
+            room.merge_with(self, delta, Some(link), |plain, room| plain.merge(room, delta));
         }
+        Ok(())
     }
 
     fn handle_change(&mut self, _: &mut Room, change: Change<'_>) {
@@ -87,20 +79,36 @@ impl Application for Plain {
 
     fn advance(&mut self, _: &mut Room, _: Step) {}
 
-    fn save(&mut self) -> (Delta, Vec<u8>) {
+    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
         (self.state.delta(&self.state.keys()), Vec::new())
     }
 }
 
 impl Subject for Session<Plain> {
+    type Message = Message;
+    type Delta = RoomDelta;
+
     fn start(config: Config, now: Instant) -> Self {
-        Self::new(config, ApplicationId::SEESAW, now, |saved| {
+        Self::new(config, testing::application(), now, |saved| {
             let mut plain = Plain::default();
             if let Some(saved) = saved {
                 plain.state.merge(&saved.state);
             }
             plain
         })
+    }
+
+    fn wrap(message: Message) -> (Channel, Message) {
+        (message.channel().unwrap_or(Channel::Control), message)
+    }
+
+    fn unwrap(message: Message) -> Message {
+        message
+    }
+
+    fn merge(&mut self, delta: &RoomDelta) {
+        let (application, room) = self.parts_mut();
+        room.merge(application, delta);
     }
 
     fn refusal(event: &Event) -> Option<RefusalReason> {
@@ -166,7 +174,6 @@ const NO_CONDITIONS: &Conditions = &Conditions {
     is_closed: false,
     needs_newcomers: false,
     newcomer_may_host: false,
-    required_feature: None,
     invite_codes: None,
 };
 

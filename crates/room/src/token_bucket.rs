@@ -44,7 +44,7 @@ impl TokenBucket {
 
     /// Adds the tokens that accrued in the `span` before `now`, even beyond the burst. The excess is limited to what
     /// accrues in [`BACKLOG`].
-    pub(crate) fn overfill(&mut self, now: Instant, span: Duration) {
+    pub fn overfill(&mut self, now: Instant, span: Duration) {
         let tokens = self.level(now - span).saturating_add(self.inflow(span));
         self.tokens = tokens.min(self.burst() + self.inflow(BACKLOG));
         self.filled_at = now;

@@ -3,12 +3,11 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use seesaw_protocol::limits::PRESSES_PER_SECOND;
 use seesaw_protocol::time::Instant;
 
 use crate::error::Refusal;
 use crate::ids::ClientId;
-use crate::limits::{HAND_OFF, HANDS};
+use crate::limits::{HAND_OFF, HANDS, PRESSES_PER_SECOND};
 use crate::value::Value;
 
 /// A rate limit for each client. After a hand-off, a client is *busy* for as long as the fastest person would need for

@@ -83,10 +83,13 @@ pub const MIN_AGE: Duration = Duration::from_mins(10);
 /// the client answered that node's slot.
 pub const TOKENS: usize = 8;
 
+/// The fastest pace that the game accepts, in presses a second of both keys together.
+pub const PRESSES_PER_SECOND: u32 = 50;
+
 /// The most that one hand-off may bring, in presses of both keys: an hour without a pause, at the
-/// pace of [`PRESSES_PER_SECOND`](seesaw_protocol::limits::PRESSES_PER_SECOND). A client that has more
+/// pace of [`PRESSES_PER_SECOND`]. A client that has more
 /// hands it over in parts.
-pub const HAND_OFF: u64 = 3_600 * seesaw_protocol::limits::PRESSES_PER_SECOND as u64;
+pub const HAND_OFF: u64 = 3_600 * PRESSES_PER_SECOND as u64;
 
 /// The maximum number of clients whose rate is tracked. An entry is needed only for as long as a person would take to
 /// make the presses that were handed over. At the limit, the entry that expires soonest is dropped.

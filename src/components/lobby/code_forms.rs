@@ -1,7 +1,7 @@
 //! The forms that accept a code or a link: the player's form on the landing page, and the form for a big screen.
 
-use seesaw_protocol::delta::Profile;
 use seesaw_protocol::join_code::{ALPHABET, JoinCode};
+use seesaw_protocol::profile::Profile;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The players of a pause as characters, which move with their warm-up and carry their reactions.
 
+use game::team::Team;
 use game::{PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use crate::components::shared::icon::{HOURGLASS, TICK, icon};

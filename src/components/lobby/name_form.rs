@@ -1,7 +1,7 @@
 //! The form for a player's name and character.
 
-use seesaw_protocol::delta::{COLOURS, Colour, Profile};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{COLOURS, Colour, Profile};
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 

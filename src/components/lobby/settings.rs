@@ -3,8 +3,8 @@
 use core::ops::RangeInclusive;
 
 use game::Control;
-use seesaw_protocol::limits::ROUNDS;
-use seesaw_protocol::settings::{Settings, Twist};
+use game::limits::ROUNDS;
+use game::settings::{Settings, Twist};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Confetti for those who won.
 
 use game::Snapshot;
-use seesaw_protocol::delta::COLOURS;
+use seesaw_protocol::profile::COLOURS;
 use yew::prelude::*;
 
 use crate::view_model;

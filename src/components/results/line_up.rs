@@ -1,7 +1,7 @@
 //! The scores of a round in large figures, between their characters and their counts. The pot pours to the winner.
 
+use game::team::Team;
 use game::{PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use crate::components::shared::keycaps::keycaps;

@@ -1,7 +1,7 @@
 //! The table of a match's scores or points, round by round.
 
 use game::Snapshot;
-use seesaw_protocol::delta::Team;
+use game::team::Team;
 use yew::prelude::*;
 
 use crate::components::shared::mark::character;

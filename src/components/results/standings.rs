@@ -4,7 +4,7 @@ use core::cmp::Reverse;
 use std::rc::Rc;
 
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Participation;
+use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
 
 use crate::components::shared::mark::character;

@@ -3,8 +3,8 @@
 
 use std::rc::Rc;
 
+use game::team::Team;
 use game::{Phase, Snapshot};
-use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use super::scorecard::scorecard;

@@ -1,7 +1,7 @@
 //! The lanes of a round, and what covers them. The [canvas] draws the racers on them.
 
+use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 use yew::prelude::*;
 
 use super::canvas;

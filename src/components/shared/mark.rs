@@ -1,7 +1,8 @@
 //! A player's [`Character`] in the document.
 
 use game::Snapshot;
-use seesaw_protocol::delta::{Colour, Team};
+use game::team::Team;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use crate::view_model::{Character, Mood, Stroke};

@@ -1,6 +1,6 @@
 //! The pictures of the reactions, drawn like the characters. Emoji would be empty boxes on a device without their font.
 
-use seesaw_protocol::gesture::{REACTIONS, Reaction};
+use game::gesture::{REACTIONS, Reaction};
 use yew::prelude::*;
 
 use self::Layer::{Body, Line, Solid};

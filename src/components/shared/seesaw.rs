@@ -1,6 +1,6 @@
 //! A seesaw with a character on it, for the pages outside of a round. The style sheet draws and moves it.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 use yew::prelude::*;
 
 use super::mark::character;

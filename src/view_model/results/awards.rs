@@ -147,7 +147,7 @@ fn max_deficit(player: PlayerId, snapshot: &Snapshot) -> u64 {
 mod tests {
     use super::*;
     use game::rules::Outcome;
-    use seesaw_protocol::stage::RoundId;
+    use game::stage::RoundId;
 
     use crate::view_model::results::scorecard::tests::scorecard;
     use crate::view_model::shared::player::tests::snapshot;

@@ -253,9 +253,9 @@ mod tests {
     use core::time::Duration;
     use game::Phase;
     use game::rules::Outcome;
+    use game::settings::Settings;
+    use game::stage::RoundId;
     use seesaw_protocol::id::PlayerId;
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::RoundId;
 
     const NAMES: [&str; 12] = ["A", "B", "C", "D", "E", "F", "G", "H", "I", "J", "K", "L"];
 

@@ -40,7 +40,7 @@ mod tests {
     use core::time::Duration;
 
     use game::rules::Outcome;
-    use seesaw_protocol::stage::RoundId;
+    use game::stage::RoundId;
 
     use super::*;
     use crate::view_model::tests::snapshot;

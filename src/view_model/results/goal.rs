@@ -68,7 +68,7 @@ fn gain_on_leader(snapshot: &Snapshot) -> u64 {
 #[cfg(test)]
 mod tests {
     use game::TeamSnapshot;
-    use seesaw_protocol::delta::Team;
+    use game::team::Team;
 
     use super::*;
     use crate::view_model::tests::snapshot;

@@ -2,8 +2,8 @@
 
 use core::cmp::Reverse;
 
+use game::team::Team;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 
 use super::facts::{self, Best};
 use crate::view_model::shared::place;

@@ -2,10 +2,10 @@
 
 use game::party::RoundKind;
 use game::rules::{self, Tally};
+use game::stage::RoundId;
+use game::team::Team;
 use game::{GameState, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 
 use crate::view_model::shared::page::Page;
 

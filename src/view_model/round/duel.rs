@@ -1,8 +1,8 @@
 //! A duel: two people at one device, each with a session of its own.
 
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Colour;
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::profile::Colour;
 
 use super::numbers::Balance;
 use crate::view_model::shared::character::Mood;

@@ -116,7 +116,7 @@ mod tests {
     use super::*;
     use crate::view_model::Penalty;
     use crate::view_model::shared::player::tests::snapshot;
-    use seesaw_protocol::settings::Twist;
+    use game::settings::Twist;
 
     fn turns(phases: &[Phase]) -> Vec<News> {
         let snapshot = |phase: &Phase| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", 0)]) };

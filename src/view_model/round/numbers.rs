@@ -3,8 +3,8 @@
 use core::time::Duration;
 
 use game::party::Light;
+use game::settings::Twist;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
-use seesaw_protocol::settings::Twist;
 
 use crate::view_model::{ConnectionQuality, Page};
 

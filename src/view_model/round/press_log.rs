@@ -3,8 +3,8 @@
 
 use core::time::Duration;
 
+use game::stage::RoundId;
 use game::{Direction, Phase, Snapshot};
-use seesaw_protocol::stage::RoundId;
 
 /// A round that this player played from its beginning.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -4,10 +4,10 @@ use core::cmp::Reverse;
 use core::time::Duration;
 
 use game::party::Light;
+use game::stage::RoundId;
+use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 
 use super::numbers::{FAST_PACE, Time, is_blind, permille};
 use crate::view_model::shared::character::Mood;

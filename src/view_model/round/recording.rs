@@ -3,9 +3,9 @@
 
 use core::time::Duration;
 
+use game::stage::RoundId;
 use game::{Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 
 use super::numbers::millis;
 
@@ -97,7 +97,7 @@ impl Track {
 pub(in crate::view_model) mod tests {
     use super::*;
     use crate::view_model::shared::player::tests::snapshot;
-    use seesaw_protocol::settings::Settings;
+    use game::settings::Settings;
 
     /// A round of five seconds, of which `millis` milliseconds are over.
     fn playing(millis: u64, counts: &[u64]) -> Snapshot {

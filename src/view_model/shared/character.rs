@@ -1,7 +1,7 @@
 //! A player's character: a shape in a colour, with a face. Shape or colour is enough to tell players apart. The document
 //! and the canvas both draw it from this definition.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 
 /// For each colour: the shape as an SVG path, and the [place of the face](Character::place_of_face) on it.
 const SHAPES: [(&str, [f64; 3]); 12] = [

@@ -1,8 +1,9 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
+use game::team::Team;
 use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
-use seesaw_protocol::delta::{COLOURS, Colour, Participation, Team};
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::profile::{COLOURS, Colour, Participation};
 
 /// The winners of the round or the match that has just ended. Other phases have none.
 #[must_use]
@@ -153,11 +154,11 @@ pub(crate) mod tests {
 
     use super::*;
     use game::rules::Tally;
+    use game::settings::Settings;
     use game::{Connection, StartGate};
     use seesaw_protocol::id::RoomId;
     use seesaw_protocol::invitation::Invitation;
     use seesaw_protocol::name::Name;
-    use seesaw_protocol::settings::Settings;
 
     /// A snapshot in which these players have this many balanced presses. The first one is this player
     /// and the host.

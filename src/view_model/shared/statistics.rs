@@ -88,7 +88,7 @@ pub(crate) mod tests {
     use super::*;
     use game::LinkStatistics;
     use seesaw_protocol::id::{PlayerId, Replica};
-    use seesaw_protocol::stage::Term;
+    use seesaw_protocol::term::Term;
     use seesaw_protocol::time::Offset;
 
     /// Statistics at this millisecond, of a guest of the first player.

@@ -34,7 +34,7 @@ impl Wakefulness {
 #[cfg(test)]
 mod tests {
     use game::Phase;
-    use seesaw_protocol::delta::Participation;
+    use seesaw_protocol::profile::Participation;
 
     use super::*;
     use crate::view_model::shared::player::tests::snapshot;

@@ -17,15 +17,19 @@ mod lies;
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
+use game::gesture::{Gesture, REACTIONS, Reaction};
+use game::message::{self, Message, Vote};
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{LinkId, SocketId, Writer};
 use seesaw_proof::chain::Element;
-use seesaw_protocol::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
-use seesaw_protocol::gesture::{Gesture, REACTIONS, Reaction};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{Address, PlayerId, Replica};
 use seesaw_protocol::limits::MESSAGE_BYTES;
-use seesaw_protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello, Refusal};
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::Input;
 
@@ -111,13 +115,16 @@ impl ByzantinePlayers {
                 0 => self.name_host(scene, &scene.tabs[tab]),
                 1 | 2 => ("byzantine: a host's live counts", self.live_counts(stage, 20)),
                 3 | 4 => self.contradict(&scene.tabs[tab]),
-                5 => ("byzantine: a host says goodbye, and stays", Message::Bye),
+                5 => ("byzantine: a host says goodbye, and stays", Message::Room(RoomMessage::Bye)),
                 6 => {
                     let round = stage.map_or(FIRST_ROUND, |record| record.round);
-                    (
-                        "byzantine: a host's false hash of its seal",
-                        seal_hash(round, session.replica()),
-                    )
+                    let hash = seal_hash(round, session.replica());
+                    if self.rng.percent(50) {
+                        let reveal = Message::Reveal { round, hash: Some(hash) };
+                        ("byzantine: a host's false hash of its seal", reveal)
+                    } else {
+                        ("byzantine: a host's false hash of the scores", Message::FinalScores(hash))
+                    }
                 }
                 _ => {
                     let delta = self.impossible(scene, tab, stage);
@@ -130,10 +137,10 @@ impl ByzantinePlayers {
         };
         // On the wrong channel most messages end the link before anybody looks at them.
         let is_live = matches!(
-            peer::decode(&bytes),
+            message::decode(&bytes),
             Ok(Message::Counts { .. }
                 | Message::Broadcast { .. }
-                | Message::Suspect(_)
+                | Message::Room(RoomMessage::Suspect(_))
                 | Message::Gesture(_)
                 | Message::Gestures(_))
         );
@@ -145,7 +152,7 @@ impl ByzantinePlayers {
     fn name_host(&mut self, scene: &Scene, page: &Tab) -> (&'static str, Message) {
         let host = scene.tabs[TabId::new(self.rng.index(scene.tabs.len()))].replica();
         let term = Term { number: next_number(page), host };
-        ("byzantine: a guest is said to host", Message::Claim(claim(page, term)))
+        ("byzantine: a guest is said to host", Message::Room(RoomMessage::Claim(claim(page, term))))
     }
 
     /// Draws a message that is small to send and large to answer, many times.
@@ -155,7 +162,7 @@ impl ByzantinePlayers {
             0 => (
                 "byzantine: flood of pings",
                 Channel::Live,
-                Message::Ping { nonce: 7, round_trip_ms: None },
+                Message::Room(RoomMessage::Ping { nonce: 7, round_trip_ms: None }),
             ),
             1 => (
                 "byzantine: flood of pulls",
@@ -180,7 +187,10 @@ impl ByzantinePlayers {
                 ("byzantine: flood of reactions", Channel::Live, react)
             }
             _ => {
-                let claim = Message::Claim(claim(page, Term { number: 0, host: page.replica() }));
+                let claim = Message::Room(RoomMessage::Claim(claim(
+                    page,
+                    Term { number: 0, host: page.replica() },
+                )));
                 ("byzantine: flood of claims", Channel::Control, claim)
             }
         };
@@ -229,11 +239,11 @@ impl ByzantinePlayers {
         let nobody = PlayerId::from_random(self.rng.bits());
         let mut delta = Delta::default();
         match self.rng.below(10) {
-            0 => delta.members.push(member(page, self.rng.pick(&[nobody, me.player]))),
-            1 if victim.player == me.player => delta.removals.push(removal(page, nobody, me)),
-            1 => delta.removals.push(removal(page, victim.player, victim)),
-            2 => delta.profiles.push(profile(victim.player)),
-            3 => delta.claim = Some(claim(page, Term { number: u32::MAX, host: me })),
+            0 => delta.room.members.push(member(page, self.rng.pick(&[nobody, me.player]))),
+            1 if victim.player == me.player => delta.room.removals.push(removal(page, nobody, me)),
+            1 => delta.room.removals.push(removal(page, victim.player, victim)),
+            2 => delta.room.profiles.push(profile(victim.player)),
+            3 => delta.room.claim = Some(claim(page, Term { number: u32::MAX, host: me })),
             4 => delta.stage = stage.map(|record| self.impossible_stage(record, nobody)),
             5 => {
                 let replica = Replica { player: nobody, incarnation: 0 };
@@ -285,17 +295,17 @@ impl ByzantinePlayers {
                 scene.tabs[victim].order_removal();
             }
         }
-        let message = peer::decode(&bytes);
-        if matches!(message, Ok(Message::Hello(_) | Message::Push { .. })) {
+        let message = message::decode(&bytes);
+        if matches!(message, Ok(Message::Room(RoomMessage::Hello(_)) | Message::Push { .. })) {
             return self.lie(scene, tab, is_host, bytes);
         }
-        if let Ok(Message::Pong { nonce, now }) = message {
+        if let Ok(Message::Room(RoomMessage::Pong { nonce, now })) = message {
             let clock = self.clocks.entry((tab, is_host));
             let told = clock.or_insert_with(|| FalseClock::new(&mut self.rng)).read(now);
             if told != now {
                 scene.env.tally.fault("byzantine: pong with a false time");
             }
-            return encode(&Message::Pong { nonce, now: told });
+            return encode(&Message::Room(RoomMessage::Pong { nonce, now: told }));
         }
         if is_host || message.is_err() || !self.rng.per_million(2_000) {
             return bytes;
@@ -309,7 +319,7 @@ impl ByzantinePlayers {
             scene.env.tally.fault("byzantine: bit flipped");
         }
         // The damage may have turned it into a push.
-        if matches!(peer::decode(&bytes), Ok(Message::Push { .. })) {
+        if matches!(message::decode(&bytes), Ok(Message::Push { .. })) {
             bytes.clear();
         }
         bytes
@@ -322,12 +332,12 @@ impl ByzantinePlayers {
         }
         let me = scene.tabs[tab].replica();
         let stage = scene.tabs[tab].session().and_then(|session| session.state().stage()).cloned();
-        let (kind, message) = match peer::decode(&bytes) {
-            Ok(Message::Hello(hello)) if !is_host => {
+        let (kind, message) = match message::decode(&bytes) {
+            Ok(Message::Room(RoomMessage::Hello(hello))) if !is_host => {
                 let claim = Some(claim(&scene.tabs[tab], Term { number: u32::MAX, host: me }));
                 (
                     "byzantine: hello that its sender has not signed",
-                    Message::Hello(Hello { claim, ..hello }),
+                    Message::Room(RoomMessage::Hello(Hello { claim, ..hello })),
                 )
             }
             Ok(Message::Push { last, .. }) if !is_host => {
@@ -372,17 +382,20 @@ impl ByzantinePlayers {
             6 if victim.player != me.player && !self.hosts.contains(&tab) => {
                 self.removals.entry(tab).or_default().push(victims_tab);
                 let removals = vec![removal(page, victim.player, me)];
-                let delta = Delta { removals, ..Delta::default() };
+                let delta = Delta::from(RoomDelta { removals, ..RoomDelta::default() });
                 ("byzantine: removal of another player", Message::Delta(delta))
             }
             7 if victim.player != me.player => {
                 let profiles = vec![profile(victim.player)];
-                let delta = Delta { profiles, ..Delta::default() };
+                let delta = Delta::from(RoomDelta { profiles, ..RoomDelta::default() });
                 ("byzantine: profile of another player", Message::Delta(delta))
             }
             8 if victim.player != me.player => {
                 let term = Term { number: high, host: victim };
-                ("byzantine: claim for another player", Message::Claim(claim(page, term)))
+                (
+                    "byzantine: claim for another player",
+                    Message::Room(RoomMessage::Claim(claim(page, term))),
+                )
             }
             8 => self.claim_next_term(page),
             9 => ("byzantine: push without a pull", push(Delta::default(), false)),
@@ -392,7 +405,7 @@ impl ByzantinePlayers {
                 ("byzantine: seal of another player", Message::Delta(delta))
             }
             12 if !self.hosts.contains(&tab) => {
-                ("byzantine: refusal", Message::Refused(Refusal::Removed))
+                ("byzantine: refusal", Message::Room(RoomMessage::Refused(Refusal::Removed)))
             }
             13 | 14 => {
                 let delta = self.impossible(scene, tab, stage);
@@ -404,15 +417,18 @@ impl ByzantinePlayers {
                 let gestures = Message::Gestures(vec![(victim.player, self.reaction())]);
                 ("byzantine: gesture of another player", gestures)
             }
-            18 => ("byzantine: hand-over by a guest", Message::HandOver),
+            18 => ("byzantine: hand-over by a guest", Message::Room(RoomMessage::HandOver)),
             19 => ("byzantine: live counts", self.live_counts(stage, high)),
             20 => {
                 let term = stage.map_or(Term { number: 1, host: victim }, |record| record.term);
-                ("byzantine: suspicion of the host", Message::Suspect(term))
+                ("byzantine: suspicion of the host", Message::Room(RoomMessage::Suspect(term)))
             }
             21..24 => self.contradict(page),
-            24 => ("byzantine: a guest says goodbye, and stays", Message::Bye),
-            25 => ("byzantine: a guest's false hash of its seal", seal_hash(round, me)),
+            24 => ("byzantine: a guest says goodbye, and stays", Message::Room(RoomMessage::Bye)),
+            25 => {
+                let closed = Message::CountClosed { round, hash: Some(seal_hash(round, me)) };
+                ("byzantine: a guest's false hash of its seal", closed)
+            }
             _ => return ("byzantine: empty message", Vec::new()),
         };
         (kind, encode(&message))
@@ -422,14 +438,17 @@ impl ByzantinePlayers {
     fn claim_distant_term(&mut self, page: &Tab) -> (&'static str, Message) {
         let number = self.rng.pick(&[u32::MAX, u32::MAX / 2, 1_000_000]);
         let term = Term { number, host: page.replica() };
-        ("byzantine: claim of a term out of reach", Message::Claim(claim(page, term)))
+        (
+            "byzantine: claim of a term out of reach",
+            Message::Room(RoomMessage::Claim(claim(page, term))),
+        )
     }
 
     /// Claims the next term, which a host accepts unless it is the incumbent.
     fn claim_next_term(&mut self, page: &Tab) -> (&'static str, Message) {
         self.hosts.insert(page.id());
         let term = Term { number: next_number(page), host: page.replica() };
-        ("byzantine: claim of the next term", Message::Claim(claim(page, term)))
+        ("byzantine: claim of the next term", Message::Room(RoomMessage::Claim(claim(page, term))))
     }
 
     /// Draws one of the player's incarnations, and proves as many presses of each key as a round of a minute
@@ -496,7 +515,7 @@ impl ByzantinePlayers {
                 Some(StageRecord { term, stage: Stage::Podium { last: 1 }, ..record.clone() });
         }
         if self.rng.percent(50) {
-            delta.claim = Some(claim(page, Term { number, host }));
+            delta.room.claim = Some(claim(page, Term { number, host }));
         }
         Message::Delta(delta)
     }

@@ -1,8 +1,8 @@
 //! The counts of presses, as checkers and the ledger compare them.
 
 use game::Session;
+use game::stage::RoundId;
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::stage::RoundId;
 
 /// The presses of one replica in one round: right, then left.
 pub(crate) type Pair = (u32, u32);

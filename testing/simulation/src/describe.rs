@@ -65,8 +65,8 @@ fn describe_tab(scene: &Scene, tab: &Tab) -> String {
 }
 
 fn message(bytes: &[u8]) -> Box<dyn core::fmt::Debug> {
-    match seesaw_protocol::peer::decode(bytes) {
+    match game::message::decode(bytes) {
         Ok(message) => Box::new(message),
-        Err(_) => Box::new(seesaw_protocol::wire::decode(bytes, false)),
+        Err(error) => Box::new(error),
     }
 }

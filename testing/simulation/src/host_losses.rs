@@ -4,7 +4,7 @@
 use core::time::Duration;
 
 use game::Connection;
-use seesaw_protocol::stage::Stage;
+use game::stage::Stage;
 
 use crate::ids::TabId;
 use crate::observation::{Change, Observation};

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::delta::{Count, Delta, LiveCount, RoundDelta};
+use game::message::{self, Message};
+use game::stage::{RoundId, Stage, StageTag};
 use game::{Direction, LinkId, Session};
 use seesaw_proof::chain::Element;
-use seesaw_protocol::delta::{Count, Delta, LiveCount, RoundDelta};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{self, Message};
-use seesaw_protocol::stage::{RoundId, Stage, StageTag};
 
 use crate::counts::{Entry, Pair};
 use crate::ids::TabId;
@@ -98,7 +98,7 @@ impl Ledger {
             return;
         }
         let known = session.state().stage().map(|record| record.round);
-        match peer::decode(bytes) {
+        match message::decode(bytes) {
             // A host accepts counts of later rounds only after it has pulled the stage from the
             // group that played them, and only if that stage can be true by its clock.
             Ok(Message::Delta(mut delta) | Message::Push { mut delta, .. })
@@ -128,7 +128,7 @@ impl Ledger {
         let received = self.received.entry(tab).or_default();
         let is_known = |player| {
             session.state().remembers(player)
-                || delta.members.iter().any(|member| member.player == player)
+                || delta.room.members.iter().any(|member| member.player == player)
         };
         for round in &delta.rounds {
             let is_committed = |replica| {

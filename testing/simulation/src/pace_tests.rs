@@ -5,10 +5,10 @@ use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use game::Session;
+use game::settings::Settings;
+use game::stage::Stage;
 use practice::random::Rng;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::Stage;
 
 use crate::fault::{Fault, FaultKind, Victim, When};
 use crate::ids::TabId;

@@ -1,7 +1,7 @@
 //! The phase of a match, as a session sees it. Faults are planned for phases.
 
 use game::Session;
-use seesaw_protocol::stage::Stage;
+use game::stage::Stage;
 use seesaw_protocol::time::Instant;
 
 /// A phase of a match.

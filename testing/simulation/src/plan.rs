@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::settings::{Settings, Twist};
+use game::settings::{Settings, Twist};
 
 use crate::fault::{Fault, FaultKind, Victim, When};
 use crate::ids::TabId;

@@ -110,8 +110,8 @@ impl<'o> Simulation<'o> {
 mod slow {
     use std::collections::BTreeSet;
 
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::RoundId;
+    use game::settings::Settings;
+    use game::stage::RoundId;
 
     use super::*;
     use crate::fault::{Fault, FaultKind, Victim, When};

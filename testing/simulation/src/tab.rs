@@ -6,9 +6,9 @@ use core::time::Duration;
 use game::{Action, Config, Opening, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::key::{PublicKey, Secret};
-use seesaw_protocol::delta::Participation;
 use seesaw_protocol::id::{PlayerId, Replica, RoomId};
 use seesaw_protocol::invitation::Invitation;
+use seesaw_protocol::profile::Participation;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Queued, Transfer};
 use seesaw_room::transport::{Incoming, Transport, WebRtc};
@@ -484,7 +484,7 @@ impl<P: Program> Tab<P> {
 }
 
 /// The name and colour of the player in a tab.
-pub(crate) fn profile(tab: TabId) -> seesaw_protocol::delta::Profile {
+pub(crate) fn profile(tab: TabId) -> seesaw_protocol::profile::Profile {
     let colour = u8::try_from(tab.index()).unwrap_or(0);
     game::profile(&format!("player {tab}"), colour).expect("a visible name")
 }

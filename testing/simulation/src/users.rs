@@ -4,14 +4,15 @@
 
 use core::time::Duration;
 
+use game::gesture::{REACTIONS, Reaction};
+use game::stage::{RoundId, Stage};
+use game::team::Team;
 use game::{
     Action, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot, Session,
     Snapshot,
 };
-use seesaw_protocol::delta::{Participation, Team};
-use seesaw_protocol::gesture::{REACTIONS, Reaction};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::profile::Participation;
 use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;

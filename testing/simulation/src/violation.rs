@@ -4,8 +4,9 @@ use core::fmt;
 use core::time::Duration;
 
 use game::RefusalReason;
+use game::stage::RoundId;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::term::Term;
 
 use crate::ids::TabId;
 use crate::time::Moment;

@@ -4,9 +4,10 @@
 
 use core::mem::take;
 
+use game::message::{self, Message};
 use game::{Action, Command, GameEvent, Session};
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::term::Term;
 use seesaw_room::Input;
 use seesaw_room::engine::{Queued, Transfer};
 
@@ -402,5 +403,5 @@ fn followed_term(session: &Session) -> Option<Term> {
 fn is_hand_over(input: &Input) -> bool {
     let Input::Received { bytes, .. } = input else { return false };
     // The message has no content, so it is one byte long.
-    bytes.len() == 1 && matches!(seesaw_protocol::peer::decode(bytes), Ok(Message::HandOver))
+    bytes.len() == 1 && matches!(message::decode(bytes), Ok(Message::Room(RoomMessage::HandOver)))
 }

@@ -9,9 +9,10 @@ use std::env;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use game::message::{Message, decode};
 use game::{Action, Command, Control, Direction, Session};
 use practice::Clients;
-use seesaw_protocol::peer::{Bytes, Channel, Message, decode};
+use seesaw_protocol::peer::{Bytes, Channel};
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};

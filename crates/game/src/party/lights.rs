@@ -4,10 +4,10 @@
 use core::time::Duration;
 
 use seesaw_protocol::id::RoomId;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
 
 use super::RoundKind;
+use crate::settings::Settings;
+use crate::stage::RoundId;
 
 /// The shortest and the longest green, in milliseconds. It varies so much that nobody can count on it.
 const GREEN_MS: (u64, u64) = (2_000, 3_500);

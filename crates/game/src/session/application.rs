@@ -2,23 +2,24 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::extension::Feature;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::peer::{DecodeError, Message, Present};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::peer::{self, Channel, Present};
+use seesaw_protocol::term::Term;
 use seesaw_room::{
-    Application, Change, Checks, Conditions, LinkId, Received, RefusalReason, Room, RoomState, Step,
+    Application, Change, Checks, Conditions, LinkId, LobbyId, RefusalReason, Room, RoomState, Step,
 };
 
-use super::attendance::next_lobby;
 use super::game::Game;
 use super::rounds::Rounds;
 use crate::action::Control;
+use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
+use crate::message::{Message, Report};
+use crate::settings::Settings;
+use crate::stage::{RoundId, Stage, StageRecord};
 
 impl Application for Game {
     fn state(&self) -> &RoomState {
@@ -34,49 +35,27 @@ impl Application for Game {
             is_closed: record.door_closed,
             needs_newcomers: matches!(record.stage, Stage::Lobby),
             newcomer_may_host: false,
-            required_feature: record.settings.party().then_some(Feature::Party),
             invite_codes: Some(record.invite_codes),
         }
     }
 
-    fn lobby(&self) -> Option<RoundId> {
-        let state = self.replication.state();
-        match state.stage()?.stage {
-            // A group waits for the next match on the podium, so the podium counts as that match's lobby.
-            Stage::Lobby | Stage::Podium { .. } => next_lobby(state),
-            Stage::Round { .. } | Stage::Result => None,
-        }
+    fn lobby(&self) -> Option<LobbyId> {
+        self.awaited_lobby().map(|lobby| LobbyId(lobby.match_no))
     }
 
-    fn merge(
-        &mut self,
-        room: &mut Room,
-        delta: &Delta,
-        from: Option<LinkId>,
-    ) -> Result<(), RefusalReason> {
+    fn merge(&mut self, room: &mut Room, delta: &RoomDelta) {
         let (view, out) = room.split();
-        let has_false_proof = self.replication.merge(delta, from, &view, out);
-        if delta.stage.is_some() {
-            self.rounds.log.stage(view.now, self.replication.state());
-        }
-        if has_false_proof { Err(RefusalReason::FalseProof) } else { Ok(()) }
+        self.replication.merge(&delta.clone().into(), None, &view, out);
     }
 
     fn receive(
         &mut self,
         room: &mut Room,
         link: LinkId,
-        received: Received<'_>,
+        channel: Channel,
+        message: &mut peer::Message,
     ) -> Result<(), RefusalReason> {
-        match received {
-            Received::Message(message) => self.route_message(room, link, message),
-            Received::Notice(notice) => {
-                self.route_notice(room, link, notice);
-                Ok(())
-            }
-            // The game has a `Message` variant for all that it sends, so no honest peer sends opaque data.
-            Received::Data(..) => Err(DecodeError::Malformed.into()),
-        }
+        self.receive_message(room, link, channel, &mut Message::unwrap(message)?)
     }
 
     /// Passes a change in the room, such as a new link or a new role, to the owner that it concerns.
@@ -84,8 +63,14 @@ impl Application for Game {
         let (view, out) = room.split();
         let replication = &mut self.replication;
         match change {
-            Change::Linked(link) => replication.add_link(link, &view),
-            Change::Unlinked(link) => replication.remove_link(link),
+            Change::Linked(link) => {
+                replication.add_link(link, &view);
+                self.rate_limits.add_link(link, view.now);
+            }
+            Change::Unlinked(link) => {
+                replication.remove_link(link);
+                self.rate_limits.remove_link(link);
+            }
             Change::Congestion { link, is_congested } => {
                 replication.set_congested(link, is_congested);
             }
@@ -113,6 +98,7 @@ impl Application for Game {
                 }
             }
             Change::WasStalled(stalled_for) => {
+                self.rate_limits.allow_backlog(view.now, stalled_for);
                 self.with_rounds(room, |rounds, context, _| {
                     rounds.extend_deadlines(stalled_for, context);
                 });
@@ -145,14 +131,20 @@ impl Application for Game {
         }
     }
 
-    /// The whole state fits into a delta, so the game saves no bytes of its own.
-    fn save(&mut self) -> (Delta, Vec<u8>) {
-        (self.replication.state().to_save(), Vec::new())
+    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
+        let state = self.replication.state().to_save();
+        let data = peer::plain_bytes(&state);
+        (state.room, data)
     }
 
     /// Lists the signatures of a delta's new commitments for the room to verify. Also reports the work of checking the
     /// delta's seals, in units of one signature check.
-    fn add_checks(&self, delta: &Delta, checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
+    fn add_checks(&self, data: &[u8], checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
+        let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = Message::from_data(data)
+        else {
+            // Other bytes have no entries of the game, and `receive` judges them.
+            return Ok(());
+        };
         let state = self.replication.state();
         let mut hash_count = 0_u32;
         for entries in &delta.rounds {
@@ -180,15 +172,19 @@ impl Application for Game {
         Ok(())
     }
 
-    /// Sends who is away, the room's presence report with the players' votes filled in, and whether the scores are final.
-    fn send_presence(&self, room: &mut Room, link: LinkId, mut players: Vec<Present>) {
+    /// Sends the room's presence report with who is ready and who is away, and then whether the scores are final.
+    fn send_presence(&self, room: &mut Room, link: LinkId, players: Vec<Present>) {
         let state = self.replication.state();
-        for present in &mut players {
-            present.ready = self.rounds.is_ready(present.player, state);
-        }
-        let pause = state.stage().and_then(StageRecord::pause_id);
-        self.send_away_players(room, link);
-        room.outbox().send(link, Message::Presence { pause, players });
+        let report = Report {
+            pause: state.stage().and_then(StageRecord::pause_id),
+            ready: players
+                .iter()
+                .map(|present| self.rounds.is_ready(present.player, state))
+                .collect(),
+            away: self.away_report(room),
+            players,
+        };
+        Message::Presence(report).send(link, room.outbox());
         self.send_final_scores(room, link);
     }
 
@@ -221,7 +217,7 @@ impl Game {
             let lobby = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);
             let stage =
                 Some(StageRecord { invite_codes: *room.view().membership.codes(), ..lobby });
-            room.merge(self, &Delta { stage, ..Delta::default() });
+            self.merge_delta(room, &Delta { stage, ..Delta::default() }, None);
         }
     }
 

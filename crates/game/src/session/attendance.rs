@@ -8,11 +8,12 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_protocol::time::Instant;
 use seesaw_room::View;
 
 use crate::limits;
+use crate::message::Report;
+use crate::stage::{RoundId, Stage};
 use crate::state::GameState;
 
 /// The players who are away.
@@ -20,8 +21,6 @@ use crate::state::GameState;
 pub(super) struct Attendance {
     /// At most [`PLAYERS`], oldest first, and each player once.
     marks: Vec<Mark>,
-    /// As a guest: the host's list, until the presence report that follows it.
-    announced: Vec<Mark>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -63,19 +62,17 @@ impl Attendance {
         }
     }
 
-    /// As a guest: stores the host's list until [`adopt_announced`](Self::adopt_announced).
-    pub(super) fn receive_list(&mut self, lobby: RoundId, players: &[PlayerId], now: Instant) {
+    /// As a guest: replaces the marks with the list in the host's presence report.
+    pub(super) fn receive_report(&mut self, report: &Report, now: Instant) {
+        let Some((lobby, ref players)) = report.away else {
+            self.marks.clear();
+            return;
+        };
         let mark = |&player: &PlayerId| {
             let known = self.marks.iter().find(|mark| mark.player == player && mark.lobby == lobby);
             known.copied().unwrap_or(Mark { player, lobby, expires_at: now + limits::AWAY_TIME })
         };
-        self.announced = players.iter().take(PLAYERS).map(mark).collect();
-    }
-
-    /// As a guest, at each presence report: replaces the marks with the list that preceded the report. Without such a
-    /// list, nobody is away. Both change at once, so that a player does not vanish between being there and being away.
-    pub(super) fn adopt_announced(&mut self) {
-        self.marks = core::mem::take(&mut self.announced);
+        self.marks = players.iter().take(PLAYERS).map(mark).collect();
     }
 
     /// Whether a player has a mark in this lobby that has not expired.

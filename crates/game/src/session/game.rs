@@ -6,19 +6,21 @@ mod lobby;
 use alloc::collections::VecDeque;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::delta::{Delta, Profile};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Task;
 use seesaw_room::{Command, Ending, LinkId, Outbox, Output, Room};
 
 use super::attendance::Attendance;
+use super::rate_limits::RateLimits;
 use super::replication::Replication;
 use super::rounds::{self, Rounds};
 use crate::action::{Action, Control};
+use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
+use crate::profile::GameProfile;
+use crate::stage::RoundId;
 
 /// The owners of the game.
 #[derive(Clone, Debug)]
@@ -26,6 +28,7 @@ pub(crate) struct Game {
     pub(super) replication: Replication,
     pub(super) rounds: Rounds,
     pub(super) attendance: Attendance,
+    pub(super) rate_limits: RateLimits,
     has_chosen_to_leave: bool,
     /// The tasks to hand out before the room's outbox: the game's own events, and the room's outputs that preceded
     /// them.
@@ -39,6 +42,7 @@ impl Game {
             replication: Replication::new(me, saved, now),
             rounds: Rounds::new(now),
             attendance: Attendance::default(),
+            rate_limits: RateLimits::default(),
             has_chosen_to_leave: false,
             tasks: VecDeque::new(),
         }
@@ -72,6 +76,24 @@ impl Game {
         }
     }
 
+    /// Merges a delta of the peer on link `from`, or else of this player, and lets the room act on its own entries in
+    /// it. Returns whether a count or a seal had a false proof.
+    pub(super) fn merge_delta(
+        &mut self,
+        room: &mut Room,
+        delta: &Delta,
+        from: Option<LinkId>,
+    ) -> bool {
+        room.merge_with(self, &delta.room, from, |game, room| {
+            let (view, out) = room.split();
+            let has_false_proof = game.replication.merge(delta, from, &view, out);
+            if delta.stage.is_some() {
+                game.rounds.log.stage(view.now, game.replication.state());
+            }
+            has_false_proof
+        })
+    }
+
     /// Passes a control of the interface to the room or to the rounds.
     pub(super) fn handle_control(&mut self, room: &mut Room, control: Control) {
         match control {
@@ -85,8 +107,8 @@ impl Game {
             Control::Profile(chosen) => {
                 // `mechanical_in` names the round in which the player's presses looked like an auto-clicker's. Editing
                 // the profile must not clear that mark.
-                let mechanical_in = room.view().membership.profile().mechanical_in;
-                room.set_profile(self, Profile { mechanical_in, ..chosen });
+                let mechanical_in = room.view().membership.profile().mechanical_in();
+                room.set_profile(self, chosen.with_mechanical_in(mechanical_in));
             }
             Control::Leave => {
                 self.has_chosen_to_leave = true;
@@ -167,7 +189,7 @@ impl Game {
     ) {
         self.run_rounds(room, |rounds, _, _| rounds.attach_signature(statement, signed_by));
         if let Some(delta) = self.replication.state().signed_commitment(statement, signed_by) {
-            room.merge(self, &delta);
+            self.merge_delta(room, &delta, None);
         }
     }
 
@@ -178,9 +200,8 @@ impl Game {
 
     /// As the host: tells a guest that the scores are final, if they are.
     pub(super) fn send_final_scores(&self, room: &mut Room, link: LinkId) {
-        let (view, out) = room.split();
         for declaration in self.rounds.finality().declaration() {
-            view.peers.notify(link, &declaration, out);
+            declaration.send(link, room.outbox());
         }
     }
 
@@ -192,7 +213,7 @@ impl Game {
                 // based go ahead of it, or guests would show a result before they have its seals.
                 let (view, out) = room.split();
                 self.replication.flush_all_control(&view, out);
-                room.merge(self, &Delta { stage: Some(*record), ..Delta::default() });
+                self.merge_delta(room, &Delta { stage: Some(*record), ..Delta::default() }, None);
             }
             rounds::Event::Wrote(round) => self.merge_own(room, round),
             rounds::Event::Revealed(round) => {
@@ -202,7 +223,7 @@ impl Game {
             }
             rounds::Event::AutoClickerSuspected(round) => {
                 let profile = room.view().membership.profile().clone();
-                room.set_profile(self, Profile { mechanical_in: Some(round), ..profile });
+                room.set_profile(self, profile.with_mechanical_in(Some(round)));
             }
             rounds::Event::Declared => {
                 for link in room.view().peers.links() {

@@ -2,23 +2,46 @@
 //! the reason, and the functions here pass it up to the room.
 
 use seesaw_proof::chain::Element;
-use seesaw_protocol::delta::{Delta, LiveCount, Section};
-use seesaw_protocol::extension::{Feature, Notice};
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::StageTag;
+use seesaw_protocol::peer::Channel;
 use seesaw_room::{Application as _, LinkId, RefusalReason, Relation, Room};
 
 use super::game::Game;
 use super::replication::{Origin, StartedOver, leads_to_host};
+use crate::delta::{Delta, LiveCount, Section};
 use crate::event::GameEvent;
 use crate::guard::Delivery;
+use crate::message::Message;
+use crate::stage::StageTag;
 
 /// `Err` has the reason for which an owner refuses a message.
 type RoutingResult = Result<(), RefusalReason>;
 
 impl Game {
+    /// Checks a peer's message against its rate limit, its channel and the sender's role, and then handles it.
+    pub(super) fn receive_message(
+        &mut self,
+        room: &mut Room,
+        link: LinkId,
+        channel: Channel,
+        message: &mut Message,
+    ) -> RoutingResult {
+        if matches!(message, Message::Unknown) {
+            return Ok(());
+        }
+        if !self.rate_limits.charge(link, message, &room.view()) {
+            return Err(RefusalReason::Flood);
+        }
+        if message.channel() != channel {
+            return Err(RefusalReason::OutOfPlace);
+        }
+        if !message.may_come_from(room.role().relation_to(link)) {
+            return Ok(());
+        }
+        self.route_message(room, link, message)
+    }
+
     /// Passes a peer's message to the owner that handles it.
-    pub(super) fn route_message(
+    fn route_message(
         &mut self,
         room: &mut Room,
         link: LinkId,
@@ -52,9 +75,9 @@ impl Game {
                     self.replication.receive_push(link, *last, is_incumbent, &room.view())?;
                 self.receive_delta(room, origin, delta)?;
             }
-            Message::Presence { pause, players } => {
-                self.rounds.receive_votes(*pause, players);
-                self.attendance.adopt_announced();
+            Message::Presence(report) => {
+                self.rounds.receive_votes(report);
+                self.attendance.receive_report(report, view.now);
             }
             Message::Vote { pause, vote } => {
                 self.run_rounds(room, |rounds, context, _| {
@@ -71,50 +94,19 @@ impl Game {
                     rounds.receive_gestures(gestures, context)
                 });
             }
-            // The room handles all others.
-            _ => {}
-        }
-        Ok(())
-    }
-
-    /// Passes a peer's notice to the owner that handles it. A notice is ignored if its sender has the wrong role for
-    /// it, such as final scores from a guest.
-    pub(super) fn route_notice(&mut self, room: &mut Room, link: LinkId, notice: Notice) {
-        match (notice, room.role().relation_to(link)) {
-            (Notice::Understands(feature), relation) => {
-                self.replication.record_feature(link, feature);
-                if relation == Relation::Guest {
-                    self.send_withheld_notices(room, link, feature);
-                }
-            }
-            (Notice::GoingAway, _) => self.receive_going_away(room, link),
-            (Notice::Away { lobby, players }, Relation::Host) => {
-                self.attendance.receive_list(lobby, &players, room.view().now);
-            }
-            (Notice::CountClosed { round, hash }, Relation::Guest)
-            | (Notice::Reveal { round, hash }, Relation::Host) => {
+            Message::CountClosed { round, hash } | Message::Reveal { round, hash } => {
                 self.with_rounds(room, |rounds, context, _| {
-                    rounds.receive_seal_hash(link, round, hash, context);
+                    rounds.receive_seal_hash(link, *round, *hash, context);
                 });
             }
-            (Notice::FinalScores { hash, .. }, Relation::Host) => {
-                self.rounds.finality_mut().record_declaration(hash);
+            Message::FinalScores(hash) => self.rounds.finality_mut().record_declaration(*hash),
+            Message::CompleteCounts(counts) => {
+                self.rounds.finality_mut().record_complete(core::mem::take(counts));
             }
-            (Notice::CompleteCounts(counts), Relation::Host) => {
-                self.rounds.finality_mut().record_complete(counts);
-            }
-            _ => {}
+            Message::GoingAway => self.receive_going_away(room, link),
+            Message::Room(_) | Message::Unknown => {}
         }
-    }
-
-    /// As the host: sends the notices that a guest could not be sent before it had announced their feature.
-    fn send_withheld_notices(&self, room: &mut Room, link: LinkId, feature: Feature) {
-        match feature {
-            Feature::CompleteCounts => self.send_final_scores(room, link),
-            // The list of away players takes effect with the presence report that follows it.
-            Feature::Away if !self.away_players(room).is_empty() => room.send_presence(self, link),
-            _ => {}
-        }
+        Ok(())
     }
 
     /// If a comparison has discarded this guest's state, pulls the host's state and merges this player's profile again.
@@ -127,7 +119,7 @@ impl Game {
         if let Some(started_over) = started_over {
             self.rounds.log.started_over(room.view().now);
             self.queue_event(room, GameEvent::StartedOver);
-            room.outbox().send(host_link, started_over.pull());
+            started_over.pull().send(host_link, room.outbox());
             room.restore_profile(self);
         }
     }
@@ -140,11 +132,15 @@ impl Game {
         sections: &[Section],
         everything: bool,
     ) -> RoutingResult {
-        match self.replication.answer_pull(link, sections, everything, &room.view()) {
-            Some(parts) => room.send_answer(link, parts)?,
-            None => room.close(self, link),
-        }
-        Ok(())
+        let Some(parts) = self.replication.answer_pull(link, sections, everything, &room.view())
+        else {
+            room.close(self, link);
+            return Ok(());
+        };
+        let out = room.outbox();
+        let parts =
+            parts.into_iter().map(|part| part.wrap(&mut |part| out.encode_data(part))).collect();
+        room.send_answer(link, parts)
     }
 
     /// Handles counts from the live channel. The proved ones are checked and merged like any other delta.
@@ -211,7 +207,7 @@ impl Game {
         } else {
             None
         };
-        let has_false_proof = room.merge_received(self, origin.link, delta).is_err();
+        let has_false_proof = self.merge_delta(room, delta, Some(origin.link));
 
         if is_catch_up {
             self.run_rounds(room, |rounds, context, _| {
@@ -227,14 +223,14 @@ impl Game {
     /// As a guest: merges every entry of the host that can be true. Impossible entries are dropped and reported to the
     /// shell, but the link stays open. Returns whether any entry had a false proof.
     fn merge_from_host(&mut self, room: &mut Room, link: LinkId, delta: &mut Delta) -> bool {
-        let has_lied_about_room = room.screen_from_host(self.state(), delta);
+        let has_lied_about_room = room.screen_from_host(self.state(), &mut delta.room);
         let (view, out) = room.split();
         let has_lied_about_game = self.replication.screen_from_host(delta, &view);
         if has_lied_about_room || has_lied_about_game {
             view.peers.report(link, RefusalReason::Impossible, out);
         }
 
-        let has_false_proof = room.merge_received(self, link, delta).is_err();
+        let has_false_proof = self.merge_delta(room, delta, Some(link));
         if delta.stage.is_some() {
             // The new stage may have ended a round in which this player still hides its last presses, so they are
             // revealed at once. If this guest compared states with the host first, the host would see equal states, and

@@ -18,15 +18,15 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use seesaw_protocol::delta::{Delta, Section};
-use seesaw_protocol::extension::{Feature, Features};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::Instant;
 
 use crate::changes::{Changes, MergeOutcome};
+use crate::delta::{Delta, Section};
 use crate::limits;
 use crate::match_numbers::MatchRateLimit;
+use crate::stage::RoundId;
 use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
 use absences::Absences;
@@ -68,7 +68,6 @@ pub(super) struct Replication {
 #[derive(Clone, Debug)]
 struct Remote {
     player: PlayerId,
-    features: Features,
     deltas: DeltaQueue,
     anti_entropy: AntiEntropy,
 }
@@ -199,7 +198,7 @@ impl Replication {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
-                out.send_delta(link, remote.features.readable(state.delta(&keys)));
+                state.delta(&keys).send(link, out);
             }
             if let Some(keys) = due.live {
                 live_counts::send(link, state, keys.as_slice(), out);
@@ -252,7 +251,7 @@ impl Replication {
     fn send_control(&mut self, link: LinkId, holds_commitments: bool, out: &mut Outbox) {
         let Some(remote) = self.remotes.get_mut(&link) else { return };
         if let Some(keys) = remote.deltas.take_control(holds_commitments) {
-            out.send_delta(link, remote.features.readable(self.replicated.state().delta(&keys)));
+            self.replicated.state().delta(&keys).send(link, out);
         }
     }
 
@@ -271,13 +270,13 @@ impl Replication {
             let own_counts = counts.clone().of(self.me);
             if role.is_host() {
                 // A peer that has become a host too ignores a delta with the counts of other players.
-                out.send_delta(link, state.delta(&own_counts));
+                state.delta(&own_counts).send(link, out);
                 changes.extend(&counts);
             } else {
                 changes.extend(&own_counts);
             }
         }
-        out.send_delta(link, remote.features.readable(state.delta(&changes)));
+        state.delta(&changes).send(link, out);
     }
 }
 
@@ -288,18 +287,10 @@ impl Replication {
         let Some(peer) = view.peers.get(link) else { return };
         let remote = Remote {
             player: peer.player(),
-            features: peer.features(),
             deltas: DeltaQueue::new(view.now),
             anti_entropy: AntiEntropy::default(),
         };
         self.remotes.insert(link, remote);
-    }
-
-    /// Records that the peer of a link understands a feature of the protocol.
-    pub(super) fn record_feature(&mut self, link: LinkId, feature: Feature) {
-        if let Some(remote) = self.remotes.get_mut(&link) {
-            remote.features = remote.features.with(feature);
-        }
     }
 
     pub(super) fn remove_link(&mut self, link: LinkId) {

@@ -21,14 +21,14 @@ use alloc::boxed::Box;
 use core::time::Duration;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::gesture::Reaction;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, StageRecord};
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::replication::Replication;
 use crate::action::Direction;
+use crate::gesture::Reaction;
 use crate::party::{self, Fouls, Lights};
+use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
 use crate::{limits, rules};
@@ -231,9 +231,6 @@ impl Rounds {
         let span = context.state().round_span();
         // Presses stay hidden only while their round is the running one.
         if let Some(event) = self.reveal(span.map(|span| span.round), context) {
-            return Some(event);
-        }
-        if let Some(event) = self.drop_unsupported_grading(context) {
             return Some(event);
         }
         if let Some(event) = self.finality.poll(context, out, &mut self.log) {

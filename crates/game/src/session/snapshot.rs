@@ -4,20 +4,21 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::Invitation;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_room::{Connection, Presence};
 
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
 use crate::party;
+use crate::profile::GameProfile;
 use crate::rules::{self, Standing, Tally};
+use crate::settings::Settings;
 use crate::snapshot::{Away, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
+use crate::team::Team;
 
 /// The room and the game's owners at one instant.
 pub(super) struct View<'a> {
@@ -291,15 +292,15 @@ impl View<'_> {
                 participation: profile.participation,
                 plays: participants.contains(&id),
                 team: teams.iter().find(|&&(player, _)| player == id).map(|&(_, team)| team),
-                chosen_team: profile.team,
+                chosen_team: profile.team(),
                 ready: self.rounds.is_ready(id, self.state()),
                 warm_up: self.rounds.warm_ups(id),
                 positive: tally.positive,
                 negative: tally.negative,
                 balanced: tally.balanced(),
                 is_proved: id == self.me() || proved_tallies.get(&id) == tallies.get(&id),
-                is_mechanical: profile.mechanical_in.is_some()
-                    && profile.mechanical_in == record.map(|record| record.round),
+                is_mechanical: profile.mechanical_in().is_some()
+                    && profile.mechanical_in() == record.map(|record| record.round),
                 value: positive - negative,
                 points: standing.points,
                 total_balanced: standing.balanced,

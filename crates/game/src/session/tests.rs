@@ -3,7 +3,6 @@
 //! simulation, another rule often makes up for a broken one.
 
 mod away;
-mod features;
 mod hosts;
 mod lobby;
 mod meetings;
@@ -22,15 +21,14 @@ mod synchronisation;
 mod teams;
 
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::Delta;
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 pub(super) use seesaw_room::testing::{
-    MICRO, SECOND, address, claim, config, hello, player, profile, removal, renaming, replica,
-    sign, stamped, term,
+    MICRO, SECOND, address, claim, config, hello, player, profile, replica, sign, stamped, term,
 };
 
+use crate::delta::Delta;
+use crate::settings::Settings;
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::{Direction, Writer};
 pub(super) use owners::Owners;
 use script::{Play, Script};
@@ -46,6 +44,16 @@ pub(super) fn record(round_no: u8, stage: Stage) -> StageRecord {
 
 pub(super) fn calling(record: StageRecord) -> Delta {
     Delta { stage: Some(record), ..Delta::default() }
+}
+
+/// A delta in which a player changes its name.
+pub(super) fn renaming(index: u64) -> Delta {
+    seesaw_room::testing::renaming(index).into()
+}
+
+/// A delta in which the first host removes a player.
+pub(super) fn removal(index: u64) -> Delta {
+    seesaw_room::testing::removal(index).into()
 }
 
 /// The signed chains of a replica in the first round. Another secret gives another commitment.

@@ -3,12 +3,12 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
 use crate::party::{self, Lights, RoundKind, Signal};
 use crate::rules::{self, Tally};
+use crate::team::Team;
 
 /// The players who start a round later than the others, because they lead the match.
 #[derive(Clone, Debug, PartialEq, Eq)]

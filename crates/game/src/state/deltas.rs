@@ -5,13 +5,14 @@ use alloc::vec::Vec;
 use core::hash::Hasher;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Section};
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::plain_bytes;
 
 use super::GameState;
 use super::round::Round;
 use crate::changes::Changes;
+use crate::commitment::Commitment;
+use crate::delta::{Delta, Digest, RoundDelta, Section};
+use crate::stage::RoundId;
 
 impl GameState {
     /// A delta with the present values of these keys.
@@ -19,10 +20,10 @@ impl GameState {
     pub fn delta(&self, changes: &Changes) -> Delta {
         let mut delta = Delta::default();
         if changes.stage {
-            delta.claim = self.claim();
+            delta.room.claim = self.claim();
             delta.stage = self.stage().cloned();
         }
-        self.room.write_players(&changes.members, &changes.profiles, &mut delta);
+        self.room.write_players(&changes.members, &changes.profiles, &mut delta.room);
         for &(id, replica) in &changes.commitments {
             self.write_entry(id, &mut delta, |round, delta| round.write_commitment(replica, delta));
         }
@@ -172,9 +173,10 @@ impl GameState {
     /// FNV-1a over the section's encoding. The hash need not be cryptographic: a player that forges a collision makes
     /// its state look up to date, and only misses changes itself.
     fn hash(&self, section: Section) -> u64 {
-        let bytes = seesaw_protocol::peer::plain_bytes(&self.delta(&self.section(section)));
+        let delta = self.delta(&self.section(section));
         let mut hasher = fnv::FnvHasher::default();
-        hasher.write(&bytes);
+        hasher.write(&plain_bytes(&delta.room));
+        hasher.write(&plain_bytes(&delta));
         hasher.finish()
     }
 }

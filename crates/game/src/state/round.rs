@@ -11,13 +11,12 @@ use alloc::vec::Vec;
 use delta_crdt::PnCounter;
 use litemap::LiteMap;
 use seesaw_proof::chain::{ChainId, Element, Proof};
-use seesaw_protocol::commitment::{ChainKind, Commitment};
-use seesaw_protocol::delta::{Count, RoundDelta, Seal};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::limits::INCARNATIONS;
-use seesaw_protocol::stage::RoundId;
 
-use crate::limits;
+use crate::commitment::{ChainKind, Commitment, Seal};
+use crate::delta::{Count, RoundDelta};
+use crate::limits::{self, INCARNATIONS};
+use crate::stage::RoundId;
 
 /// The entries of one round.
 #[derive(Clone, Debug, PartialEq, Eq)]

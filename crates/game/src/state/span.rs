@@ -1,10 +1,10 @@
 //! The round that is counted down, played or tallied, by the stage that the match is in.
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::RoomTime;
 
 use super::GameState;
+use crate::stage::{RoundId, Stage, StageRecord};
 
 /// A round's times, on the game's clock.
 #[derive(Clone, Copy, Debug)]

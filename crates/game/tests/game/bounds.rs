@@ -3,15 +3,18 @@
 
 use core::time::Duration;
 
+use game::commitment::Commitment;
+use game::delta::{Delta, RoundDelta};
+use game::limits::{INCARNATIONS, ROUNDS};
+use game::stage::RoundId;
 use game::{GameState, Writer, limits};
 use proptest::prelude::*;
 use seesaw_proof::key::{Secret, Signature, SignedBy};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{Delta, RoundDelta, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::limits::{INCARNATIONS, ROUNDS};
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::profile::StampedProfile;
+use seesaw_protocol::term::Term;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -50,16 +53,16 @@ fn entries() -> Vec<Delta> {
         let id = player(bits * 7 % CROWD);
         let seat = u32::try_from(bits % 550).unwrap_or(0);
         let profile = game::profile("Crowd", 1).expect("letters are a name");
-        deltas.push(Delta {
+        deltas.push(Delta::from(RoomDelta {
             members: vec![Member { player: id, seat, request: signed_by() }],
-            ..Delta::default()
-        });
+            ..RoomDelta::default()
+        }));
         let term = Term { number: 1, host: Replica { player: player(0), incarnation: 0 } };
         let removals =
             Vec::from_iter(signed_by().map(|signed_by| Removal { player: id, term, signed_by }));
-        deltas.push(Delta { removals, ..Delta::default() });
+        deltas.push(Delta::from(RoomDelta { removals, ..RoomDelta::default() }));
         let profiles = vec![(id, StampedProfile { stamp: 1, profile, signed_by: signed_by() })];
-        deltas.push(Delta { profiles, ..Delta::default() });
+        deltas.push(Delta::from(RoomDelta { profiles, ..RoomDelta::default() }));
         deltas.push(entry(CROWDED, id, 0, 3));
     }
     for incarnation in 0..u16::try_from(INCARNATIONS).unwrap_or(0) + 9 {
@@ -88,9 +91,9 @@ fn merged<'a>(deltas: impl IntoIterator<Item = &'a Delta>) -> GameState {
 
 fn is_within_bounds(state: &GameState) -> bool {
     let whole = state.whole();
-    whole.members.len() <= limits::MEMBERS
-        && whole.removals.len() <= limits::MEMBERS
-        && whole.profiles.len() <= limits::MEMBERS
+    whole.room.members.len() <= limits::MEMBERS
+        && whole.room.removals.len() <= limits::MEMBERS
+        && whole.room.profiles.len() <= limits::MEMBERS
         && whole.rounds.len() <= limits::ROUNDS_HELD
         && whole.rounds.iter().all(|round| round.seals.len() <= limits::MEMBERS)
         && state.counts(CROWDED).count() == limits::MEMBERS
@@ -129,7 +132,7 @@ fn the_lowest_incarnations_of_a_player_are_kept() {
 #[test]
 fn the_lowest_seats_and_the_latest_rounds_are_kept() {
     let state = merged(&entries());
-    assert_eq!(state.whole().members.len(), limits::MEMBERS);
+    assert_eq!(state.whole().room.members.len(), limits::MEMBERS);
     let rounds: Vec<RoundId> = state.rounds().collect();
     assert_eq!(rounds.len(), limits::ROUNDS_HELD);
     let is_played = |round: &RoundId| (1..=ROUNDS).contains(&round.round_no);
@@ -170,5 +173,10 @@ fn a_replica_that_hears_too_much_backwards_holds_the_same() {
     assert!(forwards.remembers(player(0)), "it has the lowest seat");
 
     let members = vec![Member { player: player(CROWD), seat: 550, request: signed_by() }];
-    assert!(forwards.merge(&Delta { members, ..Delta::default() }).changes.is_empty());
+    assert!(
+        forwards
+            .merge(&Delta::from(RoomDelta { members, ..RoomDelta::default() }))
+            .changes
+            .is_empty()
+    );
 }

@@ -2,18 +2,22 @@
 
 use core::time::Duration;
 
+use game::commitment::{Commitment, Seal};
+use game::delta::{Count, Delta, RoundDelta};
 use game::guard::{Delivery, Guard};
+use game::limits::{PRESS_BURST, PRESSES_PER_SECOND};
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{GameState, RefusalReason};
 use seesaw_proof::chain::Element;
 use seesaw_proof::key::SignedBy;
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{Colour, Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::limits::{PLAYERS, PRESS_BURST, PRESSES_PER_SECOND};
+use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::name::Name;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::profile::{Colour, Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
@@ -34,9 +38,12 @@ fn state(stage: Stage) -> GameState {
     let members = (0..4).map(member).collect();
     let mut state = GameState::default();
     let _ = state.merge(&Delta {
-        claim: Some(Claim { term, signed_by: None }),
+        room: RoomDelta {
+            claim: Some(Claim { term, signed_by: None }),
+            members,
+            ..RoomDelta::default()
+        },
         stage: Some(record),
-        members,
         ..Delta::default()
     });
     state
@@ -116,7 +123,7 @@ fn a_guest_passes_on_the_profile_of_another_player_only_if_it_is_asked() {
     let profile = Profile::new(Name::clean("Ana").expect("a name"), Colour::from(4));
     let profile = StampedProfile { stamp: 1, profile, signed_by: None };
     let profiles = vec![(replica(3, 0).player, profile)];
-    let delta = Delta { profiles, ..Delta::default() };
+    let delta = Delta::from(RoomDelta { profiles, ..RoomDelta::default() });
     let admitted = |delivery| admit(&state(Stage::Lobby), START, delta.clone(), delivery);
     assert_eq!(admitted(Delivery::Answer), Ok(delta.clone()));
     assert_eq!(admitted(Delivery::Control), Err(RefusalReason::ForeignProfile));
@@ -147,7 +154,7 @@ fn a_guest_passes_on_the_seal_of_another_player_only_if_it_is_asked() {
     let running = state(Stage::Round { starts_at: START, roster: vec![] });
     assert_eq!(admit(&running, START, delta.clone(), Delivery::Answer), Ok(delta.clone()));
     let unasked = admit(&running, START, delta, Delivery::Control);
-    assert_eq!(unasked, Err(RefusalReason::ForeignCount));
+    assert_eq!(unasked, Err(RefusalReason::ForeignEntry));
 }
 
 #[test]
@@ -163,7 +170,7 @@ fn counts_are_of_rounds_that_have_begun() {
         let admitted = admit(&held, START, round_delta(round), delivery);
         admitted.map(|delta| !delta.rounds.is_empty())
     };
-    let closed = Err(RefusalReason::ClosedRound);
+    let closed = Err(RefusalReason::Untimely);
 
     let control = [1, 2, 3].map(|round| admits(round, Delivery::Control));
     assert_eq!(control, [Ok(true), Ok(true), closed]);
@@ -192,12 +199,16 @@ fn a_guest_brings_entries_of_members_only() {
     };
     let commitments = vec![commitment(4), commitment(5), commitment(6)];
     let rounds = vec![RoundDelta { commitments, ..RoundDelta::new(ROUND) }];
-    let delta = Delta { members: vec![brought], removals, rounds, ..Delta::default() };
+    let delta = Delta {
+        room: RoomDelta { members: vec![brought], removals, ..RoomDelta::default() },
+        rounds,
+        ..Delta::default()
+    };
 
     let admitted = admit(&state(Stage::Result), START, delta.clone(), Delivery::CatchUp);
 
     let mut expected = delta;
-    expected.removals.truncate(2);
+    expected.room.removals.truncate(2);
     expected.rounds[0].commitments.pop();
     assert_eq!(admitted, Ok(expected));
 }
@@ -210,9 +221,10 @@ fn a_guest_brings_no_more_members_than_can_be_connected() {
         seat,
         request: None,
     };
-    let delta = Delta { members: (4..300).map(member).collect(), ..Delta::default() };
+    let delta =
+        Delta::from(RoomDelta { members: (4..300).map(member).collect(), ..RoomDelta::default() });
     let admitted = admit(&state(Stage::Lobby), START, delta, Delivery::CatchUp);
-    assert_eq!(admitted.expect("it may bring members").members.len(), PLAYERS - 4);
+    assert_eq!(admitted.expect("it may bring members").room.members.len(), PLAYERS - 4);
 }
 
 /// Only this host calls stages in its term.

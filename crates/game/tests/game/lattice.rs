@@ -3,15 +3,18 @@
 
 use core::time::Duration;
 
+use game::commitment::Commitment;
+use game::delta::{Delta, RoundDelta};
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Changes, GameState, MergeOutcome, Writer};
 use proptest::prelude::*;
 use seesaw_proof::key::{Secret, Signature, SignedBy};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{Delta, RoundDelta, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::profile::StampedProfile;
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
 
 fn player() -> impl Strategy<Value = PlayerId> {
@@ -110,11 +113,8 @@ fn delta() -> impl Strategy<Value = Delta> {
         prop::collection::vec(round_delta(), 0..3),
     )
         .prop_map(|(claim, stage, members, removals, profiles, rounds)| Delta {
-            claim,
+            room: RoomDelta { claim, members, removals, profiles },
             stage,
-            members,
-            removals,
-            profiles,
             rounds,
         })
 }
@@ -240,8 +240,8 @@ fn a_delta_for_a_hundred_players_in_which_two_moved_has_two_entries() {
     let delta = state.delta(&changes);
 
     assert_eq!(delta.rounds[0].counts.len(), 2);
-    let message = seesaw_protocol::peer::Message::Delta(delta);
-    let bytes = seesaw_protocol::peer::encode(&message).expect("small");
+    let message = game::message::Message::Delta(delta);
+    let bytes = game::message::encode(&message).expect("small");
     assert!(bytes.len() < 70, "{} bytes", bytes.len());
 }
 
@@ -266,8 +266,7 @@ fn entries(writer: &Writer, change: impl Fn(&mut RoundDelta)) -> Delta {
 #[test]
 fn only_some_false_proofs_of_a_delta_are_checked() {
     let (mut state, writer) = with_three_presses();
-    let forged =
-        seesaw_protocol::delta::Count { positive: 700, ..writer.count(3, 0).expect("few") };
+    let forged = game::delta::Count { positive: 700, ..writer.count(3, 0).expect("few") };
     let outcome = state.merge(&entries(&writer, |delta| delta.counts = vec![forged; 500]));
     assert_eq!(outcome.refuted, game::limits::FALSE_PROOFS_CHECKED);
 }
@@ -281,10 +280,10 @@ fn nobody_but_its_owner_can_raise_a_count_or_seal_it() {
     let refused = MergeOutcome { refuted: 1, ..MergeOutcome::default() };
 
     for forged in [
-        seesaw_protocol::delta::Count { positive: 4, ..seen },
-        seesaw_protocol::delta::Count { negative: 1, ..seen },
-        seesaw_protocol::delta::Count { positive: 0, negative: 3, ..seen },
-        seesaw_protocol::delta::Count { positive: 5_000, ..seen },
+        game::delta::Count { positive: 4, ..seen },
+        game::delta::Count { negative: 1, ..seen },
+        game::delta::Count { positive: 0, negative: 3, ..seen },
+        game::delta::Count { positive: 5_000, ..seen },
         other.count(9, 9).expect("few presses"),
     ] {
         let mut after = state.clone();
@@ -323,10 +322,10 @@ fn presses_after_the_seal_leave_the_whole_count_out() {
     let (mut state, mut writer) = with_three_presses();
     let round = writer.round();
     let player = writer.commitment().replica.player;
-    state.merge(&Delta {
+    state.merge(&Delta::from(RoomDelta {
         members: vec![Member { player, seat: 0, request: None }],
-        ..Delta::default()
-    });
+        ..RoomDelta::default()
+    }));
 
     writer.close();
     writer.reveal();

@@ -5,3 +5,4 @@ mod guard;
 mod lattice;
 mod parts;
 mod teams;
+mod wire;

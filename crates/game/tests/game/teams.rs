@@ -2,8 +2,8 @@
 //! size of the teams, and more balanced presses never cost a team its win.
 
 use game::rules::{Tally, deal, per_head, team_scores, teams_won};
+use game::team::Team;
 use proptest::prelude::*;
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 

@@ -1,10 +1,12 @@
 //! Faults that a test asks for: forged messages, and networks, servers and players that fail.
 
+use game::message::{self, Message};
 use game::{LinkId, SocketId};
 use seesaw_protocol::handshake::{Side, Transcript, hash_description, hash_hello};
 use seesaw_protocol::id::{Address, PlayerId};
 use seesaw_protocol::invitation::InviteCodes;
-use seesaw_protocol::peer::{self, Channel, Hello, Message};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
 use seesaw_room::Input;
 
@@ -27,7 +29,7 @@ impl Clients {
     /// # Panics
     /// The two have no link, or the message is too long to be encoded.
     pub fn forge(&mut self, from: usize, to: usize, channel: Channel, message: &Message) {
-        let bytes = peer::encode(message).expect("a test's message is small");
+        let bytes = message::encode(message).expect("a test's message is small");
         self.forge_bytes(from, to, channel, bytes);
     }
 
@@ -60,7 +62,9 @@ impl Clients {
         let link = self.link(to, client).expect("the two are linked");
         let (offerer, sdp) = self.loopback.descriptions(client, to).expect("the two are linked");
         let theirs = self.clients[to].sent.iter().rev().find_map(|sent| match &sent.message {
-            Message::Hello(hello) if sent.link == link => Some(hash_hello(hello)),
+            Message::Room(RoomMessage::Hello(hello)) if sent.link == link => {
+                Some(hash_hello(hello))
+            }
             _ => None,
         });
         let mut hellos = [hash_hello(hello), theirs.expect("the other side has sent a hello")];
@@ -77,8 +81,8 @@ impl Clients {
         let signature = (self.signatures.sign)(signer, statement);
         let code = self.clients[client].config.invitation.code;
         let invitation = InviteCodes::new(code).prove(statement);
-        let proof = Message::Proof { signature, invitation };
-        self.forge(client, to, Channel::Control, &Message::Hello(hello.clone()));
+        let proof = Message::Room(RoomMessage::Proof { signature, invitation });
+        self.forge(client, to, Channel::Control, &Message::Room(RoomMessage::Hello(hello.clone())));
         // The hello alone may be refused.
         if self.link(to, client).is_some() {
             self.forge(client, to, Channel::Control, &proof);

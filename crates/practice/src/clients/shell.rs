@@ -1,7 +1,9 @@
 //! The shell of the sessions: it carries out their commands on the loopback network.
 
+use game::message::{self, Message};
 use game::{Command, LinkId};
-use seesaw_protocol::peer::{self, Channel, Hello, Message};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::signalling::{Envelope, Payload};
 use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};
@@ -96,13 +98,14 @@ impl Clients {
             || self.is_partitioned(client, link)
             || self.offline.contains(&client);
         let record = &mut self.clients[client];
-        seesaw_protocol::wire::decode(&bytes, false).expect("a session sends what it can read");
-        let message = peer::decode(&bytes).ok();
-        if let (Some(version), Some(Message::Hello(hello))) = (record.version, &message) {
-            let hello = Message::Hello(Hello { version, ..hello.clone() });
-            bytes = peer::encode(&hello).expect("as long as before");
+        let message = message::decode(&bytes).expect("a session sends what it can read");
+        if let (Some(version), Message::Room(RoomMessage::Hello(hello))) =
+            (record.version, &message)
+        {
+            let hello = Message::Room(RoomMessage::Hello(Hello { version, ..hello.clone() }));
+            bytes = message::encode(&hello).expect("as long as before");
         }
-        record.sent.extend(message.map(|message| Sent { link, channel, message }));
+        record.sent.push(Sent { link, channel, message });
         let times = match (record.mute || is_cut, channel, self.live) {
             (true, ..) | (_, Channel::Live, LiveDelivery::Never) => 0,
             (_, Channel::Live, LiveDelivery::Twice) => 2,

@@ -1,13 +1,14 @@
 //! A handshake signs everything that the two sides told each other, and the side that signs.
 
 use seesaw_proof::key::PublicKey;
-use seesaw_protocol::delta::{Colour, Profile, StampedProfile};
+use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::handshake::{PartHash, Side, Transcript, hash_description, hash_hello};
 use seesaw_protocol::id::{PlayerId, Replica, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::Hello;
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::profile::{Colour, Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 
 fn hello() -> Hello {
     let name = Name::clean("Ana").expect("a name");
@@ -15,6 +16,7 @@ fn hello() -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
         game: RoomId::from_random(1),
+        application: ApplicationId::named("counter"),
         key: PublicKey::from([2; 32]),
         nonce: [3; 16].into(),
         incarnation: 4,

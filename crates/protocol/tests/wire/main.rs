@@ -1,6 +1,5 @@
 //! The wire formats: golden bytes, round trips, and bytes that are not valid.
 
-mod extensions;
 mod handshake;
 mod kept;
 mod peer_wire;

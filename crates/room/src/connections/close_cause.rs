@@ -79,9 +79,6 @@ impl fmt::Display for CloseCause {
             | Self::Refused(RefusalReason::Uninvited)
             | Self::Stranger => f.write_str("the two pages have different invitations"),
             Self::RefusedByPeer(refusal) => write!(f, "the other page refused it ({refusal})"),
-            Self::Refused(RefusalReason::Outdated) => {
-                f.write_str("the other page is too old for a feature that this room uses")
-            }
             Self::Refused(reason) => write!(f, "this page refused it ({reason})"),
             Self::NotHost => f.write_str("the other page took this one for the host"),
             Self::HostLost => f.write_str("the host was declared lost"),

@@ -9,7 +9,7 @@
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
 
 use super::context::Context;

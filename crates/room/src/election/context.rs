@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 
 use seesaw_protocol::id::{Address, PlayerId, Replica, RoomId};
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::Instant;
 
 use super::case::{Case, Position, Via};

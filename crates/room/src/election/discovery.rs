@@ -256,11 +256,13 @@ impl Discovery {
     }
 
     /// Ends a sweep in which every dial failed, schedules the next sweep, and returns what this player should do.
+    /// `needs_same_host` says that the application must not go on beside a host of another version.
     pub(super) fn conclude(
         &mut self,
         now: Instant,
         searcher: Searcher,
         is_server_open: bool,
+        needs_same_host: bool,
     ) -> Conclusion {
         // Without the server, a failed dial does not show that its address is free.
         self.found_nobody = !self.was_dial_answered && !self.may_have_missed_host && is_server_open;
@@ -276,7 +278,7 @@ impl Discovery {
         // A refusal counts only for the sweep in which it arrived.
         let refusal = self.refusal.take();
         if let Some(ending) = refusal
-            && self.is_refusal_final(ending, searcher)
+            && self.is_refusal_final(ending, searcher, needs_same_host)
         {
             return Conclusion::End(ending);
         }
@@ -299,12 +301,14 @@ impl Discovery {
     /// Whether a refusal ends this player's session, if no dial has led to the host.
     ///
     /// - A newcomer's session ends with every refusal.
-    /// - Otherwise a version refusal is final only if the peer's version is later and nobody else is in line.
+    /// - Otherwise a version refusal is final if nobody else is in line, unless this page may go on beside an older host.
     /// - Any other refusal is final for a founder, but not for a member, which can go on without strangers.
-    fn is_refusal_final(&self, refusal: Ending, searcher: Searcher) -> bool {
+    fn is_refusal_final(&self, refusal: Ending, searcher: Searcher, needs_same_host: bool) -> bool {
         match refusal {
             _ if searcher == Searcher::Newcomer => true,
-            Ending::Version { theirs } => theirs > PROTOCOL_VERSION && self.succession.len() <= 1,
+            Ending::Version { theirs } => {
+                (needs_same_host || theirs > PROTOCOL_VERSION) && self.succession.len() <= 1
+            }
             _ => searcher != Searcher::Member,
         }
     }

@@ -2,7 +2,7 @@
 
 use seesaw_protocol::id::{Address, PlayerId};
 use seesaw_protocol::peer::Refusal;
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::term::{Claim, Term};
 
 use super::case::Via;
 use crate::connections::{CloseCause, Failure};

@@ -6,20 +6,20 @@
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 
 use super::context::Context;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::role::Role;
+use crate::room::LobbyId;
 use crate::state::RoomState;
 
 /// The hosts that are *away*: lost in the application's present lobby, and not hosting again yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lobby {
     /// `None` while the application is not in a lobby.
-    id: Option<RoundId>,
+    id: Option<LobbyId>,
     /// Each member at most once, with the deadline for its return. A later one was standing in for the earlier ones.
     away_hosts: Vec<(PlayerId, Instant)>,
     /// Set while this player is a host that has come back, and is not yet reunited with its guests.
@@ -27,11 +27,11 @@ pub(super) struct Lobby {
 }
 
 impl Lobby {
-    pub(super) const fn new(id: Option<RoundId>) -> Self {
+    pub(super) const fn new(id: Option<LobbyId>) -> Self {
         Self { id, away_hosts: Vec::new(), returning_until: None }
     }
 
-    pub(super) const fn id(&self) -> Option<RoundId> {
+    pub(super) const fn id(&self) -> Option<LobbyId> {
         self.id
     }
 

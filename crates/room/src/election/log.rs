@@ -3,7 +3,7 @@
 use log::Level;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Refusal;
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::term::Term;
 
 use super::context::Context;
 use super::discovery::Searcher;

@@ -49,7 +49,7 @@ pub(super) fn ending(
         Refusal::Full => Some(Ending::Full),
         Refusal::Closed => Some(Ending::Closed),
         Refusal::Uninvited => Some(Ending::Uninvited),
-        Refusal::Misconduct | Refusal::Malformed | Refusal::OtherGame | Refusal::Flood => {
+        Refusal::Misconduct | Refusal::Malformed | Refusal::OtherRoom | Refusal::Flood => {
             Some(Ending::Refused)
         }
         _ => None,

@@ -36,7 +36,7 @@
 use alloc::vec::Vec;
 
 use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::Instant;
 
 use super::context::Context;

@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::invitation::InviteCode;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::Member;
-use seesaw_protocol::peer::{Hello, Message};
+use seesaw_protocol::peer::Hello;
 
 use super::{Context, Membership};
 use crate::input::LinkId;
@@ -30,8 +30,6 @@ pub(crate) enum Decision {
     /// The peer goes on to the election, and to enrolment if this player hosts. `is_known` says whether the peer is a
     /// member or invited.
     Accepted { is_known: bool },
-    /// This host refuses the peer, and closes the link.
-    Refused(RefusalReason),
     /// This player looks for its host, and the peer only knows the room's id, or an older invitation.
     Stranger,
 }
@@ -52,19 +50,14 @@ impl Membership {
         if context.state.is_removed(player) {
             if peers::is_from_host(hello) {
                 let removals = context.state.removal(player).copied().into_iter().collect();
-                out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
+                out.send(id, RoomDelta { removals, ..RoomDelta::default() }.into());
             }
             return Err(RefusalReason::Removed);
         }
 
         let was_member = context.state.is_member(player);
         let is_known = was_member || is_invited;
-        let is_outdated = context
-            .conditions
-            .required_feature
-            .is_some_and(|feature| !hello.features().contains(feature));
         let decision = match context.role {
-            Role::Host if is_outdated => Decision::Refused(RefusalReason::Outdated),
             Role::Neither if !is_known => Decision::Stranger,
             Role::Host | Role::Guest(_) | Role::Neither => Decision::Accepted { is_known },
         };
@@ -78,7 +71,7 @@ impl Membership {
         &self,
         peer: &Peer,
         context: &Context,
-    ) -> Result<Option<Delta>, RefusalReason> {
+    ) -> Result<Option<RoomDelta>, RefusalReason> {
         let player = peer.player();
         let state = context.state;
         if state.is_member(player) {
@@ -94,7 +87,7 @@ impl Membership {
         } else {
             let members =
                 Vec::from([Member { player, seat: state.next_seat(), request: peer.request() }]);
-            Ok(Some(Delta { members, ..Delta::default() }))
+            Ok(Some(RoomDelta { members, ..RoomDelta::default() }))
         }
     }
 }

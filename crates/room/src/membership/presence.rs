@@ -201,7 +201,7 @@ impl Membership {
     pub(crate) fn report(&self, context: &Context) -> Vec<Present> {
         let present = |&player: &PlayerId| {
             let round_trip_ms = self.round_trip(player, context.role, context.peers).map(in_millis);
-            Present { player, round_trip_ms, ready: false }
+            Present { player, round_trip_ms }
         };
         self.presence.players.iter().map(present).collect()
     }

@@ -4,11 +4,12 @@ use alloc::vec::Vec;
 
 use seesaw_proof::hash::{Purpose, hash, truncated};
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::delta::{Delta, Profile, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::Hello;
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::Claim;
 
 use super::{Context, Membership};
 use crate::identity::Identity;
@@ -36,8 +37,9 @@ impl Membership {
         Hello {
             version: PROTOCOL_VERSION,
             game: identity.room,
+            application: identity.application,
             key: identity.key,
-            nonce: identity.application.nonce(truncated(random)),
+            nonce: truncated(random).into(),
             incarnation: identity.me.incarnation,
             request: self.request,
             profile: self.profile.clone(),
@@ -54,7 +56,7 @@ impl Membership {
 
     /// Returns this player's current profile if `delta` may have overwritten it, so that the caller can set it again. A
     /// profile of this player in a peer's delta may come from before a reload.
-    pub(crate) fn profile_to_restore(&self, delta: &Delta) -> Option<Profile> {
+    pub(crate) fn profile_to_restore(&self, delta: &RoomDelta) -> Option<Profile> {
         let has_own_profile = delta.profiles.iter().any(|&(player, _)| player == self.me);
         has_own_profile.then(|| self.profile.profile.clone())
     }
@@ -66,7 +68,7 @@ impl Membership {
         profile: Profile,
         state: &RoomState,
         out: &mut Outbox,
-    ) -> Option<Delta> {
+    ) -> Option<RoomDelta> {
         let stamp = match state.stamped_profile(self.me) {
             Some(stored) if stored.profile == profile => {
                 self.profile = stored;
@@ -86,8 +88,8 @@ impl Membership {
         Some(self.profile_delta())
     }
 
-    pub(crate) fn profile_delta(&self) -> Delta {
-        Delta { profiles: Vec::from([(self.me, self.profile.clone())]), ..Delta::default() }
+    pub(crate) fn profile_delta(&self) -> RoomDelta {
+        RoomDelta { profiles: Vec::from([(self.me, self.profile.clone())]), ..RoomDelta::default() }
     }
 
     /// Applies a signature to this player's request, its profile or a removal. Returns the delta to merge, if any.
@@ -96,7 +98,7 @@ impl Membership {
         statement: Statement,
         signed_by: SignedBy,
         context: &Context,
-    ) -> Option<Delta> {
+    ) -> Option<RoomDelta> {
         if Member::statement(self.me) == statement {
             self.request = Some(signed_by);
             // The player who made the room entered itself as a member before its request was signed.
@@ -104,7 +106,7 @@ impl Membership {
                 && own.request.is_none()
             {
                 let members = Vec::from([Member { request: self.request, ..own }]);
-                return Some(Delta { members, ..Delta::default() });
+                return Some(RoomDelta { members, ..RoomDelta::default() });
             }
             return None;
         }

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::membership::Removal;
 
@@ -44,14 +44,14 @@ impl Membership {
         &mut self,
         statement: Statement,
         signed_by: SignedBy,
-    ) -> Option<Delta> {
+    ) -> Option<RoomDelta> {
         let mut statements =
             self.unsigned_removals.iter().map(|&(player, term)| Removal::statement(player, term));
         let index = statements.position(|pending| pending == statement)?;
         let (player, term) = self.unsigned_removals.swap_remove(index);
-        Some(Delta {
+        Some(RoomDelta {
             removals: Vec::from([Removal { player, term, signed_by }]),
-            ..Delta::default()
+            ..RoomDelta::default()
         })
     }
 
@@ -75,7 +75,7 @@ impl Membership {
     pub(crate) fn own_removal(
         &self,
         id: LinkId,
-        delta: &Delta,
+        delta: &RoomDelta,
         context: &Context,
     ) -> Option<OwnRemoval> {
         let removal = delta.removals.iter().find(|removal| removal.player == self.me)?;

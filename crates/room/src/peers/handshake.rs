@@ -63,9 +63,9 @@ impl Peers {
         let handshake = self.handshake_mut(id).ok_or(RefusalReason::OutOfPlace)?;
 
         if hello.game != identity.room {
-            return Err(RefusalReason::OtherGame);
+            return Err(RefusalReason::OtherRoom);
         }
-        if hello.application() != identity.application {
+        if hello.application != identity.application {
             return Err(RefusalReason::OtherApplication);
         }
         let contradicts_address =

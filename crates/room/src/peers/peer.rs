@@ -1,12 +1,11 @@
 //! The peer of an established link.
 
 use seesaw_proof::key::SignedBy;
-use seesaw_protocol::extension::{Feature, Features};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::invitation::InviteCode;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::Hello;
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
 
 use super::liveness::Liveness;
@@ -21,7 +20,6 @@ pub struct Peer {
     request: Option<SignedBy>,
     said_it_hosts: bool,
     hosted_alone: bool,
-    pub(super) features: Features,
     /// The invite code of the room that the peer has proved to know.
     proved_code: Option<InviteCode>,
     /// Whether the peer has sent anything after the handshake, which shows that it has accepted our hello.
@@ -58,7 +56,6 @@ impl Peer {
             request: hello.request,
             said_it_hosts: is_member && hosts,
             hosted_alone: hosts && !hello.has_guests,
-            features: hello.features(),
             proved_code,
             has_accepted_link: false,
             is_confirmed: false,
@@ -93,18 +90,6 @@ impl Peer {
     #[must_use]
     pub fn hosted_alone(&self) -> bool {
         self.hosted_alone
-    }
-
-    /// The additions to the protocol that the peer understands.
-    #[must_use]
-    pub fn features(&self) -> Features {
-        self.features
-    }
-
-    /// Whether the peer understands an addition to the protocol.
-    #[must_use]
-    pub fn understands(&self, feature: Feature) -> bool {
-        self.features.contains(feature)
     }
 
     /// The peer's page.

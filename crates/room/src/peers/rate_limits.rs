@@ -7,7 +7,6 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::gesture::Gesture;
 use seesaw_protocol::peer::Message;
 use seesaw_protocol::time::Instant;
 
@@ -21,13 +20,8 @@ pub(crate) struct RateLimits {
     messages: TokenBucket,
     pings: TokenBucket,
     digests: TokenBucket,
-    pulls: TokenBucket,
     claims: TokenBucket,
     suspicions: TokenBucket,
-    votes: TokenBucket,
-    gestures: TokenBucket,
-    reactions: TokenBucket,
-    notices: TokenBucket,
     late: TokenBucket,
 }
 
@@ -37,13 +31,8 @@ impl RateLimits {
             messages: TokenBucket::new(limits::MESSAGES, now),
             pings: TokenBucket::new(limits::PINGS, now),
             digests: TokenBucket::new(limits::DIGESTS, now),
-            pulls: TokenBucket::new(limits::PULLS, now),
             claims: TokenBucket::new(limits::CLAIMS, now),
             suspicions: TokenBucket::new(limits::SUSPICIONS, now),
-            votes: TokenBucket::new(limits::VOTES, now),
-            gestures: TokenBucket::new(limits::GESTURES, now),
-            reactions: TokenBucket::new(limits::REACTIONS, now),
-            notices: TokenBucket::new(limits::NOTICES, now),
             late: TokenBucket::new(limits::LATE, now),
         }
     }
@@ -51,23 +40,8 @@ impl RateLimits {
     /// Fills all buckets beyond their bursts, to allow for what the peer has sent while this page was stalled for
     /// `span`.
     pub(super) fn allow_backlog(&mut self, now: Instant, span: Duration) {
-        let Self {
-            messages,
-            pings,
-            digests,
-            pulls,
-            claims,
-            suspicions,
-            votes,
-            gestures,
-            reactions,
-            notices,
-            late,
-        } = self;
-        for bucket in [
-            messages, pings, digests, pulls, claims, suspicions, votes, gestures, reactions,
-            notices, late,
-        ] {
+        let Self { messages, pings, digests, claims, suspicions, late } = self;
+        for bucket in [messages, pings, digests, claims, suspicions, late] {
             bucket.overfill(now, span);
         }
     }
@@ -77,11 +51,6 @@ impl RateLimits {
         self.messages.take(now, 1)
     }
 
-    /// Charges for a notice. Returns `false` if that exceeds the rate limit.
-    pub(crate) fn charge_notice(&mut self, now: Instant) -> bool {
-        self.notices.take(now, 1)
-    }
-
     /// Charges for a refused message that an honest peer may send when it lags behind. Returns `false` if that exceeds
     /// the rate limit.
     pub(super) fn charge_late_message(&mut self, now: Instant) -> bool {
@@ -89,28 +58,22 @@ impl RateLimits {
     }
 
     /// Charges a message to the rate limit of its kind. Returns `false` if that exceeds the limit. Only kinds that are
-    /// answered or passed on have a limit of their own.
+    /// answered or passed on have a limit of their own. An application limits its own kinds.
     pub(crate) fn charge_by_kind(&mut self, now: Instant, message: &Message) -> bool {
         match message {
             Message::Ping { .. } => self.pings.take(now, 1),
-            Message::Checksum(_) | Message::Digest(_) => self.digests.take(now, 1),
-            Message::Pull { .. } => self.pulls.take(now, 1),
+            Message::Digest(..) => self.digests.take(now, 1),
             Message::Claim(_) | Message::HandOver => self.claims.take(now, 1),
             Message::Suspect(_) => self.suspicions.take(now, 1),
-            Message::Vote { .. } => self.votes.take(now, 1),
-            Message::Gesture(Gesture::React(_)) => self.reactions.take(now, 1),
-            Message::Gesture(_) | Message::Gestures(_) => self.gestures.take(now, 1),
             Message::Hello(_)
             | Message::Proof { .. }
             | Message::Refused(_)
             | Message::Bye
             | Message::Pong { .. }
-            | Message::Delta(_)
-            | Message::Push { .. }
-            | Message::Presence { .. }
-            | Message::Counts { .. }
-            | Message::Broadcast { .. }
-            | Message::SealHash { .. } => true,
+            | Message::Delta(..)
+            | Message::Presence(..)
+            | Message::Data(_)
+            | Message::Unknown => true,
         }
     }
 }

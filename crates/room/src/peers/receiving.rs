@@ -6,13 +6,8 @@
 //! 4. It is refused if it may not come at this point ([`is_expected`]).
 //! 5. The shell verifies its signatures ([`verification`]).
 
-use alloc::vec::Vec;
-
-use seesaw_protocol::application;
-use seesaw_protocol::extension::Notice;
-use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::peer::{self, Channel, Message};
 use seesaw_protocol::time::Instant;
-use seesaw_protocol::wire::{self, Decoded};
 
 use super::contact::{Buffering, Contact};
 use super::unverified::Unverified;
@@ -23,16 +18,6 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::{Command, RefusalReason};
-
-/// What a peer has sent.
-#[derive(Debug, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant, reason = "nearly all are messages, which must not allocate")]
-pub(crate) enum Read<'a> {
-    Message(Message),
-    Notices(Vec<Notice>),
-    /// Bytes that only the application understands.
-    Data(&'a [u8]),
-}
 
 impl Peers {
     /// Charges a received message to its link's rate limit. A message on a closed link passes, and `read` drops it.
@@ -57,14 +42,14 @@ impl Peers {
 
     /// Decodes and checks bytes that have just arrived, or that were buffered. Returns `Ok(None)` if there is nothing
     /// to handle now: the message was buffered or dropped, or the shell must verify its signatures first.
-    pub(crate) fn read<'a>(
+    pub(crate) fn read(
         &mut self,
         id: LinkId,
         channel: Channel,
-        bytes: &'a [u8],
+        bytes: &[u8],
         context: &Context,
         out: &mut Outbox,
-    ) -> Result<Option<Read<'a>>, RefusalReason> {
+    ) -> Result<Option<Message>, RefusalReason> {
         let now = context.now;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         if let Some(peer) = contact.peer_mut() {
@@ -85,18 +70,8 @@ impl Peers {
             },
         }
 
-        if is_established && let Some(data) = application::data(bytes) {
-            return Ok(Some(Read::Data(data)));
-        }
-        let is_host_link = context.host_link == Some(id);
-        let mut message = match wire::decode(bytes, is_host_link)? {
-            Decoded::Message(message) => message,
-            Decoded::Notices(notices) => {
-                check_notices(contact, &notices, channel, is_host_link, now)?;
-                return Ok(Some(Read::Notices(notices)));
-            }
-        };
-        if let Message::Presence { players, .. } = &mut message {
+        let mut message = peer::decode(bytes)?;
+        if let Message::Presence(players, _) = &mut message {
             // An honest host never reports more players than that.
             players.truncate(limits::LINKS);
         }
@@ -119,7 +94,7 @@ impl Peers {
             }
         }
         if checks.is_empty() {
-            return Ok(Some(Read::Message(message)));
+            return Ok(Some(message));
         }
 
         // The message waits until `end_verification` returns it.
@@ -159,51 +134,12 @@ impl Peers {
     }
 }
 
-/// Checks that a contact may send these notices on this channel, and charges them to its rate limit.
-fn check_notices(
-    contact: &mut Contact,
-    notices: &[Notice],
-    channel: Channel,
-    is_host_link: bool,
-    now: Instant,
-) -> Result<(), RefusalReason> {
-    let Some(peer) = contact.peer() else { return Err(RefusalReason::OutOfPlace) };
-    if notices.is_empty() {
-        // An extension that this version does not know decodes to no notices. It may use either channel.
-        return Ok(());
-    }
-    if channel != Channel::Control {
-        return Err(RefusalReason::OutOfPlace);
-    }
-    if is_host_link || peer.claims_to_host() {
-        // A host repeats notices with its presence reports, so only the limit on all messages applies.
-        return Ok(());
-    }
-    if contact.rate_limits.charge_notice(now) { Ok(()) } else { Err(RefusalReason::Flood) }
-}
-
 /// Whether a message may come on this channel, before or after the handshake.
 fn is_expected(message: &Message, channel: Channel, is_established: bool) -> bool {
-    match message {
-        Message::Refused(_) => channel == Channel::Control,
-        Message::Hello(_) | Message::Proof { .. } => channel == Channel::Control && !is_established,
-        Message::Ping { .. }
-        | Message::Pong { .. }
-        | Message::Suspect(_)
-        | Message::Gesture(_)
-        | Message::Gestures(_)
-        | Message::Counts { .. }
-        | Message::Broadcast { .. } => channel == Channel::Live && is_established,
-        Message::Bye
-        | Message::Delta(_)
-        | Message::Digest(_)
-        | Message::Checksum(_)
-        | Message::Pull { .. }
-        | Message::Push { .. }
-        | Message::Claim(_)
-        | Message::HandOver
-        | Message::Presence { .. }
-        | Message::Vote { .. }
-        | Message::SealHash { .. } => channel == Channel::Control && is_established,
-    }
+    let is_in_turn = match message {
+        Message::Refused(_) => true,
+        Message::Hello(_) | Message::Proof { .. } => !is_established,
+        _ => is_established,
+    };
+    is_in_turn && message.channel().is_none_or(|proper| proper == channel)
 }

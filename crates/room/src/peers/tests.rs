@@ -30,18 +30,15 @@ fn read(
         state: &owners.state,
         add_checks: &|_, _| Ok(()),
         guests: 0,
-        host_link: None,
     };
     let bytes = peer::encode(message).expect("it is small");
-    let read = owners.peers.read(LINK, channel, &bytes, &context, &mut Outbox::default())?;
-    Ok(read
-        .map(|read| if let Read::Message(message) = read { message } else { panic!("{read:?}") }))
+    owners.peers.read(LINK, channel, &bytes, &context, &mut Outbox::default())
 }
 
 #[test]
 fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     let mut owners = Owners::new(0, 2);
-    let signed = Message::Delta(renaming(1));
+    let signed = Message::from(renaming(1));
     let ping = Message::Ping { nonce: 1, round_trip_ms: None };
 
     for message in [&ping, &Message::Hello(hello(1, None))] {

@@ -4,15 +4,15 @@
 use alloc::vec::Vec;
 
 use seesaw_proof::key::{Check, SignedBy, Statement};
-use seesaw_protocol::delta::{Delta, StampedProfile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::peer::{Hello, Message};
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::profile::StampedProfile;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
 
 use super::handshake_state::Handshake;
-use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::state::RoomState;
 
@@ -22,10 +22,9 @@ pub(crate) struct Context<'a> {
     pub(crate) room: RoomId,
     pub(crate) state: &'a RoomState,
     /// Adds the signatures of the application's own entries in a delta.
-    pub(crate) add_checks: &'a dyn Fn(&Delta, &mut Checks<'_>) -> Result<(), RefusalReason>,
+    pub(crate) add_checks: &'a dyn Fn(&[u8], &mut Checks<'_>) -> Result<(), RefusalReason>,
     /// How many guests this player has.
     pub(crate) guests: usize,
-    pub(crate) host_link: Option<LinkId>,
 }
 
 /// The signatures that a message carries, and the cost of checking the message, counted in signatures. Signed messages
@@ -45,10 +44,10 @@ pub(super) fn checks(
             checks.add_hello(hello)?;
         }
         Message::Claim(claim) => checks.add_claim(Some(*claim))?,
-        Message::Digest(digest) => checks.add_claim(digest.claim)?,
-        Message::Delta(delta) | Message::Push { delta, .. } => {
+        Message::Digest(claim, _) => checks.add_claim(*claim)?,
+        Message::Delta(delta, data) => {
             checks.add_delta(delta)?;
-            (context.add_checks)(delta, &mut checks)?;
+            (context.add_checks)(data, &mut checks)?;
         }
         // The signatures of a hello are checked with the proof that follows it.
         Message::Hello(_)
@@ -56,17 +55,11 @@ pub(super) fn checks(
         | Message::Bye
         | Message::Ping { .. }
         | Message::Pong { .. }
-        | Message::Checksum(_)
-        | Message::Pull { .. }
         | Message::HandOver
         | Message::Suspect(_)
-        | Message::Presence { .. }
-        | Message::Vote { .. }
-        | Message::Gesture(_)
-        | Message::Gestures(_)
-        | Message::Counts { .. }
-        | Message::Broadcast { .. }
-        | Message::SealHash { .. } => {}
+        | Message::Presence(..)
+        | Message::Data(_)
+        | Message::Unknown => {}
     }
     let cost = checks.signatures.len().saturating_add(checks.extra_cost);
     Ok((checks.signatures, cost))
@@ -119,7 +112,7 @@ impl Checks<'_> {
         self.add_claim(hello.claim)
     }
 
-    fn add_delta(&mut self, delta: &Delta) -> Result<(), RefusalReason> {
+    fn add_delta(&mut self, delta: &RoomDelta) -> Result<(), RefusalReason> {
         self.add_claim(delta.claim)?;
         for member in &delta.members {
             self.add_request(member.player, member.request)?;

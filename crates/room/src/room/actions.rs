@@ -3,9 +3,12 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::{Delta, Profile};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::invitation::InviteCodes;
 use seesaw_protocol::peer::Message;
+use seesaw_protocol::profile::Profile;
+use seesaw_protocol::term::Term;
 
 use super::Room;
 use super::application::Application;
@@ -16,6 +19,13 @@ use crate::outbox::Outbox;
 use crate::output::RefusalReason;
 use crate::state::RoomState;
 use crate::status::Ending;
+
+/// The values whose change by a merge has consequences for the room.
+#[derive(Clone, Copy)]
+struct BeforeMerge {
+    term: Option<Term>,
+    codes: Option<InviteCodes>,
+}
 
 /// What a player can choose.
 impl Room {
@@ -58,45 +68,36 @@ impl Room {
 
 /// Writes to the replicated state.
 impl Room {
-    /// Merges a delta that this player has written.
-    pub fn merge(&mut self, app: &mut dyn Application, delta: &Delta) {
-        // This can't fail, because the application rejects only entries that a peer has written.
-        let _ = self.merge_from(app, delta, None);
+    /// Merges entries that this player has written.
+    pub fn merge(&mut self, app: &mut dyn Application, delta: &RoomDelta) {
+        let before = self.prepare_merge(app, delta);
+        app.merge(self, delta);
+        self.finish_merge(app, delta, None, before);
     }
 
     /// As a guest: drops the room's entries that can't be true from the host's delta. Returns whether the host is to
     /// blame for any of them.
-    pub fn screen_from_host(&mut self, state: &RoomState, delta: &mut Delta) -> bool {
+    pub fn screen_from_host(&mut self, state: &RoomState, delta: &mut RoomDelta) -> bool {
         state.screen_from_host(self.now, delta, &mut self.terms)
     }
 
-    /// Merges a peer's delta, and closes the links to the players that it removes. A delta from this player's host can
-    /// also change the host, or end the session by removing this player. The application must have screened the delta,
-    /// with [`screen_from_host`](Self::screen_from_host) or [`RoomState::screen_from_guest`].
+    /// Calls `merge`, which must merge `delta` together with any entries of the application that came with it, and acts
+    /// on the consequences. `from` is the link of the peer that sent the entries, or `None` if this player wrote them.
     ///
-    /// # Errors
-    ///
-    /// The error of [`Application::merge`]. The rest of the delta is merged all the same.
-    pub fn merge_received(
+    /// A peer's delta closes the links to the players that it removes. A delta from this player's host can also change
+    /// the host, or end the session by removing this player. The application must have screened a peer's delta, with
+    /// [`screen_from_host`](Self::screen_from_host) or [`RoomState::screen_from_guest`].
+    pub fn merge_with<A: Application, T>(
         &mut self,
-        app: &mut dyn Application,
-        link: LinkId,
-        delta: &Delta,
-    ) -> Result<(), RefusalReason> {
-        let is_from_host = self.role().host_link() == Some(link);
-        // Only the delta of this player's host can change the term.
-        let former_term = if is_from_host { app.state().host_term() } else { None };
-        let merged = self.merge_from(app, delta, Some(link));
-
-        if let Some(profile) = self.membership.profile_to_restore(delta) {
-            self.set_profile(app, profile);
-        }
-        if is_from_host {
-            self.stop_if_removed(app);
-            self.elect(app, election::Input::Merged(former_term));
-        }
-        self.dismiss_removed(app, delta);
-        merged
+        app: &mut A,
+        delta: &RoomDelta,
+        from: Option<LinkId>,
+        merge: impl FnOnce(&mut A, &mut Self) -> T,
+    ) -> T {
+        let before = self.prepare_merge(app, delta);
+        let result = merge(app, self);
+        self.finish_merge(app, delta, from, before);
+        result
     }
 
     /// Merges this player's profile again, after the application has discarded its state.
@@ -104,21 +105,33 @@ impl Room {
         self.merge(app, &self.membership.profile_delta());
     }
 
-    /// Lets the application merge a delta, announces its removals, and adopts its invite codes. `from` is `None` if
-    /// this player wrote the delta.
-    fn merge_from(
-        &mut self,
-        app: &mut dyn Application,
-        delta: &Delta,
-        from: Option<LinkId>,
-    ) -> Result<(), RefusalReason> {
+    fn prepare_merge(&mut self, app: &dyn Application, delta: &RoomDelta) -> BeforeMerge {
         // After the merge, a new removal could not be told from a known one.
         self.membership.announce_removals(&delta.removals, app.state(), &mut self.outbox);
+        BeforeMerge { term: app.state().host_term(), codes: app.conditions().invite_codes }
+    }
 
-        let codes_before = app.conditions().invite_codes;
-        let merged = app.merge(self, delta, from);
-        self.membership.adopt_codes(codes_before, app.conditions().invite_codes);
-        merged
+    fn finish_merge(
+        &mut self,
+        app: &mut dyn Application,
+        delta: &RoomDelta,
+        from: Option<LinkId>,
+        before: BeforeMerge,
+    ) {
+        self.membership.adopt_codes(before.codes, app.conditions().invite_codes);
+        if from.is_none() {
+            return;
+        }
+
+        if let Some(profile) = self.membership.profile_to_restore(delta) {
+            self.set_profile(app, profile);
+        }
+        // Only the delta of this player's host can change the term.
+        if from == self.role().host_link() {
+            self.stop_if_removed(app);
+            self.elect(app, election::Input::Merged(before.term));
+        }
+        self.dismiss_removed(app, delta);
     }
 }
 

@@ -4,11 +4,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_proof::key::{SignedBy, Statement};
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::extension::Notice;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{Channel, Message, Present};
-use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::peer::{Bytes, Channel, Message, Present};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::Room;
@@ -34,20 +33,12 @@ pub trait Application {
     /// What the application needs of the room at present.
     fn conditions(&self) -> Conditions;
 
-    /// Merges a delta into the state, and queues what it changed for the peers. The delta came on the link `from`, or
-    /// else this player wrote it. Only [`Room::merge`] calls this.
-    ///
-    /// # Errors
-    ///
-    /// The reason for which some of the application's own entries were rejected. The other entries are merged.
-    fn merge(
-        &mut self,
-        room: &mut Room,
-        delta: &Delta,
-        from: Option<LinkId>,
-    ) -> Result<(), RefusalReason>;
+    /// Merges entries that this player's room has written into the state, and queues what they changed for the peers.
+    fn merge(&mut self, room: &mut Room, delta: &RoomDelta);
 
-    /// Handles what a peer has sent after its handshake. The signatures in it are verified.
+    /// Handles a peer's [`RoomDelta`](Message::Delta), [`Digest`](Message::Digest), [`Presence`](Message::Presence) or
+    /// [`Data`](Message::Data). The signatures in it are verified. The room has already taken the term from a digest,
+    /// and the players from a presence report. The application merges a delta with [`Room::merge_with`].
     ///
     /// # Errors
     ///
@@ -56,7 +47,8 @@ pub trait Application {
         &mut self,
         room: &mut Room,
         link: LinkId,
-        received: Received<'_>,
+        channel: Channel,
+        message: &mut Message,
     ) -> Result<(), RefusalReason>;
 
     /// Reacts to a change in the room.
@@ -67,33 +59,31 @@ pub trait Application {
     fn advance(&mut self, room: &mut Room, step: Step);
 
     /// What a reload must bring back: [`Saved::state`](crate::Saved::state) and [`Saved::data`](crate::Saved::data).
-    fn save(&mut self) -> (Delta, Vec<u8>);
+    fn save(&mut self) -> (RoomDelta, Vec<u8>);
 
     /// A lower bound for the room's time that is saved, and from which the clock continues after a reload.
-    #[doc(hidden)]
     fn latest_time(&self, _now: Instant) -> RoomTime {
         RoomTime::default()
     }
 
     /// The id of the lobby in which the players are gathering, if they are. A host that is lost there has longer to
     /// return.
-    #[doc(hidden)]
-    fn lobby(&self) -> Option<RoundId> {
+    fn lobby(&self) -> Option<LobbyId> {
         None
     }
 
-    /// Adds the signatures of the application's own entries in a peer's delta.
+    /// Adds the signatures of the application's own entries in a peer's delta, which are encoded in `data`.
     ///
     /// # Errors
     ///
     /// The reason for which the room is to refuse the delta.
-    fn add_checks(&self, _delta: &Delta, _checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
+    fn add_checks(&self, _data: &[u8], _checks: &mut Checks<'_>) -> Result<(), RefusalReason> {
         Ok(())
     }
 
     /// As the host: tells a guest who is connected. An application can add what it knows about each player.
     fn send_presence(&self, room: &mut Room, link: LinkId, players: Vec<Present>) {
-        room.outbox().send(link, Message::Presence { pause: None, players });
+        room.outbox().send(link, Message::Presence(players, Bytes::new()));
     }
 
     /// The highest incarnation of a player that the state shows. The room refuses a hello that is far above it.
@@ -113,17 +103,9 @@ pub trait Application {
     }
 }
 
-/// What a peer has sent to the application.
-#[derive(Debug)]
-pub enum Received<'a> {
-    /// Any message that does not only concern the link or the election. The room has already taken the term from a
-    /// digest, and the players from a presence report.
-    Message(&'a mut Message),
-    /// A notice. An announced feature is recorded already, and is passed on only the first time.
-    Notice(Notice),
-    /// The bytes of [`Outbox::send_data`](crate::Outbox::send_data).
-    Data(Channel, &'a [u8]),
-}
+/// Tells one gathering of a room's players from the next; see [`Application::lobby`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LobbyId(pub u16);
 
 /// Something that has happened in the room.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

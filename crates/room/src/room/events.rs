@@ -3,9 +3,9 @@
 use alloc::vec::Vec;
 
 use seesaw_proof::key::{Signature, SignedBy, Statement};
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::peer::{Message, Refusal};
-use seesaw_protocol::stage::{Claim, Term};
+use seesaw_protocol::term::{Claim, Term};
 
 use super::Room;
 use super::application::{Application, Change};
@@ -67,20 +67,9 @@ impl Room {
     }
 
     /// Closes all links with the players whom a delta has removed.
-    pub(super) fn dismiss_removed(&mut self, app: &mut dyn Application, delta: &Delta) {
+    pub(super) fn dismiss_removed(&mut self, app: &mut dyn Application, delta: &RoomDelta) {
         for link in self.peers.links_to_removed(&delta.removals) {
             self.dismiss(app, link, Refusal::Removed, CloseCause::Refused(RefusalReason::Removed));
-        }
-    }
-
-    /// As the host: refuses the guests that lack a feature which the application requires.
-    pub(super) fn refuse_outdated(&mut self, app: &mut dyn Application) {
-        if self.role().is_host()
-            && let Some(feature) = app.conditions().required_feature
-        {
-            for link in self.peers.find_all(&|peer| !peer.understands(feature)) {
-                self.refuse(app, link, RefusalReason::Outdated);
-            }
         }
     }
 
@@ -233,7 +222,7 @@ impl Room {
     fn raise_term(&mut self, app: &mut dyn Application, claim: Claim) {
         // The election has already checked that the rise is within the limit, so the result is not needed.
         self.terms.try_accept(self.now, app.state().host_term(), claim.term.number);
-        self.merge(app, &Delta { claim: Some(claim), ..Delta::default() });
+        self.merge(app, &RoomDelta { claim: Some(claim), ..RoomDelta::default() });
     }
 
     /// Asks the shell to sign the highest term if it is unsigned. Only this player's own term can be unsigned.
@@ -317,7 +306,7 @@ impl Room {
             && term.statement() == statement
         {
             let claim = Some(Claim { term, signed_by: Some(signed_by) });
-            self.merge(app, &Delta { claim, ..Delta::default() });
+            self.merge(app, &RoomDelta { claim, ..RoomDelta::default() });
             return;
         }
 

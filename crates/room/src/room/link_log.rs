@@ -102,11 +102,11 @@ mod tests {
         let name = Name::clean("Ben").unwrap();
         let mut log = LinkLog::new();
         for link in [LinkId(1), LinkId(2)] {
-            log.refused(NOW, link, Some(&name), RefusalReason::ClosedRound);
+            log.refused(NOW, link, Some(&name), RefusalReason::Untimely);
         }
 
         log.closed(NOW, LinkId(1), Some(&name), CloseCause::Goodbye);
 
-        assert_eq!(log.logged_refusals, [(LinkId(2), RefusalReason::ClosedRound)]);
+        assert_eq!(log.logged_refusals, [(LinkId(2), RefusalReason::Untimely)]);
     }
 }

@@ -1,14 +1,13 @@
 //! Routes each message of a peer to the owner that handles it, or to the application. Whoever refuses a message returns
 //! the reason, and the functions here pass it up to the place where the message was read.
 
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::extension::{Feature, Notice};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::peer::{Channel, Hello, Message};
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::RoomTime;
 
 use super::Room;
-use super::application::{Application, Change, Received};
+use super::application::{Application, Change};
 use super::events::Enrolment;
 use crate::clock::ClockJump;
 use crate::connections::CloseCause;
@@ -16,7 +15,7 @@ use crate::election::{Input, Via};
 use crate::input::LinkId;
 use crate::membership::{Decision, OwnRemoval, Turnover};
 use crate::output::RefusalReason;
-use crate::peers::{self, Read};
+use crate::peers;
 use crate::role::Role;
 use crate::status::Ending;
 
@@ -83,7 +82,7 @@ impl Room {
 
         let is_link_down = verified.is_link_down();
         let (mut message, queued) = verified.into_messages();
-        self.dispatch(app, link, &mut message);
+        self.dispatch(app, link, Channel::Control, &mut message);
         for bytes in &queued {
             self.read(app, link, Channel::Control, bytes);
         }
@@ -98,20 +97,11 @@ impl Room {
             now: self.now,
             room: self.identity.room,
             state: app.state(),
-            add_checks: &|delta, checks| app.add_checks(delta, checks),
+            add_checks: &|data, checks| app.add_checks(data, checks),
             guests: self.membership.presence().guests(self.role()),
-            host_link: self.role().host_link(),
         };
         match self.peers.read(link, channel, bytes, &context, &mut self.outbox) {
-            Ok(Some(Read::Message(ref mut message))) => self.dispatch(app, link, message),
-            Ok(Some(Read::Notices(notices))) => {
-                for notice in notices {
-                    self.route_notice(app, link, notice);
-                }
-            }
-            Ok(Some(Read::Data(data))) => {
-                self.pass_to_application(app, link, Received::Data(channel, data));
-            }
+            Ok(Some(ref mut message)) => self.dispatch(app, link, channel, message),
             // The message has to wait, or was dropped.
             Ok(None) => {}
             Err(reason) => self.refuse(app, link, reason),
@@ -119,10 +109,16 @@ impl Room {
     }
 
     /// Handles a message whose signatures are valid. Ignores it if the sender's role does not allow such a message.
-    fn dispatch(&mut self, app: &mut dyn Application, link: LinkId, message: &mut Message) {
+    fn dispatch(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        channel: Channel,
+        message: &mut Message,
+    ) {
         // A peer may send this player's removal just before it refuses the link. Handle that delta before `confirm`,
         // which would record that the peer has accepted the link. The refusal could then no longer end this session.
-        if let Message::Delta(delta) = message {
+        if let Message::Delta(delta, _) = message {
             let own_removal = self.with_membership(app, |membership, context, _| {
                 membership.own_removal(link, delta, context)
             });
@@ -145,7 +141,7 @@ impl Room {
         if !self.role().relation_to(link).may_send(message) {
             return;
         }
-        if let Err(reason) = self.route_message(app, link, message) {
+        if let Err(reason) = self.route_message(app, link, channel, message) {
             self.refuse(app, link, reason);
         }
     }
@@ -155,6 +151,7 @@ impl Room {
         &mut self,
         app: &mut dyn Application,
         link: LinkId,
+        channel: Channel,
         message: &mut Message,
     ) -> RoutingResult {
         let out = &mut self.outbox;
@@ -178,44 +175,22 @@ impl Room {
             Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),
             Message::Suspect(term) => self.elect(app, Input::Suspect(link, term)),
             Message::HandOver => self.elect(app, Input::AskedToHost),
-            Message::Digest(ref digest) => {
-                self.receive_claim(app, link, digest.claim, Via::Digest);
-                app.receive(self, link, Received::Message(message))?;
+            Message::Digest(claim, _) => {
+                self.receive_claim(app, link, claim, Via::Digest);
+                app.receive(self, link, channel, message)?;
             }
-            Message::Presence { ref players, .. } => {
+            Message::Presence(ref players, _) => {
                 let Turnover { came, left } = self
                     .with_membership(app, |membership, context, out| {
                         membership.receive_report(players, context, out)
                     });
                 app.handle_change(self, Change::Presence { came: &came, left: &left });
-                app.receive(self, link, Received::Message(message))?;
+                app.receive(self, link, channel, message)?;
             }
-            _ => app.receive(self, link, Received::Message(message))?,
+            Message::Delta(..) | Message::Data(_) => app.receive(self, link, channel, message)?,
+            Message::Unknown => {}
         }
         Ok(())
-    }
-
-    /// Passes a notice to the application. An announced feature is recorded, and passed on only the first time.
-    fn route_notice(&mut self, app: &mut dyn Application, link: LinkId, notice: Notice) {
-        let is_news = match notice {
-            Notice::Understands(feature) => self.peers.record_feature(link, feature),
-            _ => true,
-        };
-        if is_news {
-            self.pass_to_application(app, link, Received::Notice(notice));
-        }
-    }
-
-    /// Passes a peer's notice or data to the application, and refuses it if the application returns an error.
-    fn pass_to_application(
-        &mut self,
-        app: &mut dyn Application,
-        link: LinkId,
-        received: Received<'_>,
-    ) {
-        if let Err(reason) = app.receive(self, link, received) {
-            self.refuse(app, link, reason);
-        }
     }
 
     fn receive_goodbye(&mut self, app: &mut dyn Application, link: LinkId) {
@@ -270,7 +245,6 @@ impl Room {
         app.handle_change(self, Change::Linked(link));
 
         match arrival.decision {
-            Decision::Refused(reason) => self.refuse(app, link, reason),
             Decision::Stranger => self.elect(app, Input::MetStranger(link)),
             Decision::Accepted { is_known } => {
                 self.membership.record_return(hello.replica().player);
@@ -285,12 +259,6 @@ impl Room {
                     }
                 }
             }
-        }
-
-        // Announce features last. A peer treats any message but a refusal as the sign that it was accepted, so a
-        // refusal from the code above must reach the peer first.
-        for &feature in Feature::ANNOUNCED {
-            self.peers.notify(link, &Notice::Understands(feature), &mut self.outbox);
         }
     }
 
@@ -320,7 +288,7 @@ impl Room {
         // A hello does not wait for the signature of its profile, and an unsigned profile can't be passed on.
         if hello.profile.signed_by.is_some() {
             let profiles = [(hello.replica().player, hello.profile.clone())].into();
-            self.merge(app, &Delta { profiles, ..Delta::default() });
+            self.merge(app, &RoomDelta { profiles, ..RoomDelta::default() });
         }
         // If the guest knows a higher term, this host outbids it.
         self.elect(app, Input::Claim(link, hello.claim, Via::Admission));

@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 use core::ops::Deref;
 
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::membership::Member;
 
@@ -39,7 +39,7 @@ impl Directory {
     }
 
     /// As [`RoomState::merge`], but forgets other players to make space for those of the delta.
-    pub(super) fn merge(&mut self, delta: &Delta, me: PlayerId) -> RoomKeys {
+    pub(super) fn merge(&mut self, delta: &RoomDelta, me: PlayerId) -> RoomKeys {
         // The sender lists the members in the order in which it would forget them. Moving each one to the end of the
         // list adopts that order, except for the members whom this page has recently seen itself.
         for member in &delta.members {
@@ -107,7 +107,7 @@ impl Directory {
 
     /// As [`RoomState::delta`], with the members in the order in which they are forgotten. The page that merges the
     /// delta takes that order over.
-    pub(super) fn delta(&self, keys: &RoomKeys) -> Delta {
+    pub(super) fn delta(&self, keys: &RoomKeys) -> RoomDelta {
         let mut delta = self.state.delta(keys);
         delta.members.sort_by_cached_key(|member| self.recency(member.player));
         delta
@@ -116,7 +116,7 @@ impl Directory {
     /// For the host: a delta that renumbers the members' seats without the gaps that forgotten members have left.
     /// Returns `None` while unused seat numbers remain. The members keep their order of arrival. No number rises,
     /// because a merge keeps the lower of a member's two seats.
-    pub(super) fn seat_renumbering(&self) -> Option<Delta> {
+    pub(super) fn seat_renumbering(&self) -> Option<RoomDelta> {
         if self.next_seat() < SEATS {
             return None;
         }
@@ -127,7 +127,7 @@ impl Directory {
             let rank = sort_keys.iter().filter(|&&other| other < sort_key(member)).count();
             member.seat = member.seat.min(rank.try_into().unwrap_or(SEATS));
         }
-        Some(Delta { members, ..Delta::default() })
+        Some(RoomDelta { members, ..RoomDelta::default() })
     }
 
     /// A rank that is greater for a player who was connected more recently. A forgotten player has none.

@@ -1,13 +1,13 @@
-//! What two pages with a shared state send each other as [data](seesaw_protocol::application::DATA), in postcard's
+//! What two pages with a shared state send each other as [data](Message::Data), in postcard's
 //! format.
 
-// A state with `#[derive(Shared)]` has other bytes in these frames, so its tag is that of the application's name
+// A state with `#[derive(Shared)]` has other bytes in these frames, so its application id is that of its name
 // followed by a zero byte and the text `edited in place`.
 
 use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{self, Channel, DecodeError};
+use seesaw_protocol::peer::{Channel, DecodeError, Message};
 use seesaw_protocol::time::RoomTime;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -23,26 +23,27 @@ pub(super) enum Frame<'a> {
     Subscribe {
         hash: u64,
     },
-    /// The next bytes of an encoded delta. A whole state is a delta too.
+    /// The next bytes of an encoded delta, of which more follow. A whole state is a delta too.
     Part {
-        is_last: bool,
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
     /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
     Acknowledge,
     Ephemeral(Vec<Ephemeral<'a>>),
-    /// The last [`Part`](Self::Part) of a delta, for a peer that has
-    /// [announced](seesaw_protocol::extension::Feature::Readings) that it can decode this. No reading of the
-    /// application's clock that went into the delta is above `reading`.
-    TimedPart {
+    /// The last bytes of a delta. No reading of the application's clock that went into the delta is above `reading`.
+    LastPart {
         reading: RoomTime,
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
-    /// Members with their persons, for a peer that has [announced](seesaw_protocol::extension::Feature::People) that it
-    /// can decode this.
+    /// Members with their persons.
     People(Vec<(PlayerId, PlayerId)>),
+    /// Asks for all entries of the room's own state.
+    PullRoster,
+    /// A kind of frame that a later version has added. It is never sent.
+    #[serde(other)]
+    Unknown,
 }
 
 /// An encoded ephemeral message.
@@ -53,13 +54,19 @@ pub(super) struct Ephemeral<'a> {
     pub(super) bytes: &'a [u8],
 }
 
-impl Frame<'_> {
+impl<'a> Frame<'a> {
+    /// Decodes a frame, and skips any fields that a later version has appended.
+    pub(super) fn decode(bytes: &'a [u8]) -> Result<Self, DecodeError> {
+        postcard::from_bytes(bytes).map_err(|_| DecodeError::Malformed)
+    }
+
     pub(super) const fn channel(&self) -> Channel {
         if matches!(self, Self::Ephemeral(_)) { Channel::Live } else { Channel::Control }
     }
 
     pub(super) fn send(&self, link: LinkId, out: &mut Outbox) {
-        out.send_data(link, self.channel(), &peer::plain_bytes(self));
+        let data = out.encode_data(self);
+        out.send_on(link, self.channel(), Message::Data(data));
     }
 }
 
@@ -93,9 +100,10 @@ mod tests {
 
         for (frame, bytes) in [
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
-            (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),
+            (Frame::Part { bytes: &[7, 8] }, &[1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
-            (Frame::TimedPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
+            (Frame::PullRoster, &[6]),
+            (Frame::LastPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
             (
                 Frame::People([(ephemeral.sender, ephemeral.sender)].into()),
                 &[&[5, 1], &sender[..], &sender].concat(),
@@ -103,8 +111,8 @@ mod tests {
             (Frame::Ephemeral([ephemeral].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
         ] {
             assert_eq!(encode(&frame), bytes);
-            assert_eq!(decode(bytes), Ok(frame));
-            assert!(decode::<Frame<'_>>(&[bytes, &[0]].concat()).is_err());
+            assert_eq!(Frame::decode(&[bytes, &[0]].concat()).as_ref(), Ok(&frame));
+            assert_eq!(Frame::decode(bytes), Ok(frame));
         }
     }
 }

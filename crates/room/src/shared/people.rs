@@ -5,7 +5,6 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::extension::Feature;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 
@@ -99,17 +98,9 @@ impl People {
         Self(announced)
     }
 
-    /// Sends this list if the peer can decode it, and if it differs from the one that was `last_sent` on the link.
-    pub(super) fn send_if_changed(
-        &self,
-        last_sent: &mut Self,
-        link: LinkId,
-        view: &View<'_>,
-        out: &mut Outbox,
-    ) {
-        if last_sent != self
-            && view.peers.get(link).is_some_and(|peer| peer.understands(Feature::People))
-        {
+    /// Sends this list if it differs from the one that was `last_sent` on the link.
+    pub(super) fn send_if_changed(&self, last_sent: &mut Self, link: LinkId, out: &mut Outbox) {
+        if last_sent != self {
             last_sent.0.clone_from(&self.0);
             Frame::People(self.0.clone()).send(link, out);
         }

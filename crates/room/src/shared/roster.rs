@@ -1,21 +1,22 @@
 //! Replicates the [`RoomState`] over one link. Only a host and its guest exchange it.
 
-use alloc::vec::Vec;
 use core::mem::take;
 
-use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::Message;
+use seesaw_protocol::peer::{Bytes, Message};
 use seesaw_protocol::time::Instant;
 
 use super::directory::Directory;
+use super::frame::Frame;
 use super::limits::TERM_INTERVAL;
 use crate::input::LinkId;
-use crate::limits::{ENTRIES_PER_MESSAGE, MEMBERS};
+use crate::limits::{ENTRIES_PER_MESSAGE, MEMBERS, PULLS};
 use crate::output::RefusalReason;
 use crate::role::Relation;
 use crate::room::Room;
 use crate::state::{RoomKeys, RoomState};
+use crate::token_bucket::TokenBucket;
 
 /// Tracks which entries of the room state, such as members and profiles, must be sent or requested on one link.
 #[derive(Debug)]
@@ -30,16 +31,19 @@ pub(super) struct Roster {
     was_peer_guest: bool,
     /// When this player next sends its term, if the peer is its host then.
     send_term_at: Instant,
+    /// The rate limit on the peer's requests for all entries.
+    pulls: TokenBucket,
 }
 
 impl Roster {
-    pub(super) fn new(state: &RoomState) -> Self {
+    pub(super) fn new(state: &RoomState, now: Instant) -> Self {
         Self {
             unsent: state.keys(),
             has_sent: false,
             needs_pull: false,
             was_peer_guest: false,
             send_term_at: Instant::default(),
+            pulls: TokenBucket::new(PULLS, now),
         }
     }
 
@@ -79,7 +83,12 @@ impl Roster {
         if !self.unsent.is_empty() && !waits {
             self.has_sent = true;
             let unsent = take(&mut self.unsent);
-            room.outbox().send_delta(link, state.delta(&unsent));
+            let delta = state.delta(&unsent);
+            if !delta.is_empty() {
+                for part in delta.into_parts(ENTRIES_PER_MESSAGE) {
+                    room.outbox().send(link, part.into());
+                }
+            }
         }
 
         if self.was_peer_guest && room.role().host_link() == Some(link) {
@@ -90,7 +99,7 @@ impl Roster {
         }
         if self.needs_pull {
             self.needs_pull = false;
-            room.outbox().send(link, Message::Pull { sections: Vec::new(), everything: true });
+            Frame::PullRoster.send(link, room.outbox());
         }
     }
 
@@ -111,7 +120,7 @@ impl Roster {
         state: &RoomState,
         room: &mut Room,
         link: LinkId,
-        delta: &mut Delta,
+        delta: &mut RoomDelta,
     ) -> bool {
         let view = room.view();
         match (view.role.relation_to(link), state.host_term(), view.peers.get(link)) {
@@ -134,26 +143,30 @@ impl Roster {
         }
         true
     }
-}
 
-/// Answers a member's request for the room state with all entries, and ignores a request from any other peer. Fails if
-/// the answer would exceed the peer's rate limit.
-pub(super) fn answer_pull(
-    state: &Directory,
-    room: &mut Room,
-    link: LinkId,
-) -> Result<(), RefusalReason> {
-    let is_member = room.view().peers.get(link).is_some_and(|peer| state.is_member(peer.player()));
-    if !is_member {
-        return Ok(());
+    /// Answers a member's request for the room state with all entries, and ignores a request from any other peer. Fails if
+    /// the request or its answer exceeds a rate limit.
+    pub(super) fn answer_pull(
+        &mut self,
+        state: &Directory,
+        room: &mut Room,
+        link: LinkId,
+    ) -> Result<(), RefusalReason> {
+        if !self.pulls.take(room.view().now, 1) {
+            return Err(RefusalReason::Flood);
+        }
+        let is_member =
+            room.view().peers.get(link).is_some_and(|peer| state.is_member(peer.player()));
+        if !is_member {
+            return Ok(());
+        }
+        let parts = state.delta(&state.keys()).into_parts(ENTRIES_PER_MESSAGE);
+        room.send_answer(link, parts.into_iter().map(Message::from).collect())
     }
-    let parts = state.delta(&state.keys()).into_parts(ENTRIES_PER_MESSAGE);
-    room.send_answer(link, parts.into_iter().map(Message::Delta).collect())
 }
 
 /// Tells a host or a guest which term this player follows. The peer answers if it knows a higher term, and a
 /// host also says who is connected.
 pub(super) fn send_term(state: &RoomState, room: &mut Room, link: LinkId) {
-    room.outbox()
-        .send(link, Message::Digest(Digest { claim: state.claim(), sections: Vec::new() }));
+    room.outbox().send(link, Message::Digest(state.claim(), Bytes::new()));
 }

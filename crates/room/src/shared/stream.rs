@@ -12,7 +12,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::time::RoomTime;
 
 use super::frame::{self, Frame};
@@ -84,9 +83,6 @@ impl<T: State> Stream<T> {
     ) {
         if !self.is_subscribed_to_peer && view.role.relation_to(link) != Relation::Other {
             self.is_subscribed_to_peer = true;
-            // The features go first, so that the peer knows them before it sends its first part.
-            view.peers.notify(link, &Notice::Understands(Feature::Readings), out);
-            view.peers.notify(link, &Notice::Understands(Feature::People), out);
             Frame::Subscribe { hash: value.hash() }.send(link, out);
         }
 
@@ -116,20 +112,14 @@ impl<T: State> Stream<T> {
             if !self.pacer.try_acquire(link, pace::interval(STATE_INTERVAL, view), view, out) {
                 break;
             }
-            self.send_part(link, timestamp, view, out);
+            self.send_part(link, timestamp, out);
         }
     }
 
     /// Sends as much as the flow-control window allows. It ignores the rate limit, because the link is about to close.
-    pub(super) fn flush_at_once(
-        &mut self,
-        link: LinkId,
-        timestamp: RoomTime,
-        view: &View<'_>,
-        out: &mut Outbox,
-    ) {
+    pub(super) fn flush_at_once(&mut self, link: LinkId, timestamp: RoomTime, out: &mut Outbox) {
         while self.can_send() {
-            self.send_part(link, timestamp, view, out);
+            self.send_part(link, timestamp, out);
         }
     }
 
@@ -141,8 +131,8 @@ impl<T: State> Stream<T> {
     }
 
     /// Sends the next part of the delta in progress, or else the first part of the unsent delta. The last part carries
-    /// `timestamp`, the application's clock, if the peer's version supports that.
-    fn send_part(&mut self, link: LinkId, timestamp: RoomTime, view: &View<'_>, out: &mut Outbox) {
+    /// `timestamp`, the application's clock.
+    fn send_part(&mut self, link: LinkId, timestamp: RoomTime, out: &mut Outbox) {
         let (payload, start) = match self.sending.take() {
             Some(in_progress) => in_progress,
             None => {
@@ -154,10 +144,10 @@ impl<T: State> Stream<T> {
         let end = payload.len().min(start + PART_BYTES);
         let is_last = end == payload.len();
         let bytes = &payload[start..end];
-        if is_last && view.peers.get(link).is_some_and(|peer| peer.understands(Feature::Readings)) {
-            Frame::TimedPart { reading: timestamp, bytes }.send(link, out);
+        if is_last {
+            Frame::LastPart { reading: timestamp, bytes }.send(link, out);
         } else {
-            Frame::Part { is_last, bytes }.send(link, out);
+            Frame::Part { bytes }.send(link, out);
         }
 
         self.bytes_in_flight += end - start;

@@ -20,9 +20,9 @@ use alloc::string::String;
 use alloc::vec;
 
 use delta_crdt::{Max, PnCounter, lattice};
-use seesaw_protocol::application::{self, ApplicationId, DATA};
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Replica;
+use seesaw_protocol::peer;
 use seesaw_protocol::time::Instant;
 use serde::Deserialize;
 
@@ -43,8 +43,24 @@ type Page = Session<Shared<Board, String>>;
 type Script = testing::Script<Page>;
 
 impl Subject for Page {
+    type Message = Message;
+    type Delta = RoomDelta;
+
     fn start(config: Config, now: Instant) -> Self {
-        Self::open_as(config, ApplicationId::SEESAW, &Setup::default(), now)
+        Self::open_as(config, testing::application(), &Setup::default(), now)
+    }
+
+    fn wrap(message: Message) -> (Channel, Message) {
+        (message.channel().unwrap_or(Channel::Control), message)
+    }
+
+    fn unwrap(message: Message) -> Message {
+        message
+    }
+
+    fn merge(&mut self, delta: &RoomDelta) {
+        let (application, room) = self.parts_mut();
+        room.merge(application, delta);
     }
 
     fn refusal(event: &Event) -> Option<RefusalReason> {
@@ -58,6 +74,25 @@ impl Subject for Page {
     fn parts(&mut self) -> (&mut dyn Application, &mut Room) {
         let (shared, room) = self.parts_mut();
         (shared, room)
+    }
+}
+
+/// The encoded message that carries these bytes of the application.
+fn data(bytes: &[u8]) -> Vec<u8> {
+    peer::encode(&Message::Data(bytes.into())).unwrap()
+}
+
+/// The application's bytes in an encoded message. They are leaked, because frames borrow from them.
+fn data_in(message: &[u8]) -> Option<&'static [u8]> {
+    let Ok(Message::Data(data)) = peer::decode(message) else { return None };
+    Some(data.into_vec().leak())
+}
+
+fn part(is_last: bool, bytes: &[u8]) -> Frame<'_> {
+    if is_last {
+        Frame::LastPart { reading: RoomTime::default(), bytes }
+    } else {
+        Frame::Part { bytes }
     }
 }
 
@@ -87,7 +122,7 @@ impl Script {
     }
 
     fn frame(&mut self, link: LinkId, frame: &Frame<'_>) {
-        let bytes = [&[DATA], &frame::encode(frame)[..]].concat();
+        let bytes = data(&frame::encode(frame));
         self.input(Input::Received { link, channel: frame.channel(), bytes });
     }
 
@@ -95,7 +130,7 @@ impl Script {
         let bytes = frame::encode(delta);
         let last = bytes.len().div_ceil(PART_BYTES) - 1;
         for (index, bytes) in bytes.chunks(PART_BYTES).enumerate() {
-            self.frame(link, &Frame::Part { is_last: index == last, bytes });
+            self.frame(link, &part(index == last, bytes));
         }
     }
 
@@ -107,10 +142,10 @@ impl Script {
 
     fn frames(&self, on: LinkId) -> Vec<Frame<'_>> {
         let sent = self.commands.iter().filter_map(|command| match command {
-            Command::Send { link, bytes, .. } if *link == on => application::data(bytes),
+            Command::Send { link, bytes, .. } if *link == on => data_in(bytes),
             _ => None,
         });
-        sent.map(|bytes| frame::decode(bytes).unwrap()).collect()
+        sent.map(|bytes| Frame::decode(bytes).unwrap()).collect()
     }
 
     /// Closes the page, and returns what it has saved last.
@@ -125,7 +160,7 @@ impl Script {
     /// The bytes of all parts that were sent on a link.
     fn stream(&self, link: LinkId) -> Vec<u8> {
         let parts = self.frames(link).into_iter().filter_map(|frame| match frame {
-            Frame::Part { bytes, .. } => Some(bytes),
+            Frame::Part { bytes } | Frame::LastPart { bytes, .. } => Some(bytes),
             _ => None,
         });
         parts.flatten().copied().collect()
@@ -175,7 +210,7 @@ fn a_guest_is_not_connected_until_the_whole_state_has_arrived() {
     for (is_last, connection) in
         [(false, Connection::CatchingUp), (true, Connection::Connected { server: true })]
     {
-        script.frame(script.link(0), &Frame::Part { is_last, bytes: &[0] });
+        script.frame(script.link(0), &part(is_last, &[0]));
         assert_eq!(script.session.connection(), connection);
     }
 }
@@ -207,8 +242,8 @@ fn a_busy_page_joins_its_deltas_and_never_floods() {
 
     let frames = script.frames(link);
     assert!((100..130).contains(&frames.len()), "{}", frames.len());
-    let last = Frame::Part { is_last: true, bytes: &frame::encode(&count(0, 5_000)) };
-    assert_eq!(frames.last(), Some(&last));
+    let last = frame::encode(&count(0, 5_000));
+    assert!(matches!(frames.last(), Some(Frame::LastPart { bytes, .. }) if *bytes == last));
 }
 
 #[test]
@@ -253,12 +288,12 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
         Frame::Ephemeral((0..times).map(|_| Ephemeral { sender: player(1), bytes }).collect())
     };
     let long = frame::encode(&"x".repeat(MESSAGE_BYTES));
-    let endless = Frame::Part { is_last: false, bytes: &[0; PART_BYTES] };
+    let endless = Frame::Part { bytes: &[0; PART_BYTES] };
 
     for (frame, times) in [
-        (Frame::Part { is_last: true, bytes: &[0xff; 3] }, 1),
+        (Frame::LastPart { reading: RoomTime::default(), bytes: &[0xff; 3] }, 1),
         (endless, MERGED_BYTES / PART_BYTES + 1),
-        (Frame::Part { is_last: true, bytes: &[0, 0] }, 2_000),
+        (Frame::LastPart { reading: RoomTime::default(), bytes: &[0, 0] }, 2_000),
         (Frame::Subscribe { hash: 0 }, 1),
         (Frame::Acknowledge, 1),
         (ephemeral(&[1, 0xff], 1), 1),
@@ -281,15 +316,16 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
 
     let mut script = Script::room_of(2);
     let link = script.link(1);
-    script.input(Input::Received { link, channel: Channel::Control, bytes: vec![DATA, 9] });
+    script.input(Input::Received { link, channel: Channel::Control, bytes: data(&[1]) });
     assert!(!script.is_open(link));
 }
 
 #[test]
 fn a_frame_on_the_wrong_channel_is_refused() {
     let mut script = Script::room_of(2);
-    let part = Frame::Part { is_last: true, bytes: &frame::encode(&count(1, 1)) };
-    let bytes = [&[DATA], &frame::encode(&part)[..]].concat();
+    let part =
+        Frame::LastPart { reading: RoomTime::default(), bytes: &frame::encode(&count(1, 1)) };
+    let bytes = data(&frame::encode(&part));
     script.input(Input::Received { link: script.link(1), channel: Channel::Live, bytes });
     assert_eq!(script.refusals(), [RefusalReason::OutOfPlace]);
 }
@@ -300,7 +336,7 @@ fn a_page_acknowledges_by_the_bytes_that_have_arrived_however_they_were_cut() {
     let link = script.link(1);
     let bytes = &[0; PART_BYTES * 5 / 8];
     for acknowledgements in [0, 1, 1, 2, 3] {
-        script.frame(link, &Frame::Part { is_last: false, bytes });
+        script.frame(link, &Frame::Part { bytes });
         assert_eq!(crate::count!(script.frames(link), Frame::Acknowledge), acknowledgements);
     }
 }

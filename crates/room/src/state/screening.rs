@@ -3,11 +3,11 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::Instant;
 
 use super::RoomState;
@@ -17,7 +17,7 @@ use crate::terms::Terms;
 impl RoomState {
     /// As the host of `term`: drops the claim from a guest's delta, and also the members, removals and profiles that
     /// can't be true. The application decides when a guest may send members and removals at all.
-    pub fn screen_from_guest(&self, delta: &mut Delta, term: Term, guest: PlayerId) {
+    pub fn screen_from_guest(&self, delta: &mut RoomDelta, term: Term, guest: PlayerId) {
         // A guest must not fill the state with members, because newcomers need space too.
         let max_new_members = PLAYERS.saturating_sub(self.remembered());
         self.screen_with_places(delta, term, guest, max_new_members);
@@ -26,12 +26,12 @@ impl RoomState {
     /// As [`screen_from_guest`](Self::screen_from_guest), keeping at most `max_new_members` unknown members.
     pub(crate) fn screen_with_places(
         &self,
-        delta: &mut Delta,
+        delta: &mut RoomDelta,
         term: Term,
         guest: PlayerId,
         max_new_members: usize,
     ) {
-        let Delta { claim, members, removals, profiles, .. } = delta;
+        let RoomDelta { claim, members, removals, profiles, .. } = delta;
         *claim = None;
         self.limit_new_members(members, max_new_members);
         let is_member = |player| self.remembers_with(members, player);
@@ -44,10 +44,10 @@ impl RoomState {
     pub(crate) fn screen_from_host(
         &self,
         now: Instant,
-        delta: &mut Delta,
+        delta: &mut RoomDelta,
         terms: &mut Terms,
     ) -> bool {
-        let Delta { claim, members, removals, profiles, .. } = delta;
+        let RoomDelta { claim, members, removals, profiles, .. } = delta;
         let known = self.host_term();
         let is_term_possible = match claim {
             Some(claim) if known < Some(claim.term) => {
@@ -110,13 +110,13 @@ mod tests {
     use crate::testing::{claim, member, player, removal, term};
 
     /// The part of a delta that a guest believes, and whether it blames the host. The guest knows players 0 and 1.
-    fn believed(mut delta: Delta) -> (Delta, bool) {
+    fn believed(mut delta: RoomDelta) -> (RoomDelta, bool) {
         let mut held = RoomState::default();
         let now = Instant::default();
-        held.merge(&Delta {
+        held.merge(&RoomDelta {
             claim: Some(claim(term(5, 0))),
             members: [0, 1].map(member).into(),
-            ..Delta::default()
+            ..RoomDelta::default()
         });
         let is_blamed = held.screen_from_host(now, &mut delta, &mut Terms::new(limits::TERMS, now));
         (delta, is_blamed)
@@ -124,15 +124,17 @@ mod tests {
 
     #[test]
     fn members_have_possible_seats() {
-        let members =
-            |seat| Delta { members: [Member { seat, ..member(2) }].into(), ..Delta::default() };
+        let members = |seat| RoomDelta {
+            members: [Member { seat, ..member(2) }].into(),
+            ..RoomDelta::default()
+        };
 
         let (delta, is_blamed) = believed(members(limits::SEATS));
         assert_eq!(delta, members(limits::SEATS));
         assert!(!is_blamed);
 
         let (delta, is_blamed) = believed(members(limits::SEATS + 1));
-        assert_eq!(delta, Delta::default());
+        assert_eq!(delta, RoomDelta::default());
         assert!(is_blamed);
     }
 
@@ -140,7 +142,7 @@ mod tests {
     fn a_member_is_removed_by_a_member_in_a_term_that_has_begun() {
         let removed = |index, term| {
             let removal = Removal { player: player(index), term, ..removal(1).removals[0] };
-            Delta { removals: [removal].into(), ..Delta::default() }
+            RoomDelta { removals: [removal].into(), ..RoomDelta::default() }
         };
 
         let (delta, is_blamed) = believed(removed(1, term(5, 0)));
@@ -148,13 +150,14 @@ mod tests {
         assert!(!is_blamed);
 
         for delta in [removed(2, term(5, 0)), removed(1, term(6, 0)), removed(1, term(4, 2))] {
-            assert_eq!(believed(delta).0, Delta::default());
+            assert_eq!(believed(delta).0, RoomDelta::default());
         }
     }
 
     #[test]
     fn the_term_rises_step_by_step() {
-        let host_term = |number| Delta { claim: Some(claim(term(number, 0))), ..Delta::default() };
+        let host_term =
+            |number| RoomDelta { claim: Some(claim(term(number, 0))), ..RoomDelta::default() };
 
         for number in [4, 5, 6] {
             let (delta, is_blamed) = believed(host_term(number));
@@ -163,7 +166,7 @@ mod tests {
         }
 
         let (delta, is_blamed) = believed(host_term(u32::MAX));
-        assert_eq!(delta, Delta::default());
+        assert_eq!(delta, RoomDelta::default());
         assert!(is_blamed);
     }
 }

@@ -2,12 +2,11 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{self, Hello, Message};
 use seesaw_protocol::time::Instant;
 
-use super::{ROOM, address, config, founding, hello, player, replica, term};
+use super::{ROOM, address, application, config, founding, hello, player, replica, term};
 use crate::clock::Clock;
 use crate::config::Opening;
 use crate::connections::Connections;
@@ -45,7 +44,7 @@ impl Owners {
             now,
             identity: Identity {
                 room: ROOM,
-                application: ApplicationId::SEESAW,
+                application: application(),
                 me: replica(me),
                 key: config.key,
                 secret: config.secret,

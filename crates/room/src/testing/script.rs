@@ -4,13 +4,13 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_proof::ideal;
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Address;
 use seesaw_protocol::invitation::InviteCodes;
-use seesaw_protocol::peer::{self, Channel, Hello, Message, Present};
+use seesaw_protocol::peer::{self, Bytes, Channel, Hello, Message, Present};
 use seesaw_protocol::signalling::{Envelope, Kind};
-use seesaw_protocol::stage::Claim;
+use seesaw_protocol::term::Claim;
 use seesaw_protocol::time::Instant;
 
 use super::{ROOM, SECOND, config, founding, hello, player, term};
@@ -25,7 +25,12 @@ use crate::status::Ending;
 
 /// A session as a [`Script`] drives it.
 pub trait Subject: Driven {
-    /// Starts the session of an application whose hello has no tag.
+    /// The messages on its links.
+    type Message: From<Message>;
+    /// The deltas of its state.
+    type Delta;
+
+    /// Starts the session, with the id [`application`](super::application).
     fn start(config: Config, now: Instant) -> Self;
 
     /// The reason in an [`Event::Refused`](crate::Event::Refused).
@@ -37,9 +42,23 @@ pub trait Subject: Driven {
     /// The session's application and its room.
     fn parts(&mut self) -> (&mut dyn Application, &mut Room);
 
-    /// The application's entries in the first delta that a guest gets.
-    fn first_entries() -> Delta {
-        Delta::default()
+    /// The room's message that carries `message`, and its channel.
+    fn wrap(message: Self::Message) -> (Channel, Message);
+
+    /// The message that a message of the room carries.
+    fn unwrap(message: Message) -> Self::Message;
+
+    /// Merges a delta as if this player had written it.
+    fn merge(&mut self, delta: &Self::Delta);
+
+    /// A host's report that these players are connected.
+    fn presence(players: Vec<Present>) -> Self::Message {
+        Message::Presence(players, Bytes::new()).into()
+    }
+
+    /// The first delta that a guest gets, with these entries of the room.
+    fn first_delta(delta: RoomDelta) -> Self::Message {
+        Message::from(delta).into()
     }
 }
 
@@ -107,8 +126,7 @@ impl<S: Subject> Script<S> {
     pub fn guest(me: u64, players: u64) -> Self {
         let mut script = Self::new(config(me, Opening::Join), true);
         let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
-        let Delta { members, profiles, .. } = founding(players);
-        script.receive(host, Message::Delta(Delta { members, profiles, ..S::first_entries() }));
+        script.receive(host, S::first_delta(RoomDelta { claim: None, ..founding(players) }));
         script.report_presence(&Vec::from_iter(0..players));
         script.pass(SECOND / 2);
         script.clear();
@@ -172,7 +190,7 @@ impl<S: Subject> Script<S> {
             Command::Send { link, ref bytes, .. } if !self.silent.contains(&link) => {
                 let Ok(Message::Ping { nonce, .. }) = peer::decode(bytes) else { return None };
                 let now = self.room().view().clock.shared(self.now);
-                Some(received(link, &Message::Pong { nonce, now }))
+                Some(received(link, Channel::Live, &Message::Pong { nonce, now }))
             }
             _ => None,
         }
@@ -184,15 +202,14 @@ impl<S: Subject> Script<S> {
     }
 
     /// A peer sends a message.
-    #[expect(clippy::needless_pass_by_value, reason = "the tests are shorter")]
-    pub fn receive(&mut self, link: LinkId, message: Message) {
-        self.input(received(link, &message));
+    pub fn receive(&mut self, link: LinkId, message: impl Into<S::Message>) {
+        let (channel, message) = S::wrap(message.into());
+        self.input(received(link, channel, &message));
     }
 
     /// Merges a delta without any check.
-    pub fn merge(&mut self, delta: &Delta) {
-        let (application, room) = self.session.parts();
-        room.merge(application, delta);
+    pub fn merge(&mut self, delta: &S::Delta) {
+        self.session.merge(delta);
         self.input(Input::Tick);
     }
 
@@ -204,9 +221,9 @@ impl<S: Subject> Script<S> {
 
     /// Player 0 reports that these players are connected.
     pub fn report_presence(&mut self, players: &[u64]) {
-        let present = |&index| Present { player: player(index), round_trip_ms: None, ready: false };
+        let present = |&index| Present { player: player(index), round_trip_ms: None };
         let players = players.iter().map(present).collect();
-        self.receive(self.link(0), Message::Presence { pause: None, players });
+        self.receive(self.link(0), S::presence(players));
     }
 
     /// The link to a player is lost.
@@ -295,12 +312,12 @@ impl<S: Subject> Script<S> {
     }
 
     /// The messages on a link since [`Self::clear`].
-    pub fn sent(&self, on: LinkId) -> Vec<Message> {
+    pub fn sent(&self, on: LinkId) -> Vec<S::Message> {
         let message = |command: &Command| match command {
             Command::Send { link, bytes, .. } if *link == on => peer::decode(bytes).ok(),
             _ => None,
         };
-        self.commands.iter().filter_map(message).collect()
+        self.commands.iter().filter_map(message).map(S::unwrap).collect()
     }
 
     /// Why messages were refused since [`Self::clear`].
@@ -319,15 +336,7 @@ impl<S: Subject> Script<S> {
     }
 }
 
-/// The input for the arrival of a message, on the channel that is meant for it.
-fn received(link: LinkId, message: &Message) -> Input {
-    let channel = match message {
-        Message::Ping { .. }
-        | Message::Pong { .. }
-        | Message::Suspect(_)
-        | Message::Gesture(_)
-        | Message::Broadcast { .. } => Channel::Live,
-        _ => Channel::Control,
-    };
+/// The input for the arrival of a message.
+fn received(link: LinkId, channel: Channel, message: &Message) -> Input {
     Input::Received { link, channel, bytes: peer::encode(message).expect("a small message") }
 }

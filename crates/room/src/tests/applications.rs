@@ -2,14 +2,15 @@
 
 use seesaw_protocol::application::ApplicationId;
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::limits::PROTOCOL_VERSION;
+use seesaw_protocol::peer::{Channel, Hello, Message, Refusal};
 
 use super::Script;
 use crate::testing::{SECOND, config, hello, player, term};
 use crate::{Connection, Ending, Input, Opening};
 
 fn of_quiz(hello: Hello) -> Hello {
-    Hello { nonce: ApplicationId::named("quiz").nonce([0; 16]), ..hello }
+    Hello { application: ApplicationId::named("quiz"), ..hello }
 }
 
 #[test]
@@ -20,7 +21,7 @@ fn a_host_refuses_the_page_of_another_application_before_it_proves_anything() {
 
     assert!(matches!(
         script.sent(link)[..],
-        [Message::Hello(_), Message::Refused(Refusal::OtherGame)]
+        [Message::Hello(_), Message::Refused(Refusal::OtherRoom)]
     ));
     assert!(!script.state().remembers(player(1)));
     assert!(script.is_host());
@@ -34,6 +35,36 @@ fn a_newcomer_to_the_room_of_another_application_learns_why_it_cannot_join() {
         script.answer_dials(&of_quiz(hello(0, Some(term(1, 0)))));
         assert_eq!(script.ending(), Some(Ending::OtherApplication));
     }
+}
+
+/// A forgotten tab must not lock anybody out of a room whose states are merged later.
+#[test]
+fn a_newcomer_that_may_host_goes_on_beside_an_older_host_but_not_beside_a_newer_one() {
+    let newer = PROTOCOL_VERSION + 1;
+    for (version, ending) in
+        [(PROTOCOL_VERSION - 1, None), (newer, Some(Ending::Version { theirs: newer }))]
+    {
+        let mut script = Script::new(config(1, Opening::Join), true);
+        script.conditions().newcomer_may_host = true;
+
+        script.answer_dials(&Hello { version, ..hello(0, Some(term(1, 0))) });
+
+        assert_eq!(script.ending(), ending);
+        assert_eq!(script.is_host(), ending.is_none());
+    }
+}
+
+#[test]
+fn a_kind_of_message_from_a_later_version_is_skipped() {
+    let mut script = Script::host(2);
+    let link = script.link(1);
+
+    for channel in Channel::ALL {
+        script.input(Input::Received { link, channel, bytes: [100, 1, 2, 3].into() });
+    }
+
+    assert_eq!(script.refusals(), []);
+    assert!(script.is_open(link));
 }
 
 #[test]

@@ -130,7 +130,7 @@ fn a_message_counts_although_its_link_is_lost_while_it_is_verified() {
     assert_eq!(script.room().peers.get(link).map(crate::Peer::replica), Some(replica(1)));
 
     script.verifies = false;
-    script.receive(link, Message::Delta(renaming(1)));
+    script.receive(link, Message::from(renaming(1)));
     script.lose(1);
     assert!(script.room().statistics(script.now, script.state(), &|_| false).links.is_empty());
     assert!(script.room().peers.get(link).is_some());

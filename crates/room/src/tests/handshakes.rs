@@ -121,7 +121,7 @@ fn a_refusal_may_come_before_the_handshake_is_over() {
     let link = script.attempt(Side::Offerer, address(1));
     script.input(Input::LinkUp { link });
 
-    script.receive(link, Message::Refused(Refusal::OtherGame));
+    script.receive(link, Message::Refused(Refusal::OtherRoom));
 
     assert!(!script.is_open(link));
     assert_eq!(script.refusals(), []);

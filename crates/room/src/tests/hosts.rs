@@ -1,8 +1,8 @@
 //! Taking the host's place, keeping it, and giving it back.
 
-use seesaw_protocol::delta::{Participation, Profile};
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::{Hello, Message, Refusal};
+use seesaw_protocol::profile::{Participation, Profile};
 
 use super::Script;
 use crate::count;
@@ -92,7 +92,7 @@ fn a_guest_takes_over_when_its_host_asks_it_to_or_denies_that_it_hosts() {
 #[test]
 fn a_guest_whose_host_shows_it_its_removal_ends_without_a_refusal() {
     let mut script = Script::guest(2, 3);
-    script.receive(script.link(0), Message::Delta(removal(2)));
+    script.receive(script.link(0), Message::from(removal(2)));
     assert_eq!(script.ending(), Some(Ending::Removed));
 }
 
@@ -110,7 +110,7 @@ fn a_removed_player_that_hosts_is_shown_its_removal() {
         script.merge(&removal(2));
         let link = script.connect(Side::Answerer, &hello(2, Some(term(2, host))));
         let sent = script.sent(link);
-        let removals = sent.iter().filter(|&it| *it == Message::Delta(removal(2)));
+        let removals = sent.iter().filter(|&it| *it == Message::from(removal(2)));
         assert_eq!(removals.count(), shown, "it follows player {host}");
         assert_eq!(sent.last(), Some(&Message::Refused(Refusal::Removed)));
     }
@@ -143,7 +143,7 @@ fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_me
         }
 
         let removed = if case == OfAnotherPlayer { 3 } else { 1 };
-        script.receive(link, Message::Delta(removal(removed)));
+        script.receive(link, Message::from(removal(removed)));
 
         assert_eq!(script.ending(), (case == Believed).then_some(Ending::Removed), "{case:?}");
     }
@@ -154,7 +154,7 @@ fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_me
 fn a_removal_that_is_not_believed_leaves_the_refusal_its_authority() {
     let mut script = Script::host(3);
     let link = script.connect(Side::Answerer, &hello(2, Some(term(0, 2))));
-    script.receive(link, Message::Delta(removal(0)));
+    script.receive(link, Message::from(removal(0)));
     assert_eq!(script.ending(), None);
     script.receive(link, Message::Refused(Refusal::Removed));
     assert_eq!(script.ending(), Some(Ending::Removed));
@@ -214,7 +214,7 @@ fn a_page_that_was_loaded_again_before_it_knew_the_players_looks_for_the_host() 
     let members = [member(1)].into();
     script.receive(
         host,
-        Message::Delta(seesaw_protocol::delta::Delta { members, ..Default::default() }),
+        Message::from(seesaw_protocol::delta::RoomDelta { members, ..Default::default() }),
     );
     assert!(!reload(&script, 1).is_host());
 }

@@ -69,16 +69,16 @@ fn a_refused_socket_is_logged_with_the_servers_reason() {
 }
 
 #[test]
-fn late_presses_are_logged_once_and_not_for_each_press() {
+fn late_messages_are_logged_once_and_not_one_by_one() {
     let mut script = Script::host(2);
     let link = script.link(1);
     let (app, room) = script.session.parts_mut();
     let lines = logged(|| {
         for _ in 0..20 {
-            room.refuse(app, link, RefusalReason::ClosedRound);
+            room.refuse(app, link, RefusalReason::Untimely);
         }
     });
-    assert_eq!(lines, [r#"link 1 to "Ana": ignored a message (closed round)"#]);
+    assert_eq!(lines, [r#"link 1 to "Ana": ignored a message (too late or too early)"#]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Signed profiles, and the verification of a peer's signatures.
 
 use seesaw_proof::key::Signature;
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::Message;
 
@@ -12,7 +12,7 @@ use crate::{Command, RefusalReason, RoomState, count, limits};
 #[test]
 fn a_page_writes_its_profile_again_if_an_earlier_page_has_chosen_another() {
     let mut script = Script::guest(1, 2);
-    script.receive(script.link(0), Message::Delta(renaming(1)));
+    script.receive(script.link(0), Message::from(renaming(1)));
     assert_eq!(script.state().profile(player(1)), Some(&profile("Ana")));
 }
 
@@ -38,7 +38,8 @@ fn a_profile_is_signed_and_stamped_again_only_if_it_differs() {
 
 #[test]
 fn a_signature_is_verified_unless_the_state_holds_the_same_one() {
-    let entering = |member| Message::Delta(Delta { members: [member].into(), ..Delta::default() });
+    let entering =
+        |member| Message::from(RoomDelta { members: [member].into(), ..RoomDelta::default() });
     let mut request = member(2).request;
     if let Some(request) = &mut request {
         request.signature = Signature::from([0; 64]);
@@ -63,7 +64,7 @@ fn a_signature_costs_a_guest_twice_if_the_host_passes_it_on() {
         let now = script.now;
         script.room_mut().peers.use_up_signatures(now, player(1));
         script.pass(SECOND / limits::SIGNATURES.per_second + MICRO);
-        script.receive(script.link(1), Message::Delta(renaming(1)));
+        script.receive(script.link(1), Message::from(renaming(1)));
         assert_eq!(script.refusals().contains(&RefusalReason::Flood), is_flood);
     }
 }

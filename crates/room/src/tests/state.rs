@@ -1,6 +1,6 @@
 //! The room's state, without a session.
 
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 
 use crate::state::{RoomKeys, RoomState};
 use crate::testing::{claim, founding, player, renaming, term};
@@ -22,8 +22,10 @@ fn a_new_term_alone_is_a_change_and_stays_among_later_changes() {
     let mut keys = RoomKeys::default();
     state.merge(&founding(2));
     assert!(keys.is_empty());
-    keys.extend(&state.merge(&Delta { claim: Some(claim(term(2, 1))), ..Delta::default() }));
+    keys.extend(
+        &state.merge(&RoomDelta { claim: Some(claim(term(2, 1))), ..RoomDelta::default() }),
+    );
     assert!(!keys.is_empty());
     keys.extend(&state.merge(&renaming(1)));
-    assert_eq!(state.delta(&keys), Delta { claim: Some(claim(term(2, 1))), ..renaming(1) });
+    assert_eq!(state.delta(&keys), RoomDelta { claim: Some(claim(term(2, 1))), ..renaming(1) });
 }

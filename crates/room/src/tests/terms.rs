@@ -1,6 +1,6 @@
 //! The terms that a session believes, and its answers to claims.
 
-use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::peer::Message;
 
@@ -12,7 +12,7 @@ use crate::{SocketId, count, limits};
 
 #[test]
 fn a_peer_that_names_a_lower_term_is_told_the_present_one() {
-    let digest = |claim| Message::Digest(Digest { claim: Some(claim), sections: [].into() });
+    let digest = |claim| Message::Digest(Some(claim), Default::default());
     for message in [Message::Claim, digest] {
         for (number, answers) in [(0, 1), (1, 0)] {
             let mut script = Script::host(2);
@@ -29,7 +29,7 @@ fn a_guest_that_comes_back_from_another_host_gets_the_presence_once() {
     let reports = [term(0, 1), term(0, 1), term(1, 0), term(1, 0)].map(|term| {
         script.clear();
         script.receive(link, Message::Claim(claim(term)));
-        count!(script.sent(link), Message::Presence { .. })
+        count!(script.sent(link), Message::Presence(..))
     });
     assert_eq!(reports, [0, 0, 1, 0]);
 }
@@ -128,14 +128,14 @@ fn a_guest_takes_over_only_if_its_own_host_names_a_term_that_is_over() {
 
 #[test]
 fn a_guest_follows_the_term_in_a_delta_of_its_host() {
-    let delta = |host| Delta { claim: Some(claim(term(2, host))), ..Delta::default() };
+    let delta = |host| RoomDelta { claim: Some(claim(term(2, host))), ..RoomDelta::default() };
     let mut script = Script::guest(2, 3);
     let standby = script.connect_guest(1);
-    script.receive(script.link(0), Message::Delta(delta(1)));
+    script.receive(script.link(0), Message::from(delta(1)));
     assert_eq!(script.room().election.role().host_link(), Some(standby));
 
     let mut script = Script::guest(2, 3);
-    script.receive(script.link(0), Message::Delta(delta(2)));
+    script.receive(script.link(0), Message::from(delta(2)));
     assert!(script.is_host());
     assert_eq!(script.known_host(), Some(player(2)));
 }

@@ -4,9 +4,9 @@
 //! open tab takes. Each additional tab is a separate member with the same name, because a member can connect only once.
 
 use js_sys::{Function, Promise};
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Profile};
 use seesaw_room::{Config, Opening};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;

@@ -7,10 +7,10 @@ mod parking;
 use core::time::Duration;
 
 use seesaw_proof::key::PublicKey;
-use seesaw_protocol::delta::{Colour, Participation, Profile, Team};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Participation, Profile, ProfileData};
 use seesaw_room::{Config, Opening};
 
 use crate::shell::clock;
@@ -84,13 +84,14 @@ impl Identity {
             Opening::Join => "join",
         };
         let colour = u8::from(profile.colour);
-        let role = match (profile.participation, profile.team) {
-            (Participation::Spectator, _) => "watch",
-            (Participation::Display, _) => "show",
-            (Participation::Player, None) => "play",
-            (Participation::Player, Some(Team::Left)) => "left",
-            (Participation::Player, Some(Team::Right)) => "right",
-        };
+        let mut role = String::from(match profile.participation {
+            Participation::Player => "play",
+            Participation::Spectator => "watch",
+            Participation::Display => "show",
+        });
+        for byte in profile.data.as_bytes() {
+            role += &format!(".{byte}");
+        }
         format!("{incarnation} {token} {opening} {colour} {role} {}", profile.name)
     }
 
@@ -106,16 +107,23 @@ impl Identity {
             _ => return None,
         };
         let colour = Colour::from(fields.next()?.parse::<u8>().ok()?);
-        let (participation, team) = match fields.next()? {
-            "watch" => (Participation::Spectator, None),
-            "show" => (Participation::Display, None),
-            "play" => (Participation::Player, None),
-            "left" => (Participation::Player, Some(Team::Left)),
-            "right" => (Participation::Player, Some(Team::Right)),
+        let role = match fields.next()? {
+            // Versions up to 0.1.14 store two values of the profile's data as words.
+            "left" => "play.1.0.0",
+            "right" => "play.1.1.0",
+            role => role,
+        };
+        let mut role = role.split('.');
+        let participation = match role.next()? {
+            "play" => Participation::Player,
+            "watch" => Participation::Spectator,
+            "show" => Participation::Display,
             _ => return None,
         };
+        let data: Option<Vec<u8>> = role.map(|byte| byte.parse().ok()).collect();
+        let data = ProfileData::new(&data?)?;
         let name = Name::clean(fields.next()?).ok()?;
-        let profile = Profile { participation, team, ..Profile::new(name, colour) };
+        let profile = Profile { name, colour, participation, data };
         Some(Self { incarnation, token, opening, profile })
     }
 }
@@ -226,17 +234,26 @@ mod tests {
     fn an_identity_survives_a_round_trip_through_text() {
         let created = Identity { opening: Opening::Create, ..identity() };
         assert_eq!(Identity::from_text(&created.to_text()), Some(created));
-        for (participation, team) in [
-            (Participation::Player, None),
-            (Participation::Player, Some(Team::Left)),
-            (Participation::Player, Some(Team::Right)),
-            (Participation::Spectator, None),
-            (Participation::Display, None),
+        for (participation, data) in [
+            (Participation::Player, &[][..]),
+            (Participation::Player, &[0, 200]),
+            (Participation::Spectator, &[1]),
+            (Participation::Display, &[]),
         ] {
             let mut identity = identity();
             identity.profile.participation = participation;
-            identity.profile.team = team;
+            identity.profile.data = ProfileData::new(data).unwrap();
             assert_eq!(Identity::from_text(&identity.to_text()), Some(identity));
+        }
+    }
+
+    #[test]
+    fn the_words_that_releases_stored_for_a_profiles_data_are_read() {
+        for (word, data) in [("left", [1, 0, 0]), ("right", [1, 1, 0])] {
+            let profile =
+                Identity::from_text(&format!("2 token join 3 {word} Ana")).unwrap().profile;
+            assert_eq!(profile.participation, Participation::Player);
+            assert_eq!(profile.data.as_bytes(), data);
         }
     }
 

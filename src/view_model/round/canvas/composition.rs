@@ -2,8 +2,8 @@
 
 use core::f64::consts::PI;
 
+use game::team::Team;
 use game::{PlayerSnapshot, Snapshot};
-use seesaw_protocol::delta::Team;
 
 use super::Caption;
 use super::movement::{Motion, Movements};

@@ -1,6 +1,6 @@
 //! The shapes that a picture of the canvas consists of.
 
-use seesaw_protocol::delta::Colour;
+use seesaw_protocol::profile::Colour;
 
 use crate::view_model::shared::character::Character;
 

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use seesaw_protocol::delta::Team;
+use game::team::Team;
 use seesaw_protocol::id::PlayerId;
 
 /// Something that the canvas draws. Its text form is the value of its element's attribute `data-draws`.

@@ -3,8 +3,8 @@
 use core::time::Duration;
 
 use game::Phase;
+use game::settings::Twist;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::settings::Twist;
 
 use super::*;
 use crate::view_model::tests::snapshot;
@@ -178,7 +178,8 @@ fn a_sentence_that_is_too_wide_takes_two_lines() {
 #[test]
 fn the_style_sheet_has_every_colour_of_a_scene() {
     let theme = include_str!("../../../../static/style/01-theme.css");
-    let colours = (0..seesaw_protocol::delta::COLOURS).map(seesaw_protocol::delta::Colour::from);
+    let colours =
+        (0..seesaw_protocol::profile::COLOURS).map(seesaw_protocol::profile::Colour::from);
     let figures = at_rest(round(4, 2, None), &all_slots()).figures;
     let paints = figures.iter().map(|figure| match figure.shape {
         Shape::Character(_) => Paint::FACE,

@@ -6,7 +6,6 @@ use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer;
 use seesaw_protocol::signalling::{Envelope, Payload};
-use seesaw_protocol::wire::{self, Decoded};
 
 /// Up to 512 bytes. Without a length the engine offers a handful at most when no fuzzer drives it.
 fn bytes() -> impl bolero::ValueGenerator<Output = Vec<u8>> {
@@ -20,10 +19,9 @@ fn peer_message() {
             let again = peer::encode(&message).expect("no longer than it was");
             assert_eq!(peer::decode(&again), Ok(message));
         }
-        if let Ok(Decoded::Notices(notices)) = wire::decode(bytes, false)
-            && let [notice] = &notices[..]
-        {
-            assert_eq!(wire::decode(&wire::encode(notice), false), Ok(Decoded::Notices(notices)));
+        if let Ok(message) = game::message::decode(bytes) {
+            let again = game::message::encode(&message).expect("it is short");
+            assert_eq!(game::message::decode(&again), Ok(message));
         }
     });
 }

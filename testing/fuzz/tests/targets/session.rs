@@ -7,20 +7,22 @@
 use std::time::Duration;
 
 use bolero::check;
+use game::delta::Delta;
+use game::gesture::{Gesture, REACTIONS, Reaction};
+use game::message::{self, Message, Report, Vote};
+use game::settings::{Settings, Twist};
+use game::stage::RoundId;
 use game::{
     Action, Config, Control, Direction, GameEvent, GameState, LinkId, Opening, SocketId, limits,
 };
 use practice::clients::{self, Clients, GAME};
 use seesaw_proof::hash::Purpose;
 use seesaw_proof::key::{Signature, Statement};
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::gesture::{Gesture, REACTIONS, Reaction};
 use seesaw_protocol::id::{Address, PlayerId, Replica};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
-use seesaw_protocol::peer::{self, Channel, Hello, Message, Present, Vote};
-use seesaw_protocol::settings::{Settings, Twist};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{self, Channel, Hello, Present};
 use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 use seesaw_room::Input;
 use seesaw_room::engine::Queued;
@@ -94,13 +96,14 @@ fn message(choices: &mut Choices) -> Vec<u8> {
             let replica = Replica { player: player(choices.below(4)), incarnation: 0 };
             let profile = game::profile("Ben", 1).expect("a name");
             let profile =
-                seesaw_protocol::delta::StampedProfile { stamp: 0, profile, signed_by: None };
-            let term = seesaw_protocol::stage::Term { number: 1, host: replica };
+                seesaw_protocol::profile::StampedProfile { stamp: 0, profile, signed_by: None };
+            let term = seesaw_protocol::term::Term { number: 1, host: replica };
             let claim = (choices.below(2) == 0).then(|| practice::entries::claim(term));
             let sender = choices.below(4);
-            Message::Hello(Hello {
+            Message::Room(RoomMessage::Hello(Hello {
                 version: PROTOCOL_VERSION,
                 game: GAME,
+                application: game::application_id(),
                 key: clients::key(sender.into()),
                 nonce: Default::default(),
                 incarnation: 0,
@@ -108,13 +111,15 @@ fn message(choices: &mut Choices) -> Vec<u8> {
                 profile,
                 claim,
                 has_guests: choices.below(2) == 0,
-            })
+            }))
         }
         3 => Message::Push { delta: delta(choices), last: choices.below(2) == 0 },
         4 => {
-            let present =
-                |index| Present { player: player(index), round_trip_ms: None, ready: false };
-            Message::Presence { pause: None, players: (0..choices.below(5)).map(present).collect() }
+            let present = |index| Present { player: player(index), round_trip_ms: None };
+            Message::Presence(Report {
+                players: (0..choices.below(5)).map(present).collect(),
+                ..Report::default()
+            })
         }
         5 => match choices.below(4) {
             0 => {
@@ -122,7 +127,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
                 let vote = if choices.below(2) == 0 { Vote::Ready } else { Vote::Hold };
                 Message::Vote { pause, vote }
             }
-            1 => Message::HandOver,
+            1 => Message::Room(RoomMessage::HandOver),
             2 => Message::Gesture(Gesture::React(reaction(choices))),
             _ => {
                 let warm_up = Gesture::WarmUp { positive: u32::MAX, negative: 0 };
@@ -131,7 +136,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
         },
         _ => Message::Delta(delta(choices)),
     };
-    peer::encode(&message).expect("small")
+    message::encode(&message).expect("small")
 }
 
 /// A delta decoded from the bytes themselves, in which counts belong to known players.

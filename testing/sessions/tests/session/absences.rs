@@ -1,9 +1,9 @@
 //! Players whose pages slept or whose networks were gone, and who come back to a later round or pause.
 
+use game::settings::Settings;
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::player;
-use seesaw_protocol::settings::Settings;
 
 use crate::{SECOND, at_result, left, ready, started};
 

@@ -21,18 +21,20 @@ mod terms;
 
 use std::time::Duration;
 
+use game::commitment::Commitment;
+use game::delta::{Count, Delta, Digest, Section};
+use game::message::Message;
 use game::{GameEvent, GameState, Opening, RefusalReason};
 use practice::clients::{GAME, config};
 use practice::entries::counts;
 use practice::{Clients, entries};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, SignedBy};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{Count, Delta, Digest, Section};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
-use seesaw_protocol::peer::{Channel, Hello, Message, Nonce, Refusal};
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello, Nonce, Refusal};
+use seesaw_protocol::term::Term;
 use seesaw_room::Event;
 
 use crate::{ROUND, playing, replica};
@@ -51,6 +53,7 @@ fn hello(key: PublicKey, incarnation: u16, host_term: Option<Term>) -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
         game: GAME,
+        application: game::application_id(),
         key,
         nonce: Nonce::default(),
         incarnation,
@@ -135,7 +138,7 @@ fn refusals(clients: &Clients, client: usize) -> Vec<RefusalReason> {
 /// The refusals with which a client has closed links since the last [`Clients::forget`].
 fn told(clients: &Clients, client: usize) -> Vec<Refusal> {
     let told = |sent: &practice::clients::Sent| match sent.message {
-        Message::Refused(refusal) => Some(refusal),
+        Message::Room(RoomMessage::Refused(refusal)) => Some(refusal),
         _ => None,
     };
     clients.sent(client).iter().filter_map(told).collect()

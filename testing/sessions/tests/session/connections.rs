@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use game::message::Message;
 use game::{Connection, Control, Ending, GameEvent, Opening, SocketId};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::peer::Message;
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::{Event, Input};
 
 use crate::SECOND;
@@ -67,7 +68,8 @@ fn a_link_whose_path_dies_goes_on_after_a_restart_of_ice() {
             |event: &GameEvent| matches!(event, GameEvent::Room(Event::HostChanged { .. }));
         assert!(!clients.events(guest).iter().any(changed), "the host changed");
         let answered = clients.sent(host).iter().rev().take(20);
-        let pongs = answered.filter(|sent| matches!(sent.message, Message::Pong { .. }));
+        let pongs =
+            answered.filter(|sent| matches!(sent.message, Message::Room(RoomMessage::Pong { .. })));
         assert!(pongs.count() > 0, "the host answers again");
     }
 }

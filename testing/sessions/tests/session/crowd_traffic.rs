@@ -4,11 +4,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use game::gesture::Reaction;
 use game::{Control, Direction, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::gesture::Reaction;
-use seesaw_protocol::peer;
 
 use crate::{SECOND, await_result, started};
 
@@ -109,7 +108,7 @@ fn the_countdown() {
 /// The bytes that the host sends while this time passes, without headers.
 fn bytes_sent_during(clients: &mut Clients, span: Duration) -> usize {
     clients.pass(span);
-    let size = |message| peer::encode(message).expect("it was sent").len();
+    let size = |message| game::message::encode(message).expect("it was sent").len();
     let bytes = clients.sent(0).iter().map(|sent| size(&sent.message)).sum();
     clients.forget(0);
     bytes

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use game::party::Light;
+use game::settings::Settings;
 use game::{Control, Direction, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::delta::{Participation, Profile};
-use seesaw_protocol::settings::Settings;
+use seesaw_protocol::profile::{Participation, Profile};
 
 use crate::SECOND;
 

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use game::gesture::Reaction;
 use game::{Control, Direction, GameEvent, Opening, Phase, limits};
 use practice::Clients;
 use practice::clients::{LiveDelivery, config, player};
-use seesaw_protocol::gesture::Reaction;
 use seesaw_room::Event;
 
 use crate::SECOND;

@@ -3,14 +3,16 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use game::delta::{Delta, RoundDelta};
+use game::message::Message;
+use game::settings::Settings;
+use game::stage::RoundId;
 use game::{Connection, Control, Direction, GameEvent, Opening, Phase};
 use practice::clients::{config, player};
 use practice::{Clients, entries};
-use seesaw_protocol::delta::{Delta, Participation, RoundDelta};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::profile::Participation;
 use seesaw_room::{Event, Input};
 
 use crate::{SECOND, await_result, started};

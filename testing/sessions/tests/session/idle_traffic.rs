@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use game::Control;
+use game::message::Message;
 use practice::Clients;
-use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::peer::Channel;
 
 use crate::{SECOND, started};
 
@@ -18,7 +19,10 @@ fn idle_messages(clients: &mut Clients) -> BTreeMap<String, f64> {
     let mut kinds = BTreeMap::new();
     for client in 0..clients.count() {
         for sent in clients.sent(client) {
-            let text = format!("{:?}", sent.message);
+            let text = match &sent.message {
+                Message::Room(message) => format!("{message:?}"),
+                message => format!("{message:?}"),
+            };
             let kind = text.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();
             *kinds.entry(kind.to_string()).or_default() += 1.0 / f64::from(SECONDS);
         }

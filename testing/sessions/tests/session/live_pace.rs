@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use game::limits::PRESSES_PER_SECOND;
+use game::message::{self, Message};
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{Sent, player};
 use practice::entries::bytes_without_proofs;
-use seesaw_protocol::limits::PRESSES_PER_SECOND;
-use seesaw_protocol::peer::{self, Message};
 use seesaw_room::Input;
 
 use crate::{SECOND, await_result, started};
@@ -29,7 +29,7 @@ fn host_sends(players: usize) -> (usize, usize) {
     }
     let is_live_delta =
         |sent: &&Sent| matches!(sent.message, Message::Counts { .. } | Message::Broadcast { .. });
-    let size = |sent: &Sent| peer::encode(&sent.message).expect("it was sent").len();
+    let size = |sent: &Sent| message::encode(&sent.message).expect("it was sent").len();
     let bytes: usize = clients.sent(0).iter().map(|sent| size(sent) + PACKET_HEADERS).sum();
     let guest = clients.link(0, 1);
     let deltas = clients.sent(0).iter().filter(is_live_delta);

@@ -8,11 +8,11 @@ mod away_host;
 mod connections;
 mod crowd_traffic;
 mod drifted_groups;
-mod extensions;
 mod fast_presses;
 mod gestures;
 mod host_change;
 mod idle_traffic;
+mod later_versions;
 mod links;
 mod live_delivery;
 mod live_pace;
@@ -33,12 +33,14 @@ mod whole_match;
 
 use std::time::Duration;
 
+use game::delta::Delta;
+use game::stage::RoundId;
 use game::{Control, Direction, Phase};
 use practice::clients::player;
 use practice::{Clients, entries};
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::stage::{RoundId, Term};
+use seesaw_protocol::term::Term;
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -52,7 +54,7 @@ fn replica(index: usize) -> Replica {
 fn removed_by(host: usize, players: &[usize]) -> Delta {
     let term = Term { number: 0, host: replica(host) };
     let removals = players.iter().map(|&index| entries::removal(player(index), term)).collect();
-    Delta { removals, ..Delta::default() }
+    Delta::from(RoomDelta { removals, ..RoomDelta::default() })
 }
 
 /// So many clients, so many milliseconds after the host has started the match. The first round begins after 3,400.

@@ -3,13 +3,15 @@
 
 use std::time::Duration;
 
+use game::message::Message;
+use game::settings::Settings;
+use game::stage::RoundId;
 use game::{Config, Connection, Control, Direction, Ending, GameEvent, Opening, Phase};
 use practice::clients::{LiveDelivery, Sent, config, player};
 use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{Channel, Message, Refusal};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_room::{Event, Input};
 
 use crate::{SECOND, started};
@@ -166,7 +168,7 @@ fn a_former_host_cannot_make_the_host_leave() {
     let follows = |clients: &Clients| clients.snapshot(0).host == Some(player(1));
     clients.pass_until("the two meet", HALF_A_MINUTE, follows);
     clients.pass(SECOND);
-    let lie = Message::Refused(Refusal::Removed);
+    let lie = Message::Room(RoomMessage::Refused(Refusal::Removed));
     clients.forge(0, 1, Channel::Control, &lie);
     assert_eq!(clients.snapshot(1).connection, Connection::Connected { server: true });
 }
@@ -225,7 +227,7 @@ fn a_guest_without_an_answer_to_its_clock_ping_soon_pings_again() {
     clients.forget(1);
     clients.vanish(0);
     clients.pass(2 * SECOND);
-    let is_ping = |sent: &&Sent| matches!(sent.message, Message::Ping { .. });
+    let is_ping = |sent: &&Sent| matches!(sent.message, Message::Room(RoomMessage::Ping { .. }));
     let pings = clients.sent(1).iter().filter(is_ping).count();
     assert!(pings >= 6, "{pings} pings in two seconds without an answer");
 }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use game::settings::Settings;
 use game::{Control, Direction, GameEvent, Phase};
 use practice::Clients;
 use practice::clients::player;
-use seesaw_protocol::settings::Settings;
 use seesaw_room::Event;
 
 use crate::SECOND;

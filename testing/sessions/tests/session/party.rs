@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use game::party::{Fouls, Light, RoundKind};
+use game::settings::Settings;
 use game::{Control, Direction, LateStart, Opening, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::settings::Settings;
 
 use crate::SECOND;
 

@@ -6,10 +6,10 @@ use std::time::Duration;
 use game::Direction;
 use game::party::{self, Fouls, Lights, RoundKind};
 use game::rules::{self, Tally};
+use game::settings::Settings;
+use game::stage::RoundId;
 use practice::{Attention, User};
 use seesaw_protocol::id::{PlayerId, RoomId};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::RoundId;
 
 const MATCHES: u64 = 1_000;
 const LENGTH: Duration = Duration::from_secs(15);

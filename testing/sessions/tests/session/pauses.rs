@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use game::settings::Settings;
 use game::{Action, Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::delta::{Participation, Profile};
-use seesaw_protocol::settings::Settings;
+use seesaw_protocol::profile::{Participation, Profile};
 
 use crate::{SECOND, at_result, await_result, left, ready};
 
@@ -297,13 +297,11 @@ fn a_round_in_which_the_host_ends_the_match_does_not_count() {
 #[test]
 fn a_vote_that_arrives_after_the_pause_changes_nothing() {
     let mut clients = Clients::connected(3);
-    let pause =
-        clients.session(1).state().stage().and_then(seesaw_protocol::stage::StageRecord::pause_id);
+    let pause = clients.session(1).state().stage().and_then(game::stage::StageRecord::pause_id);
     let pause = pause.expect("the lobby is a pause");
     clients.control(0, Control::Start);
     await_result(&mut clients, 0, 30);
-    let vote =
-        seesaw_protocol::peer::Message::Vote { pause, vote: seesaw_protocol::peer::Vote::Hold };
+    let vote = game::message::Message::Vote { pause, vote: game::message::Vote::Hold };
 
     clients.forge(1, 0, seesaw_protocol::peer::Channel::Control, &vote);
 

@@ -2,18 +2,22 @@
 
 use std::time::Duration;
 
+use game::delta::{Delta, RoundDelta};
+use game::message::{Message, Report};
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{
     Config, Connection, Control, Ending, GameEvent, GameState, Opening, Phase, RefusalReason,
     limits,
 };
 use practice::clients::{GAME, config, key, player};
 use practice::{Clients, entries};
-use seesaw_protocol::delta::{Delta, RoundDelta};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
-use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Refusal};
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::{Event, Input};
 
@@ -60,7 +64,7 @@ fn a_count_of_another_player_is_refused() {
     let mut clients = playing();
     let messages = [counts(ROUND, 1, 9, 9), live(&clients, ROUND, 1, 9, 9)];
     for (channel, message) in Channel::ALL.into_iter().zip(messages) {
-        assert_refused(&mut clients, channel, &message, RefusalReason::ForeignCount);
+        assert_refused(&mut clients, channel, &message, RefusalReason::ForeignEntry);
     }
 }
 
@@ -70,7 +74,7 @@ fn a_seal_of_another_player_is_refused() {
     let seals = entries::writer(ROUND, replica(1)).and_then(|writer| writer.seal(0, 0));
     let round = RoundDelta { seals: seals.into_iter().collect(), ..RoundDelta::new(ROUND) };
     let message = Message::Delta(Delta { rounds: vec![round], ..Delta::default() });
-    assert_refused(&mut clients, Channel::Control, &message, RefusalReason::ForeignCount);
+    assert_refused(&mut clients, Channel::Control, &message, RefusalReason::ForeignEntry);
 }
 
 #[test]
@@ -78,7 +82,7 @@ fn a_profile_of_another_player_is_refused() {
     let mut clients = playing();
     let profile = game::profile("Mallory", 3).unwrap();
     let profiles = vec![entries::profile(player(1), 9, profile)];
-    let message = Message::Delta(Delta { profiles, ..Delta::default() });
+    let message = Message::Delta(Delta::from(RoomDelta { profiles, ..RoomDelta::default() }));
     assert_refused(&mut clients, Channel::Control, &message, RefusalReason::ForeignProfile);
 }
 
@@ -92,8 +96,8 @@ fn a_stage_a_term_a_member_and_a_removal_from_a_guest_are_refused() {
 
     for delta in [
         Delta { stage: Some(stage), ..Delta::default() },
-        Delta { claim: Some(entries::claim(term)), ..Delta::default() },
-        Delta { members: vec![member], ..Delta::default() },
+        Delta::from(RoomDelta { claim: Some(entries::claim(term)), ..RoomDelta::default() }),
+        Delta::from(RoomDelta { members: vec![member], ..RoomDelta::default() }),
         removed_by(2, &[1]),
     ] {
         let message = Message::Delta(delta);
@@ -106,7 +110,7 @@ fn a_claim_that_a_guest_passes_on_is_ignored() {
     let mut clients = playing();
     let before = hosts_state(&clients);
     let term = Term { number: 9, host: replica(1) };
-    clients.forge(2, 0, Channel::Control, &Message::Claim(entries::claim(term)));
+    clients.forge(2, 0, Channel::Control, &Message::Room(RoomMessage::Claim(entries::claim(term))));
     assert_eq!(hosts_state(&clients), before);
     assert!(clients.snapshot(0).is_host());
 }
@@ -116,7 +120,7 @@ fn a_count_of_a_round_that_has_not_started_is_refused() {
     let mut clients = playing();
     for round in [RoundId { round_no: 2, ..ROUND }, RoundId { match_no: 2, round_no: 1 }] {
         let message = live(&clients, round, 2, 2, 0);
-        assert_refused(&mut clients, Channel::Live, &message, RefusalReason::ClosedRound);
+        assert_refused(&mut clients, Channel::Live, &message, RefusalReason::Untimely);
     }
 }
 
@@ -140,7 +144,7 @@ fn repeated_refusals_close_the_link_for_misconduct() {
 
     assert!(clients.link(0, 2).is_none());
     let told = clients.sent(0).iter().rev().find_map(|sent| match sent.message {
-        Message::Refused(refusal) => Some(refusal),
+        Message::Room(RoomMessage::Refused(refusal)) => Some(refusal),
         _ => None,
     });
     assert_eq!(told, Some(Refusal::Misconduct));
@@ -185,12 +189,9 @@ fn late_counts_at_the_pace_of_an_unmodified_page_never_close_the_link() {
 #[test]
 fn undecodable_bytes_close_the_link() {
     let long = vec![0; MESSAGE_BYTES + 1];
-    let mut trailing = peer::encode(&Message::Bye).unwrap();
-    trailing.push(0);
     for (bytes, error) in [
         (long, DecodeError::TooLong { len: MESSAGE_BYTES + 1 }),
-        (trailing, DecodeError::TrailingBytes { extra: 1 }),
-        (vec![0xff; 9], DecodeError::Malformed),
+        (vec![4, 0xff, 0xff], DecodeError::Malformed),
         (vec![], DecodeError::Malformed),
     ] {
         let mut clients = playing();
@@ -213,9 +214,9 @@ fn undecodable_bytes_close_the_link() {
 #[test]
 fn a_message_on_the_wrong_channel_closes_the_link() {
     for (channel, message) in [
-        (Channel::Live, Message::Bye),
-        (Channel::Live, Message::Presence { pause: None, players: vec![] }),
-        (Channel::Control, Message::Ping { nonce: 1, round_trip_ms: None }),
+        (Channel::Live, Message::Room(RoomMessage::Bye)),
+        (Channel::Live, Message::Presence(Report::default())),
+        (Channel::Control, Message::Room(RoomMessage::Ping { nonce: 1, round_trip_ms: None })),
     ] {
         let mut clients = playing();
         clients.forge(2, 0, channel, &message);
@@ -232,6 +233,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
     let mut hello = Hello {
         version: PROTOCOL_VERSION,
         game: GAME,
+        application: game::application_id(),
         key: key(3),
         nonce: Default::default(),
         incarnation: 0,
@@ -242,7 +244,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
     };
     change(&mut hello);
     let newcomer = clients.join_mute(config(3, Opening::Join));
-    clients.forge(newcomer, 0, Channel::Control, &Message::Hello(hello));
+    clients.forge(newcomer, 0, Channel::Control, &Message::Room(RoomMessage::Hello(hello)));
     let is_refusal = |event: &GameEvent| matches!(event, GameEvent::Room(Event::Refused { reason: of, .. }) if *of == reason);
     assert!(clients.events(0).iter().any(is_refusal), "{reason}: {:?}", clients.events(0));
     assert!(clients.link(0, newcomer).is_none());
@@ -252,7 +254,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
 #[test]
 fn a_false_hello_is_refused() {
     let other_game = RoomId::from_random(5);
-    assert_hello_refused(|hello| hello.game = other_game, RefusalReason::OtherGame);
+    assert_hello_refused(|hello| hello.game = other_game, RefusalReason::OtherRoom);
     assert_hello_refused(|hello| hello.key = key(1), RefusalReason::Impersonation);
     assert_hello_refused(|hello| hello.key = key(0), RefusalReason::Impersonation);
     let theirs = PROTOCOL_VERSION + 1;
@@ -314,15 +316,27 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     let lobby = RoundId { match_no: 1, round_no: 0 };
     let stage = StageRecord::new(lobby, later, 0, Settings::default(), Stage::Lobby);
     let state = Delta {
-        claim: Some(entries::claim(first)),
+        room: RoomDelta {
+            claim: Some(entries::claim(first)),
+            members: vec![entries::member(me.player, 0)],
+            ..RoomDelta::default()
+        },
         stage: Some(StageRecord { next_at: Some(RoomTime::from_micros(100_000_000)), ..stage }),
-        members: vec![entries::member(me.player, 0)],
         ..Delta::default()
     };
     let connected: Vec<PlayerId> = Vec::new();
     let now = RoomTime::from_micros(0);
-    let format = 14_u32;
-    let saved = peer::plain_bytes(&(format, GAME, me.player, now, state, connected));
+    let format = 16_u32;
+    let saved = peer::plain_bytes(&(
+        format,
+        GAME,
+        me.player,
+        now,
+        &state.room,
+        &connected,
+        &connected,
+        &state,
+    ));
 
     let mut clients = Clients::new();
     let config = Config { saved: Some(saved), incarnation: 1, ..config(0, Opening::Join) };
@@ -364,7 +378,7 @@ fn the_players_of_a_game_meet_again_after_an_upgrade() {
 fn the_player_who_made_a_game_joins_the_others_after_an_upgrade() {
     let mut clients = Clients::connected(3);
     clients.pass(SECOND);
-    clients.set_version(0, PROTOCOL_VERSION - 1);
+    clients.lose_network(0);
     let others = [1, 2].map(|index| upgraded(&mut clients, index, Opening::Join));
     clients.pass(10 * SECOND);
     // The term of their host is higher than the first one of a new game.
@@ -381,17 +395,28 @@ fn the_player_who_made_a_game_joins_the_others_after_an_upgrade() {
     }
 }
 
+/// The guest would otherwise host a second game, and neither player would be told.
 #[test]
-fn a_page_of_an_earlier_version_does_not_lock_the_others_out() {
-    let mut clients = Clients::connected(2);
-    clients.pass(SECOND);
-    clients.set_version(0, PROTOCOL_VERSION - 1);
-    let host = upgraded(&mut clients, 1, Opening::Join);
-    clients.pass(SECOND);
-    assert!(clients.session(host).is_host());
-    let newcomer = clients.join(config(2, Opening::Join), Duration::ZERO);
-    clients.pass(SECOND);
-    assert_eq!(clients.snapshot(newcomer).host, Some(player(1)));
+fn a_guest_that_is_updated_before_its_host_is_told_and_plays_on_once_both_have_reloaded() {
+    let mut clients = playing();
+    clients.pass(2 * SECOND);
+    let stage = hosts_state(&clients).stage().map(|record| record.round);
+    let theirs = PROTOCOL_VERSION - 1;
+    clients.vanish(2);
+    clients.set_version(0, theirs);
+
+    let told = clients.reload(1, Opening::Join, Duration::ZERO);
+    clients.pass(2 * SECOND);
+    assert_eq!(clients.snapshot(told).connection, Connection::Ended(Ending::Version { theirs }));
+
+    let host = clients.reload(0, Opening::Create, Duration::ZERO);
+    let guest = clients.reload(told, Opening::Join, Duration::ZERO);
+    clients.pass(5 * SECOND);
+    for client in [host, guest] {
+        assert_eq!(clients.snapshot(client).connection, Connection::Connected { server: true });
+        assert_eq!(clients.session(client).state().stage().map(|record| record.round), stage);
+    }
+    assert_eq!(clients.snapshot(host).host, clients.snapshot(guest).host);
 }
 
 /// A newcomer has taken the place of a member that was away.

@@ -191,16 +191,10 @@ fn a_player_who_is_back_without_a_seal_is_not_missing() {
 #[test]
 fn only_the_host_says_that_a_count_is_complete() {
     let mut clients = without_the_last(4);
-    let notice =
-        seesaw_protocol::extension::Notice::CompleteCounts(vec![(crate::ROUND, player(3))]);
+    let message = game::message::Message::CompleteCounts(vec![(crate::ROUND, player(3))]);
 
     for to in [0, 1] {
-        clients.forge_bytes(
-            2,
-            to,
-            seesaw_protocol::peer::Channel::Control,
-            seesaw_protocol::wire::encode(&notice),
-        );
+        clients.forge(2, to, seesaw_protocol::peer::Channel::Control, &message);
     }
 
     assert_missing(&clients, &[3]);

@@ -3,10 +3,12 @@
 
 use std::time::Duration;
 
+use game::message::Message;
 use game::{Direction, Phase};
 use practice::Clients;
 use practice::clients::{LiveDelivery, Sent, player};
-use seesaw_protocol::peer::{Channel, Message};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::Input;
 
 use crate::{SECOND, await_result, started};
@@ -15,7 +17,7 @@ const GUEST: usize = 2;
 
 /// Lets every guest report a round trip that is this much longer than usual.
 fn report_delay(clients: &mut Clients, delay_ms: u16) {
-    let ping = Message::Ping { nonce: 0, round_trip_ms: Some(delay_ms) };
+    let ping = Message::Room(RoomMessage::Ping { nonce: 0, round_trip_ms: Some(delay_ms) });
     for guest in 1..clients.count() {
         clients.forge(guest, 0, Channel::Live, &ping);
     }

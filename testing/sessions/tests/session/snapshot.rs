@@ -3,7 +3,7 @@
 use game::{Config, Control, Direction, Opening, Phase, PlayerSnapshot};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::delta::{Participation, Profile};
+use seesaw_protocol::profile::{Participation, Profile};
 use std::time::Duration;
 
 use crate::{SECOND, started};

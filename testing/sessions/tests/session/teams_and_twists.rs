@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use game::{Control, Direction, Opening, Phase};
+use game::settings::{Settings, Twist};
+use game::team::Team;
+use game::{Control, Direction, GameProfile, Opening, Phase};
 use practice::Clients;
 use practice::clients::{self, player};
-use seesaw_protocol::delta::{Profile, Team};
-use seesaw_protocol::settings::{Settings, Twist};
 
 use crate::SECOND;
 
@@ -33,7 +33,7 @@ fn the_smaller_team_wins_with_more_per_head() {
     let mut clients = Clients::connected(3);
     clients.control(0, Control::Settings(one_round().with_teams(true)));
     let profile = game::profile("Right", 1).expect("letters are a name");
-    clients.control(1, Control::Profile(Profile { team: Some(Team::Right), ..profile }));
+    clients.control(1, Control::Profile(profile.with_team(Some(Team::Right))));
 
     let dealt = clients.snapshot(2).players.into_iter().map(|player| player.team);
     let teams = [Some(Team::Left), Some(Team::Right), Some(Team::Left)];
@@ -76,7 +76,7 @@ fn two_players_who_choose_the_same_team_play_against_each_other() {
     clients.control(0, Control::Settings(one_round().with_teams(true)));
     for (client, colour) in [0, 1].into_iter().zip(0..) {
         let profile = game::profile("Ana", colour).expect("letters are a name");
-        clients.control(client, Control::Profile(Profile { team: Some(Team::Left), ..profile }));
+        clients.control(client, Control::Profile(profile.with_team(Some(Team::Left))));
     }
 
     for stage in ["lobby", "round"] {
@@ -121,7 +121,7 @@ fn a_newcomer_fills_the_empty_team_whichever_it_chooses() {
     clients.pass(30 * SECOND);
 
     let mut config = clients::config(3, Opening::Join);
-    config.profile.team = Some(Team::Left);
+    config.profile = config.profile.with_team(Some(Team::Left));
     clients.join(config, Duration::ZERO);
     clients.pass(7 * SECOND);
 
@@ -210,7 +210,7 @@ fn the_teams_of_the_next_match_are_about_equally_strong() {
     clients.control(0, Control::Next);
 
     let profile = game::profile("Left", 4).expect("letters are a name");
-    clients.control(4, Control::Profile(Profile { team: Some(Team::Left), ..profile }));
+    clients.control(4, Control::Profile(profile.with_team(Some(Team::Left))));
     clients.control(0, Control::Rematch(one_round().with_teams(true)));
 
     let left = Some(Team::Left);
@@ -242,7 +242,7 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
     assert_eq!(teams(&clients), [left, right, right, left], "a newcomer sees the same");
 
     let profile = game::profile("Right", 0).expect("letters are a name");
-    clients.control(0, Control::Profile(Profile { team: Some(right), ..profile }));
+    clients.control(0, Control::Profile(profile.with_team(Some(right))));
     clients.control(0, Control::Start);
     assert_eq!(teams(&clients), [right, left, left, right], "a choice counts");
 }

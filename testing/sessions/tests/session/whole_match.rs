@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use game::settings::Settings;
 use game::{Action, Connection, Control, Direction, Ending, GameEvent, Opening, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_protocol::settings::Settings;
 use seesaw_room::{Event, Input};
 
 use crate::{SECOND, started};

@@ -1,15 +1,18 @@
 //! The false entries and messages that need no random choice.
 
 use game::Writer;
+use game::commitment::{Seal, SealHash};
+use game::delta::{Count, Delta, RoundDelta};
+use game::message::{self, Message, Report};
+use game::stage::RoundId;
 use seesaw_proof::chain::Element;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{Secret, SignedBy, Statement};
-use seesaw_protocol::commitment::SealHash;
-use seesaw_protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::peer::{self, Message, Present};
-use seesaw_protocol::stage::{Claim, RoundId, Term};
+use seesaw_protocol::peer::Present;
+use seesaw_protocol::profile::{Profile, StampedProfile};
+use seesaw_protocol::term::{Claim, Term};
 
 use crate::scene::Scene;
 use crate::tab::Tab;
@@ -26,8 +29,8 @@ pub(super) fn push(delta: Delta, last: bool) -> Message {
 
 /// Presence as a host sends it that has no guests.
 pub(super) fn alone(player: PlayerId) -> Message {
-    let players = vec![Present { player, round_trip_ms: None, ready: false }];
-    Message::Presence { pause: None, players }
+    let players = vec![Present { player, round_trip_ms: None }];
+    Message::Presence(Report { players, ..Report::default() })
 }
 
 pub(super) fn profile(player: PlayerId) -> (PlayerId, StampedProfile) {
@@ -47,9 +50,9 @@ pub(super) fn seal(round: RoundId, replica: Replica) -> RoundDelta {
 }
 
 /// The hash of a seal that the replica will not show.
-pub(super) fn seal_hash(round: RoundId, replica: Replica) -> Message {
+pub(super) fn seal_hash(round: RoundId, replica: Replica) -> SealHash {
     let seal = Seal { replica, unused: 1, element: Element::default() };
-    Message::SealHash { round, hash: Some(SealHash::new(round, (1, 1), seal)) }
+    SealHash::new(round, (1, 1), seal)
 }
 
 /// A little more than another replica has pressed, with the last proof that `me` has seen.
@@ -119,5 +122,5 @@ fn sign(page: &Tab, statement: Statement) -> SignedBy {
 }
 
 pub(super) fn encode(message: &Message) -> Vec<u8> {
-    peer::encode(message).unwrap_or_default()
+    message::encode(message).unwrap_or_default()
 }

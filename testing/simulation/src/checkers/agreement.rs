@@ -4,11 +4,11 @@
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::settings::Settings;
+use game::stage::{RoundId, Stage};
+use game::team::Team;
 use game::{Connection, Phase as Shown, Session, Snapshot, TeamSnapshot};
-use seesaw_protocol::delta::Team;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage};
 
 use super::clocks::ClockChecker;
 use crate::counts::covers;

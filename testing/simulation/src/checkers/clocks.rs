@@ -4,8 +4,9 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
+use game::message::{self, Message};
 use game::{LeadershipRole, LinkId};
-use seesaw_protocol::peer::{self, Message};
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;
@@ -96,14 +97,14 @@ impl ClockChecker {
 
     /// The session in a tab sends a live message.
     pub(super) fn note_sent(&mut self, now: Moment, tab: TabId, bytes: &[u8]) {
-        if let Some(Message::Ping { nonce, .. }) = decode_short(bytes) {
+        if let Some(Message::Room(RoomMessage::Ping { nonce, .. })) = decode_short(bytes) {
             self.pings[tab.index()].insert(nonce, now);
         }
     }
 
     /// The session in a tab gets a live message.
     pub(super) fn note_received(&mut self, scene: &Scene, tab: TabId, link: LinkId, bytes: &[u8]) {
-        if let Some(Message::Pong { nonce, .. }) = decode_short(bytes)
+        if let Some(Message::Room(RoomMessage::Pong { nonce, .. })) = decode_short(bytes)
             && let Some(sent_at) = self.pings[tab.index()].remove(&nonce)
             && let Some(peer) = scene.peer(tab, link)
         {
@@ -234,7 +235,7 @@ fn decode_short(bytes: &[u8]) -> Option<Message> {
     if bytes.len() > PONG_BYTES {
         return None;
     }
-    peer::decode(bytes).ok()
+    message::decode(bytes).ok()
 }
 
 /// Whether the page has greeted a host and follows it.

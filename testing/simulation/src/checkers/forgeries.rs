@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use game::stage::RoundId;
 use game::{GameState, Writer, limits};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use seesaw_protocol::stage::RoundId;
 
 use crate::phase::Phase;
 use crate::scene::Scene;
@@ -53,15 +53,15 @@ impl ForgeryChecker {
 
     fn check_players(&self, scene: &Scene, state: &GameState) -> Result<(), Forgery> {
         let whole = state.whole();
-        let removed = whole.removals.iter().map(|removal| removal.player);
-        for player in whole.members.iter().map(|member| member.player).chain(removed) {
+        let removed = whole.room.removals.iter().map(|removal| removal.player);
+        for player in whole.room.members.iter().map(|member| member.player).chain(removed) {
             let page = scene.tabs.of_player(player).ok_or(Forgery::Nobody(player))?;
             let is_honest = !page.is_byzantine();
             if is_honest && state.is_removed(player) && !page.removal_was_ordered() {
                 return Err(Forgery::Removed(page.id()));
             }
         }
-        for (player, entry) in &whole.profiles {
+        for (player, entry) in &whole.room.profiles {
             let page = scene.tabs.of_player(*player).ok_or(Forgery::Nobody(*player))?;
             let name = tab::profile(page.id()).name;
             if !page.is_byzantine() && entry.profile.name != name {

@@ -4,9 +4,9 @@
 use core::time::Duration;
 
 use game::party::{self, Light};
+use game::settings::Twist;
+use game::stage::{RoundId, Stage};
 use game::{Action, Direction, GameEvent, Session, Writer};
-use seesaw_protocol::settings::Twist;
-use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::Input;
 use seesaw_room::engine::Transfer;

@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use game::LinkId;
+use game::gesture::Gesture;
 use game::limits::{self, Rate};
-use seesaw_protocol::gesture::Gesture;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::wire::{self, Decoded};
+use game::message::{self, Message};
+use seesaw_protocol::peer::Message as RoomMessage;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -48,21 +48,10 @@ impl MessageChecker {
             return Ok(());
         }
 
-        let message =
-            match wire::decode(bytes, false).expect("an honest session's message is valid") {
-                Decoded::Message(message) => Some(message),
-                Decoded::Notices(_) => None,
-            };
+        let message = message::decode(bytes).expect("an honest session's message is valid");
         // A byzantine player that floods a session with digests gets a claim for each.
-        let of_kind = if scene.tabs[to].is_byzantine() {
-            None
-        } else {
-            message.as_ref().and_then(rate_of_kind)
-        };
-        let answer = message
-            .as_ref()
-            .is_some_and(is_answer)
-            .then_some(("bytes of answers", limits::ANSWER_BYTES));
+        let of_kind = if scene.tabs[to].is_byzantine() { None } else { rate_of_kind(&message) };
+        let answer = is_answer(&message).then_some(("bytes of answers", limits::ANSWER_BYTES));
         let charges = [
             (Some(link), Some(("messages", limits::MESSAGES)), 1),
             (Some(link), of_kind, 1),
@@ -101,11 +90,11 @@ impl Used {
 /// The bound on messages of this kind, if it has one of its own.
 const fn rate_of_kind(message: &Message) -> Option<(&'static str, Rate)> {
     Some(match message {
-        Message::Ping { .. } => ("pings", limits::PINGS),
+        Message::Room(RoomMessage::Ping { .. }) => ("pings", limits::PINGS),
         Message::Checksum(_) | Message::Digest(_) => ("digests", limits::DIGESTS),
         Message::Pull { .. } => ("pulls", limits::PULLS),
-        Message::Suspect(_) => ("suspicions", limits::SUSPICIONS),
-        Message::Claim(_) | Message::HandOver => ("claims", limits::CLAIMS),
+        Message::Room(RoomMessage::Suspect(_)) => ("suspicions", limits::SUSPICIONS),
+        Message::Room(RoomMessage::Claim(_) | RoomMessage::HandOver) => ("claims", limits::CLAIMS),
         Message::Vote { .. } => ("votes", limits::VOTES),
         Message::Gesture(Gesture::React(_)) => ("reactions", limits::REACTIONS),
         Message::Gesture(_) | Message::Gestures(_) => ("gestures", limits::GESTURES),
@@ -117,10 +106,9 @@ const fn rate_of_kind(message: &Message) -> Option<(&'static str, Rate)> {
 const fn is_answer(message: &Message) -> bool {
     matches!(
         message,
-        Message::Pong { .. }
+        Message::Room(RoomMessage::Pong { .. } | RoomMessage::Claim(_))
             | Message::Push { .. }
             | Message::Digest(_)
             | Message::Pull { .. }
-            | Message::Claim(_)
     )
 }

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use game::rules::Outcome;
+use game::stage::{RoundId, Stage};
 use game::{Session, limits};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Stage};
 
 use crate::ids::TabId;
 use crate::scene::Scene;

@@ -11,10 +11,13 @@
 
 use std::collections::BTreeSet;
 
+use game::message::{self, Message};
+use game::stage::{Stage, StageRecord};
 use game::{Session, limits};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::peer::{self, Hello, Message};
-use seesaw_protocol::stage::{Stage, StageRecord, Term};
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 
 use crate::ids::TabId;
@@ -52,7 +55,7 @@ impl StageChecker {
     /// Notes a stage of its own that the session of `sender` sends, because it may call the next one in the same step.
     /// The session of a byzantine player is honest too: the lies are added to its messages afterwards.
     pub(super) fn note_sent(&mut self, sender: Replica, bytes: &[u8]) {
-        if let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = peer::decode(bytes) {
+        if let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = message::decode(bytes) {
             let is_own = |it: &StageRecord| it.term.host == sender;
             self.called.extend(delta.stage.filter(is_own));
         }
@@ -61,7 +64,8 @@ impl StageChecker {
     /// Notes the hello with which a host meets the host of another group.
     pub(super) fn note_received(&mut self, page: &Tab, bytes: &[u8]) {
         if page.session().is_some_and(Session::is_host)
-            && let Ok(Message::Hello(Hello { has_guests: true, .. })) = peer::decode(bytes)
+            && let Ok(Message::Room(RoomMessage::Hello(Hello { has_guests: true, .. }))) =
+                message::decode(bytes)
         {
             self.rivals.insert(page.replica());
         }
@@ -166,9 +170,9 @@ fn is_possible(record: &StageRecord, now: Option<RoomTime>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use seesaw_protocol::delta::Delta;
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::RoundId;
+    use game::delta::Delta;
+    use game::settings::Settings;
+    use game::stage::RoundId;
 
     use super::*;
 
@@ -192,7 +196,7 @@ mod tests {
 
         for record in [&first, &second, &forwarded] {
             let delta = Delta { stage: Some(record.clone()), ..Delta::default() };
-            checker.note_sent(first.term.host, &peer::encode(&Message::Delta(delta)).unwrap());
+            checker.note_sent(first.term.host, &message::encode(&Message::Delta(delta)).unwrap());
         }
 
         assert_eq!(checker.called, [first, second].into());

@@ -4,10 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Connection, Ending, Session};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::term::Term;
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;

@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::stage::{Stage, StageRecord};
+use game::stage::{Stage, StageRecord};
 use simulation::{
     Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_lossy_crowd,
     run_with_only_bad_links, run_with_silent_host, run_without_faults,

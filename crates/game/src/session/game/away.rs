@@ -2,18 +2,20 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::extension::Notice;
 use seesaw_protocol::id::PlayerId;
 use seesaw_room::{Application, LinkId, Room};
 
 use super::Game;
+use crate::message::Message;
+use crate::session::attendance::next_lobby;
+use crate::stage::{RoundId, Stage};
 
 impl Game {
     /// The players who are away, in order of arrival. Empty except in the lobby and on the podium.
     pub(crate) fn away_players(&self, room: &Room) -> Vec<PlayerId> {
-        let Some(lobby) = self.lobby() else { return Vec::new() };
+        let Some(lobby) = self.awaited_lobby() else { return Vec::new() };
         let view = room.view();
-        // The lobby's host has no mark if this page, or a stand-in of an earlier release, has not recorded the loss.
+        // The lobby's host has no mark if this page has not recorded the loss.
         let away_host = if view.role.is_host() {
             room.awaited_host(self.state())
         } else {
@@ -39,21 +41,27 @@ impl Game {
         in_election.or(in_stage.filter(|host| away.contains(host)))
     }
 
-    /// As the host, just before a presence report: tells a guest who is away, if anybody is.
-    pub(crate) fn send_away_players(&self, room: &mut Room, link: LinkId) {
-        let Some(lobby) = self.lobby() else { return };
+    /// As the host: who is away, for a presence report. `None` if nobody is.
+    pub(crate) fn away_report(&self, room: &Room) -> Option<(RoundId, Vec<PlayerId>)> {
+        let lobby = self.awaited_lobby()?;
         let players = self.away_players(room);
-        if !players.is_empty() {
-            let (view, out) = room.split();
-            view.peers.notify(link, &Notice::Away { lobby, players }, out);
+        if players.is_empty() { None } else { Some((lobby, players)) }
+    }
+
+    /// The lobby of the match for which the group waits, if it does.
+    pub(crate) fn awaited_lobby(&self) -> Option<RoundId> {
+        let state = self.replication.state();
+        match state.stage()?.stage {
+            // A group waits for the next match on the podium, so the podium counts as that match's lobby.
+            Stage::Lobby | Stage::Podium { .. } => next_lobby(state),
+            Stage::Round { .. } | Stage::Result => None,
         }
     }
 
     /// Just before a goodbye: tells a peer that this player may come back, because the page is only closed or reloaded.
     pub(crate) fn send_going_away(&self, room: &mut Room, link: LinkId) {
         if self.lobby().is_some() && !self.has_chosen_to_leave {
-            let (view, out) = room.split();
-            view.peers.notify(link, &Notice::GoingAway, out);
+            Message::GoingAway.send(link, room.outbox());
         }
     }
 

@@ -4,11 +4,11 @@
 //! stand-in. So if the caller is not connected, the caller is away and may still get the place back.
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::Stage;
 use seesaw_room::{Application, Room};
 
 use super::Game;
 use crate::session::rounds::Rounds;
+use crate::stage::Stage;
 
 impl Game {
     /// As a new host: becomes a stand-in, if the stage names an away host.

@@ -9,10 +9,10 @@ use core::time::Duration;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::RoomTime;
 
 use crate::limits;
+use crate::stage::RoundId;
 use crate::state::Span;
 
 /// The attendance of one player.

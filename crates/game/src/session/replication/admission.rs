@@ -2,13 +2,14 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::stage::{Claim, StageRecord, Term};
+use seesaw_protocol::term::{Claim, Term};
 
 use super::Replication;
 use crate::belief::HostDeltaFilter;
+use crate::delta::Delta;
 use crate::guard::{Delivery, Guard};
 use crate::limits;
+use crate::stage::StageRecord;
 use seesaw_room::{LinkId, Outbox, Peer, RefusalReason, View};
 
 /// The link on which a delta arrived, and the kind of its delivery.
@@ -85,7 +86,7 @@ impl Replication {
             lone_stage_would_have_won = self.drop_lone_stage(delta, has_other_guests);
             if is_catch_up_to_incumbent {
                 // This host keeps its place, so the other group's host must not remove players who are connected here.
-                delta.removals.retain(|removal| !view.presence().contains(removal.player));
+                delta.room.removals.retain(|removal| !view.presence().contains(removal.player));
             }
         }
 
@@ -151,7 +152,7 @@ impl Replication {
             Err(_) if peer.claims_to_host() => return Ok(false),
             // The peer may have just become the host, and be forwarding other players' counts. Those can overtake its
             // claim, which travels on the control channel. So they are logged, but not held against the peer.
-            Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
+            Err(reason @ RefusalReason::ForeignEntry) if delivery == Delivery::Live => {
                 view.peers.report(link, reason, out);
                 return Ok(false);
             }

@@ -10,12 +10,13 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::peer::{Channel, Message, ProvedCounts};
+use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 
 use super::Replication;
 use super::live_counts::{live_count, running_stage};
 use crate::changes::{Changes, EntryKey};
+use crate::message::{Message, ProvedCounts};
 use crate::state::GameState;
 use seesaw_room::Command;
 use seesaw_room::Keys;
@@ -139,6 +140,7 @@ impl Replication {
             broadcast.last_group = index;
             let message = broadcast.groups[index].take_message(now, self.replicated.state());
             let Some(message) = message else { continue };
+            let message = message.wrap(&mut |message| out.encode_data(message));
             let Some(bytes) = out.encode(&message) else { continue };
 
             for (&link, peer) in self.remotes.iter() {

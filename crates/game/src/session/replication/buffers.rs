@@ -1,9 +1,8 @@
 //! Buffers that are reused from one press to the next, so that a press allocates nothing.
 
-use seesaw_protocol::delta::{Delta, RoundDelta};
-use seesaw_protocol::stage::RoundId;
-
 use crate::changes::Changes;
+use crate::delta::{Delta, RoundDelta};
+use crate::stage::RoundId;
 
 /// A reusable delta and set of changes. A caller takes one, fills it, and gives it back. Taking it again before that
 /// yields a new, empty one.

@@ -3,17 +3,16 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::delta::{Checksum, Digest, Section};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::limits::SECTIONS_IN_PULL;
-use seesaw_protocol::peer::Message;
 use seesaw_protocol::time::Instant;
 
 use super::anti_entropy::Intervals;
 use super::replicated::Replicated;
 use super::{Replication, is_large_game};
 use crate::changes::Changes;
-use crate::limits;
+use crate::delta::{Checksum, Digest, Section};
+use crate::limits::{self, SECTIONS_IN_PULL};
+use crate::message::Message;
 use crate::state::GameState;
 use seesaw_room::LinkId;
 use seesaw_room::Outbox;
@@ -95,7 +94,7 @@ impl Replication {
             && remote.anti_entropy.matches_except_counts()
         {
             remote.anti_entropy.record_summary_sent(now);
-            out.send(link, Message::Checksum(self.replicated.checksum()));
+            Message::Checksum(self.replicated.checksum()).send(link, out);
         } else {
             self.send_digest(now, link, out);
         }
@@ -103,7 +102,7 @@ impl Replication {
 
     /// Sends this replica's digest, and restarts the interval until the next comparison.
     pub(crate) fn send_digest(&mut self, now: Instant, link: LinkId, out: &mut Outbox) {
-        out.send(link, Message::Digest(self.replicated.digest().clone()));
+        Message::Digest(self.replicated.digest().clone()).send(link, out);
         if let Some(remote) = self.remotes.get_mut(&link) {
             remote.anti_entropy.record_summary_sent(now);
         }
@@ -130,7 +129,7 @@ impl Replication {
                 // These changes explain the difference. They are sent before this side's next comparison.
                 return None;
             }
-            out.send(link, Message::Digest(self.replicated.digest().clone()));
+            Message::Digest(self.replicated.digest().clone()).send(link, out);
             if let Some(remote) = self.remotes.get_mut(&link) {
                 remote.anti_entropy.record_mismatch();
             }
@@ -229,7 +228,7 @@ impl Replication {
             // saves traffic during a round. In a pause every guest is asked for all entries, because it may hold
             // presses that another player has lost in a reload.
             let everything = may_write_everything || !state.is_in_round();
-            out.send(link, Message::Pull { sections, everything });
+            Message::Pull { sections, everything }.send(link, out);
         }
         None
     }
@@ -263,8 +262,7 @@ impl Replication {
                 keys.written_by(&|player| player == self.me || !view.presence().contains(player));
         }
 
-        let parts =
-            remote.features.readable(state.delta(&keys)).into_parts(limits::ENTRIES_PER_MESSAGE);
+        let parts = state.delta(&keys).into_parts(limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         let push = |(index, delta)| Message::Push { delta, last: index == last };
         Some(parts.into_iter().enumerate().map(push).collect())

@@ -176,9 +176,9 @@ impl DeltaQueue {
 #[cfg(test)]
 mod tests {
     use seesaw_protocol::id::Replica;
-    use seesaw_protocol::stage::RoundId;
 
     use super::*;
+    use crate::stage::RoundId;
 
     const SCHEDULE: Schedule = Schedule::every(Duration::from_millis(20));
 

@@ -6,9 +6,9 @@
 use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::RoomTime;
 
+use crate::stage::RoundId;
 use crate::state::{GameState, Span};
 
 /// The earliest starts that this page has known for a round.
@@ -62,12 +62,13 @@ impl FirstCall {
 mod tests {
     use alloc::vec::Vec;
 
-    use seesaw_protocol::delta::Delta;
     use seesaw_protocol::id::Replica;
-    use seesaw_protocol::settings::Settings;
-    use seesaw_protocol::stage::{Stage, StageRecord, Term};
+    use seesaw_protocol::term::Term;
 
     use super::*;
+    use crate::delta::Delta;
+    use crate::settings::Settings;
+    use crate::stage::{Stage, StageRecord};
 
     const ME: PlayerId = PlayerId::from_random(1);
 

@@ -4,14 +4,14 @@
 
 use litemap::LiteMap;
 use seesaw_proof::chain::Element;
-use seesaw_protocol::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::peer::{Message, ProvedCounts};
-use seesaw_protocol::stage::{RoundId, StageRecord, StageTag};
 
 use super::Replication;
 use crate::changes::{Changes, EntryKey};
+use crate::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
+use crate::message::{Message, ProvedCounts};
 use crate::rules::Tally;
+use crate::stage::{RoundId, StageRecord, StageTag};
 use crate::state::GameState;
 use crate::{limits, pace};
 use seesaw_room::LinkId;
@@ -70,14 +70,14 @@ pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut
                 counts.push(count);
             }
             if !counts.is_empty() {
-                out.send_live(link, &Message::Counts { stage, counts });
+                Message::Counts { stage, counts }.send(link, out);
             }
         }
     }
 
     let running_round = running.map(|record| record.round);
     let counts = keys.iter().copied().filter(|&(round, _)| Some(round) != running_round).collect();
-    out.send_delta(link, state.delta(&Changes { counts, ..Changes::default() }));
+    state.delta(&Changes { counts, ..Changes::default() }).send(link, out);
 }
 
 /// The stage, if a round runs in it.
@@ -117,7 +117,7 @@ impl Replication {
         let state = self.replicated.state();
         let round = match running_stage(state) {
             Some(record) if record.tag() == stage => record.round,
-            _ if view.role.is_host() => return Err(RefusalReason::ClosedRound),
+            _ if view.role.is_host() => return Err(RefusalReason::Untimely),
             _ => return Ok(None),
         };
 

@@ -2,9 +2,8 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::{Checksum, Delta, Digest, Section};
-
 use crate::changes::{Changes, MergeOutcome};
+use crate::delta::{Checksum, Delta, Digest, Section};
 use crate::state::GameState;
 
 /// The replicated state and, until the state changes, the digest that was last computed of it.

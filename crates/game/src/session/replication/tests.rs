@@ -1,16 +1,11 @@
 //! Replication by itself.
 
-use seesaw_protocol::delta::Checksum;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Stage, StageRecord};
-
 use super::*;
 use crate::RefusalReason;
+use crate::delta::Checksum;
 use crate::guard::Delivery;
-use crate::session::tests::{
-    Owners, ROUND, calling, hello, record, removal, renaming, replica, writer,
-};
+use crate::message::Message;
+use crate::session::tests::{Owners, ROUND, hello, removal, renaming, replica, writer};
 
 impl Replication {
     pub(crate) fn checksum(&mut self) -> Checksum {
@@ -32,6 +27,12 @@ impl Replication {
     }
 }
 
+/// Takes all outputs, and returns the game's messages among them.
+fn take_messages(out: &mut Outbox) -> Vec<(LinkId, Message)> {
+    let unwrap = |(link, mut message)| (link, Message::unwrap(&mut message).expect("it is valid"));
+    out.take_messages().into_iter().map(unwrap).collect()
+}
+
 #[test]
 fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own() {
     for (me, writer, from, to) in
@@ -46,7 +47,7 @@ fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own(
         replication.flush(&view, &mut out);
 
         assert_eq!(
-            out.take_messages(),
+            take_messages(&mut out),
             Vec::from_iter(to.map(|to| (to, Message::Delta(renaming(writer)))))
         );
     }
@@ -109,7 +110,7 @@ fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
     replication.resend_own_counts(ROUND, &view, out);
     replication.flush(&view, out);
 
-    assert_eq!(out.take_messages().len(), 1);
+    assert_eq!(take_messages(out).len(), 1);
 }
 
 #[test]
@@ -117,7 +118,7 @@ fn a_guest_compares_its_state_with_a_new_host_at_once() {
     let mut owners = Owners::new(1, 2);
     let out = &mut Outbox::default();
     owners.replication.follow_host(owners.room.now, owners.room.link(0), out);
-    assert!(matches!(out.take_messages()[..], [(_, Message::Digest(_))]));
+    assert!(matches!(take_messages(out)[..], [(_, Message::Digest(_))]));
 }
 
 #[test]
@@ -128,17 +129,4 @@ fn a_link_is_congested_until_it_has_drained() {
         owners.replication.set_congested(link, is_congested);
         assert_eq!(owners.replication.is_congested(link), is_congested);
     }
-}
-
-#[test]
-fn a_peer_that_knows_graded_shares_gets_them() {
-    let settings = Settings::default().with_party(true).with_graded(true);
-    let delta = calling(StageRecord { settings, ..record(1, Stage::Result) });
-    let mut owners = Owners::new(0, 2);
-    let link = LinkId(1);
-    for feature in [Feature::Party, Feature::GradedShares] {
-        owners.replication.record_feature(link, feature);
-    }
-    let features = owners.replication.remotes.get(&link).expect("it is linked").features;
-    assert_eq!(features.readable(delta.clone()), delta);
 }

@@ -4,14 +4,13 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use seesaw_protocol::extension::Feature;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::Vote;
-use seesaw_protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
 use super::{Context, Event, Rounds, stages};
 use crate::action::Control;
+use crate::message::Vote;
+use crate::stage::{Stage, StageRecord};
 use crate::state::Span;
 use crate::{limits, party};
 use seesaw_room::Outbox;
@@ -84,17 +83,6 @@ impl Rounds {
         self.call_again(context)
     }
 
-    /// As the host: switches [graded shares](should_grade_shares) off if a guest has connected whose release lacks
-    /// them. Calling the stage again does that, because [`call`](Self::call) recomputes the setting. All pages then
-    /// score the whole match as that guest does, and so show the same winner.
-    pub(super) fn drop_unsupported_grading(&mut self, context: &Context) -> Option<Event> {
-        let record = context.state().stage()?;
-        if record.settings.graded() && !should_grade_shares(record, context) {
-            return self.call_again(context);
-        }
-        None
-    }
-
     /// As the host: calls the running round again if players must be added to it. These are latecomers during the
     /// countdown, or the members of a partitioned group. Ends the match if the round's start is impossibly far away.
     pub(super) fn amend_round(&mut self, span: Span, context: &Context) -> Option<Event> {
@@ -153,7 +141,7 @@ impl Rounds {
         self.step = self.step.saturating_add(1);
         record.step = self.step;
         record.invite_codes = *context.membership.codes();
-        record.settings = record.settings.with_graded(should_grade_shares(&record, context));
+        record.settings = record.settings.with_graded(should_grade_shares(&record));
         record.presses = self.presses_in_time(&record, context);
 
         let wins_merge = Some(&record) > state.stage();
@@ -184,15 +172,13 @@ impl Rounds {
 }
 
 /// Whether a stage of a Party match should have *graded shares*, which give [further points](party::shares) when there
-/// are many players. Every peer must support them. They can be switched on only in the first round. Otherwise the
-/// points of earlier rounds would change when the last guest without that support leaves.
-fn should_grade_shares(record: &StageRecord, context: &Context) -> bool {
-    let is_wanted = match &record.stage {
+/// are many players. The first round decides that, so that the points of earlier rounds never change.
+fn should_grade_shares(record: &StageRecord) -> bool {
+    match &record.stage {
         Stage::Lobby => false,
         Stage::Round { roster, .. } if record.round.round_no == 1 => roster.len() >= party::CROWD,
         Stage::Round { .. } | Stage::Result | Stage::Podium { .. } => record.settings.graded(),
-    };
-    is_wanted && context.peers.iter().all(|(_, peer)| peer.understands(Feature::GradedShares))
+    }
 }
 
 /// Whether this player hosts, and may call a stage automatically now. If it is waiting for players, this schedules a

@@ -4,10 +4,10 @@ use alloc::vec::Vec;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 
 use super::scores::Scores;
 use crate::rules::{Outcome, Tally};
+use crate::stage::RoundId;
 use crate::state::GameState;
 
 /// The final results of a match, as this page has last shown them.

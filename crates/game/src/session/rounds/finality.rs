@@ -12,11 +12,8 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::commitment::SealHash;
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::plain_bytes;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::Instant;
 
 use super::corrections::Corrections;
@@ -24,10 +21,12 @@ use super::gaps::Gaps;
 use super::log::MatchLog;
 use super::scores::Scores;
 use super::{Context, Event};
+use crate::commitment::SealHash;
 use crate::limits;
+use crate::message::Message;
 use crate::snapshot::Caveats;
+use crate::stage::{RoundId, Stage, StageRecord};
 use seesaw_room::Outbox;
-use seesaw_room::Role;
 
 /// The scores that this page shows, and those that were declared final.
 #[derive(Clone, Debug, Default)]
@@ -52,8 +51,6 @@ struct ShownScores {
     /// When this page first saw that result, and began to wait for missing counts.
     waiting_since: Instant,
     hash: SealHash,
-    /// Whether the scores have exactly the presses that the host had when it called the stage.
-    matches_announced_presses: bool,
     /// How many players the last round had.
     player_count: usize,
     /// The other players of that round whose counts have no seal.
@@ -88,11 +85,11 @@ impl Finality {
         self.gaps.record_complete(counts);
     }
 
-    /// The notices that declare the shown scores final to a guest. Empty unless the scores are final.
-    pub(crate) fn declaration(&self) -> impl Iterator<Item = Notice> {
+    /// The messages that declare the shown scores final to a guest. Empty unless the scores are final.
+    pub(crate) fn declaration(&self) -> impl Iterator<Item = Message> {
         self.final_scores().into_iter().flat_map(|shown| {
-            let scores = Notice::FinalScores { round: shown.stage_round, hash: shown.hash };
-            self.gaps.complete_counts_notice().into_iter().chain([scores])
+            let scores = Message::FinalScores(shown.hash);
+            self.gaps.complete_counts_message().into_iter().chain([scores])
         })
     }
 
@@ -111,6 +108,12 @@ impl Finality {
             missing: missing.map(|(_, player)| player).collect(),
             corrected: self.corrections.rounds().to_vec(),
         }
+    }
+
+    /// The hash with which a host would declare the shown scores final.
+    #[cfg(test)]
+    pub(crate) fn shown_hash(&self) -> Option<SealHash> {
+        self.shown.as_ref().map(|shown| shown.hash)
     }
 
     /// The shown scores, if they are the ones that were declared final.
@@ -206,7 +209,6 @@ impl Finality {
             last_round,
             waiting_since,
             hash: SealHash::of_scores(&plain_bytes(&(last_round, standings, scores.per_head()))),
-            matches_announced_presses: scores.presses() == record.presses,
             player_count: players.len(),
             unsealed: players.into_iter().filter(is_other_and_unsealed).collect(),
         }
@@ -217,22 +219,7 @@ impl ShownScores {
     /// Whether this page may declare these scores final now. If only missing counts prevent that, this schedules a wake
     /// for the end of the wait.
     fn may_be_declared(&self, context: &Context, out: &mut Outbox) -> bool {
-        let may_decide = match context.role {
-            Role::Host => !self.may_be_partitioned(context),
-            // A host of an older release never declares scores final. Its guest does so itself, once it has the total
-            // of presses that the host announced, or the same state as the host.
-            Role::Guest(link) => {
-                let has_older_host = context
-                    .peers
-                    .get(link)
-                    .is_some_and(|host| !host.understands(Feature::FinalScores));
-                has_older_host
-                    && (self.matches_announced_presses
-                        || context.replication.peer_has_same_state(link))
-            }
-            Role::Neither => false,
-        };
-        if !may_decide {
+        if !context.role.is_host() || self.may_be_partitioned(context) {
             return false;
         }
         !self.awaits_counts(context, out)
@@ -250,8 +237,8 @@ impl ShownScores {
         };
         let deadline = self.waiting_since + limits::FINAL_PATIENCE;
         // A guest that is catching up may bring whole rounds, whose counts arrive after the stage of their result.
-        let awaits_catch_up = context.role.is_host()
-            && context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));
+        let awaits_catch_up =
+            context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));
 
         let is_waiting = context.now < deadline
             && (awaits_catch_up || self.unsealed.iter().any(may_send_presses));

@@ -5,15 +5,14 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Section;
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::RoundId;
 
 use super::Context;
+use crate::delta::Section;
 use crate::limits;
+use crate::message::Message;
+use crate::stage::RoundId;
 use crate::state::GameState;
-use seesaw_room::Role;
 
 /// The unsealed counts of a match.
 #[derive(Clone, Debug, Default)]
@@ -25,8 +24,6 @@ pub(super) struct Gaps {
     unsealed: Vec<(RoundId, PlayerId)>,
     /// The unsealed counts that are known to lack no presses.
     complete: Vec<(RoundId, PlayerId)>,
-    /// Whether this page has added to `complete` by itself, because it took its host for an older one.
-    has_guessed: bool,
 }
 
 impl Gaps {
@@ -72,30 +69,19 @@ impl Gaps {
 
     /// Marks the unsealed counts that lack no presses, and returns whether it found any new ones. A host knows that of
     /// its own count, and of the players who have said goodbye or hold the same state as the host. A guest waits for
-    /// the host's list, unless the host's release sends none.
+    /// the host's list.
     pub(super) fn mark_complete(&mut self, context: &Context) -> bool {
-        let host = context.role.host_link().and_then(|link| context.peers.get(link));
-        // This is `None` if this page has no link to a host.
-        let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
-        if has_older_host == Some(false) && self.has_guessed {
-            // A host's final scores can arrive before the notice that it supports this feature. This guest took the
-            // host for an older release in between, so it discards the guesses that it made then.
-            self.has_guessed = false;
-            self.complete.clear();
+        if !context.role.is_host() {
+            return false;
         }
 
-        let is_complete = |player| match context.role {
-            Role::Host => {
-                player == context.me()
-                    || context.presence().has_left(player)
-                    || context
-                        .peers
-                        .with_player(player)
-                        .is_some_and(|link| context.replication.peer_has_same_state(link))
-            }
-            // An older host sends no list, so its guest guesses that the counts of connected players are complete.
-            Role::Guest(_) => has_older_host == Some(true) && context.presence().contains(player),
-            Role::Neither => false,
+        let is_complete = |player| {
+            player == context.me()
+                || context.presence().has_left(player)
+                || context
+                    .peers
+                    .with_player(player)
+                    .is_some_and(|link| context.replication.peer_has_same_state(link))
         };
         let newly_complete: Vec<_> =
             self.incomplete_counts().filter(|&(_, player)| is_complete(player)).collect();
@@ -105,9 +91,6 @@ impl Gaps {
 
         self.complete.retain(|count| self.unsealed.contains(count));
         self.complete.extend(newly_complete);
-        if has_older_host == Some(true) {
-            self.has_guessed = true;
-        }
         true
     }
 
@@ -115,13 +98,12 @@ impl Gaps {
     pub(super) fn record_complete(&mut self, mut counts: Vec<(RoundId, PlayerId)>) {
         counts.truncate(limits::MEMBERS);
         self.complete = counts;
-        self.has_guessed = false;
     }
 
-    /// As the host: the notice that lists the complete counts. `None` if no unsealed count is among them.
-    pub(super) fn complete_counts_notice(&self) -> Option<Notice> {
+    /// As the host: the message that lists the complete counts. `None` if no unsealed count is among them.
+    pub(super) fn complete_counts_message(&self) -> Option<Message> {
         let is_needed = self.unsealed.iter().any(|count| self.complete.contains(count));
-        is_needed.then(|| Notice::CompleteCounts(self.complete.clone()))
+        is_needed.then(|| Message::CompleteCounts(self.complete.clone()))
     }
 
     /// The counts that may lack presses.

@@ -4,16 +4,16 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::gesture::{Gesture, Reaction};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_protocol::time::Instant;
 
 use super::{Context, Event, Rounds};
 use crate::action::Direction;
+use crate::gesture::{Gesture, Reaction};
 use crate::limits;
+use crate::message::Message;
+use crate::stage::{RoundId, Stage};
 use seesaw_room::LinkId;
 use seesaw_room::Outbox;
 use seesaw_room::TokenBucket;
@@ -176,10 +176,10 @@ impl Rounds {
             // If this player hosted until recently, the queue may hold other players' gestures. They are dropped,
             // because the new host would attribute them to this player.
             for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == context.me()) {
-                out.send_live(host_link, &Message::Gesture(gesture));
+                Message::Gesture(gesture).send(host_link, out);
             }
         } else if context.role.is_host() {
-            let message = Message::Gestures(gestures);
+            let message = Message::Gestures(gestures).wrap(&mut |message| out.encode_data(message));
             for link in context.peers.links() {
                 out.send_live(link, &message);
             }

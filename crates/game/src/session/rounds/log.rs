@@ -4,10 +4,10 @@ use core::fmt::Display;
 use core::mem::{Discriminant, discriminant};
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_protocol::time::Instant;
 use seesaw_room::logging::{Log, player_name};
 
+use crate::stage::{RoundId, Stage};
 use crate::state::GameState;
 
 /// Has a method for each event of a match.

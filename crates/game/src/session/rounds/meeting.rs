@@ -11,14 +11,14 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Section;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::stage::{Stage, StageRecord};
 use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::{Context, Event, Rounds, stages};
+use crate::delta::Section;
 use crate::limits;
+use crate::stage::{Stage, StageRecord};
 use seesaw_room::LinkId;
 
 /// The time in which the players of another group follow their former host to this host.

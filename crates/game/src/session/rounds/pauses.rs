@@ -10,13 +10,13 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::{Message, Present, Vote};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_protocol::time::Instant;
 
 use super::calls::may_call_automatically;
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
+use crate::message::{Message, Report, Vote};
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
 use seesaw_room::LinkId;
 use seesaw_room::Outbox;
@@ -109,7 +109,7 @@ impl Rounds {
         match context.role {
             Role::Host => self.count_vote(context.me(), pause, vote, context),
             Role::Guest(link) => {
-                out.send(link, Message::Vote { pause, vote });
+                Message::Vote { pause, vote }.send(link, out);
                 Vec::new()
             }
             Role::Neither => Vec::new(),
@@ -159,10 +159,11 @@ impl Rounds {
     }
 
     /// As a guest: replaces the list of ready players with that of the host's presence report.
-    pub(crate) fn receive_votes(&mut self, pause: Option<RoundId>, report: &[Present]) {
-        self.votes.pause = pause;
+    pub(crate) fn receive_votes(&mut self, report: &Report) {
+        let votes = report.players.iter().zip(&report.ready);
+        self.votes.pause = report.pause;
         self.votes.ready =
-            report.iter().filter(|present| present.ready).map(|present| present.player).collect();
+            votes.filter(|&(_, &is_ready)| is_ready).map(|(present, _)| present.player).collect();
     }
 
     /// Whether a player has voted to end the current pause.

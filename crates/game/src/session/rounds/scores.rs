@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::{RoundId, StageRecord};
 
 use crate::party::{self, RoundKind};
 use crate::rules::{self, Outcome, Standing, Tally, TeamScore};
+use crate::stage::{RoundId, StageRecord};
 use crate::state::GameState;
 
 /// The scores of all rounds that have a result. A count that arrives late may still change them.

@@ -11,14 +11,14 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use seesaw_protocol::commitment::SealHash;
-use seesaw_protocol::extension::Notice;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::RoomTime;
 
 use super::{Context, Event, Rounds, stages};
+use crate::commitment::SealHash;
 use crate::limits;
+use crate::message::Message;
+use crate::stage::RoundId;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
 use seesaw_room::LinkId;
@@ -143,7 +143,7 @@ impl Rounds {
                 && self.sealing.hash_sent_on != Some(link)
             {
                 self.sealing.hash_sent_on = Some(link);
-                context.peers.notify(link, &Notice::CountClosed { round, hash }, out);
+                Message::CountClosed { round, hash }.send(link, out);
             }
 
             let deadline = context.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
@@ -156,7 +156,7 @@ impl Rounds {
             self.record_reveal(round, context);
             if context.role.is_host() {
                 for link in context.peers.links() {
-                    context.peers.notify(link, &Notice::Reveal { round, hash }, out);
+                    Message::Reveal { round, hash }.send(link, out);
                 }
             }
         }

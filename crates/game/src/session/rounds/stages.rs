@@ -9,16 +9,18 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use seesaw_protocol::delta::{Profile, Team};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::RoomTime;
 
 use super::scores::Scores;
+use crate::profile::GameProfile;
+use crate::settings::Settings;
 use crate::snapshot::StartGate;
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::{GameState, following_round};
+use crate::team::Team;
 use crate::{limits, rules};
 use seesaw_room::Presence;
 
@@ -247,7 +249,7 @@ fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
 }
 
 fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
-    state.profile(player)?.team
+    state.profile(player)?.team()
 }
 
 /// The podium of the match of `record`, in which the rounds up to number `last` count.

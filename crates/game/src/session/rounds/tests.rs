@@ -2,11 +2,10 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::stage::Stage;
-
 use super::*;
 use crate::Control;
 use crate::session::tests::{Owners, ROUND, SECOND, calling};
+use crate::stage::Stage;
 
 impl Rounds {
     pub(crate) fn may_call_automatically(

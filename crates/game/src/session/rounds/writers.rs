@@ -4,12 +4,12 @@ use alloc::vec::Vec;
 
 use seesaw_proof::key::{SignedBy, Statement};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::stage::RoundId;
 use seesaw_protocol::time::Instant;
 
 use super::rhythm::Rhythm;
 use crate::limits;
 use crate::party::Fouls;
+use crate::stage::RoundId;
 use crate::state::GameState;
 use crate::writer::Writer;
 

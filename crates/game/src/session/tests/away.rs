@@ -1,16 +1,15 @@
-//! Who may say that a player is away, and what peers of version 0.1.12 make of it.
+//! Who may say that a player is away.
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::RoundId;
-use seesaw_protocol::wire;
-use seesaw_room::Input;
+use seesaw_protocol::peer::Present;
+use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, Script, player};
-use crate::{Command, Control, LinkId, Phase};
+use crate::Control;
+use crate::message::{Message, Report};
+use crate::stage::RoundId;
 
 const LOBBY: RoundId = RoundId { round_no: 0, ..ROUND };
 
@@ -19,29 +18,21 @@ fn away(script: &Script) -> Vec<PlayerId> {
     players
 }
 
-fn extension_frames(script: &Script, to: LinkId) -> usize {
-    let is_frame = |command: &&Command| match command {
-        Command::Send { link, bytes, .. } => *link == to && bytes[0] == wire::EXTENSION,
-        _ => false,
-    };
-    script.commands.iter().filter(is_frame).count()
-}
-
 #[test]
-fn only_a_guest_with_the_feature_is_told_and_only_if_somebody_goes_away() {
-    let mut script = Script::host(4);
-    let guests = [script.link(1), script.link(2)];
-    let frames = |script: &Script| guests.map(|link| extension_frames(script, link));
-    script.notice(1, &Notice::Understands(Feature::Away));
-    script.notice(2, &Notice::Understands(Feature::CompleteCounts));
+fn a_guest_is_told_when_somebody_goes_away() {
+    let mut script = Script::host(3);
+    let guest = script.link(1);
+    let reports_of_absence = |script: &Script| {
+        count!(script.sent(guest), Message::Presence(Report { away: Some(_), .. }))
+    };
     script.control(Control::Ready(true));
-    assert_eq!(frames(&script), [0, 0]);
+    assert_eq!(reports_of_absence(&script), 0);
 
-    script.lose(3);
-    assert_eq!(frames(&script), [1, 0]);
+    script.lose(2);
+    assert_eq!(reports_of_absence(&script), 1);
 
     script.input(Input::Unloading);
-    assert_eq!(frames(&script), [2, 0]);
+    assert_eq!(count!(script.sent(guest), Message::GoingAway), 1);
 }
 
 #[test]
@@ -50,35 +41,16 @@ fn only_the_host_says_who_is_away() {
         let mut script = Script::guest(1, 4);
         script.connect_guest(2);
 
-        script.notice(sender, &Notice::Away { lobby: LOBBY, players: [player(3)].into() });
         script.report_presence(&[0, 1, 2]);
+        let present = |index| Present { player: player(index), round_trip_ms: None };
+        let report = Report {
+            players: [0, 1, 2].map(present).into(),
+            away: Some((LOBBY, [player(3)].into())),
+            ..Report::default()
+        };
+
+        script.receive(script.link(sender), Message::Presence(report));
 
         assert_eq!(away(&script), expected, "from player {sender}");
     }
-}
-
-/// Version 0.1.12 closes its count of the lobby to say that it goes away.
-#[test]
-fn a_host_starts_after_a_guest_of_0_1_12_has_closed_its_tab() {
-    let mut script = Script::host(3);
-
-    script.notice(2, &Notice::CountClosed { round: LOBBY, hash: None });
-    script.receive(script.link(2), Message::Bye);
-    script.control(Control::Start);
-
-    assert!(matches!(script.snapshot().phase, Phase::Countdown { .. }));
-    assert_eq!(script.refusals(), []);
-}
-
-/// Version 0.1.12 lists the away players as complete counts of the lobby.
-#[test]
-fn a_guest_plays_after_a_host_of_0_1_12_has_said_who_is_away() {
-    let mut script = Script::guest(1, 3);
-
-    script.notice(0, &Notice::CompleteCounts([(LOBBY, player(2))].into()));
-    script.report_presence(&[0, 1]);
-    script.skip_to_round(ROUND, 2);
-
-    assert!(matches!(script.snapshot().phase, Phase::Playing { .. }));
-    assert_eq!(script.refusals(), []);
 }

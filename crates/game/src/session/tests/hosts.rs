@@ -1,15 +1,17 @@
 //! What the game does as a host, and when its host changes.
 
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::gesture::Gesture;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::Member;
-use seesaw_protocol::peer::{Hello, Message};
+use seesaw_protocol::peer::{Hello, Message as RoomMessage};
 use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
+use crate::delta::Delta;
+use crate::gesture::Gesture;
+use crate::message::Message;
 use crate::session::rounds::Rounds;
 use crate::{Control, Direction, GameEvent, Opening, limits};
 
@@ -22,7 +24,7 @@ fn may_call_automatically(script: &mut Script) -> bool {
 fn a_new_host_lets_the_guests_that_it_takes_over_catch_up() {
     let mut script = Script::guest(1, 3);
     let guest = script.connect_guest(2);
-    script.receive(script.link(0), Message::HandOver);
+    script.receive(script.link(0), Message::Room(RoomMessage::HandOver));
     assert!(script.replication().is_catching_up(guest));
     assert_eq!(count!(script.sent(guest), Message::Digest(_)), 1);
 }
@@ -40,8 +42,8 @@ fn a_lobby_that_nobody_can_find_ends() {
 #[test]
 fn the_invitation_of_another_application_is_told_apart_from_a_refusal() {
     let mut script = Script::new(config(1, Opening::Join), true);
-    let nonce = seesaw_protocol::application::ApplicationId::named("quiz").nonce([0; 16]);
-    script.answer_dials(&Hello { nonce, ..hello(0, Some(term(1, 0))) });
+    let application = seesaw_protocol::application::ApplicationId::named("quiz");
+    script.answer_dials(&Hello { application, ..hello(0, Some(term(1, 0))) });
     let ending = crate::Ending::OtherApplication;
     assert_eq!(script.snapshot().connection, crate::Connection::Ended(ending));
 }
@@ -54,7 +56,7 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
 
     script.input(Input::Resumed);
     // This message has waited while the page slept.
-    script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
+    script.receive(guest, Message::Room(RoomMessage::Ping { nonce: 0, round_trip_ms: None }));
     assert!(!may_call_automatically(&mut script));
 
     script.silent.clear();
@@ -70,10 +72,12 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     }
     script.clear();
 
-    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    script.receive(script.link(1), Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
 
     let sent = script.sent(script.link(2));
-    let [Message::Delta(delta), Message::Delta(_), Message::Claim(_), ..] = sent.as_slice() else {
+    let [Message::Delta(delta), Message::Delta(_), Message::Room(RoomMessage::Claim(_)), ..] =
+        sent.as_slice()
+    else {
         panic!("{sent:?}")
     };
     assert_eq!(delta.rounds[0].counts[0].positive, 2);
@@ -91,7 +95,8 @@ fn a_host_that_leaves_sends_its_own_last_presses_by_themselves() {
     script.control(Control::Leave);
 
     let sent = script.sent(peer);
-    let [Message::Delta(own), Message::Delta(_), Message::Bye] = sent.as_slice() else {
+    let [Message::Delta(own), Message::Delta(_), Message::Room(RoomMessage::Bye)] = sent.as_slice()
+    else {
         panic!("{sent:?}")
     };
     let [count] = own.rounds[0].counts[..] else { panic!("{own:?}") };
@@ -109,7 +114,7 @@ fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
         let missing = remembered - 1 - script.session.state().remembered();
         let member = |player| Member { player, seat: 1, request: None };
         let members = others.by_ref().take(missing).map(member).collect();
-        script.merge(&Delta { members, ..Delta::default() });
+        script.merge(&Delta::from(RoomDelta { members, ..RoomDelta::default() }));
         script.control(Control::CloseDoor(false));
         script.clear();
 
@@ -156,7 +161,7 @@ fn a_former_host_does_not_send_the_gestures_of_others_as_its_own() {
     for positive in [1, 2] {
         script.receive(script.link(2), Message::Gesture(Gesture::WarmUp { positive, negative: 0 }));
     }
-    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    script.receive(script.link(1), Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
     script.pass(limits::GESTURE_INTERVAL);
     assert_eq!(count!(script.sent(script.link(1)), Message::Gesture(_)), 0);
 }
@@ -171,7 +176,7 @@ fn a_former_host_neither_forwards_to_its_new_host_nor_waits_for_its_catch_up() {
     }
     script.clear();
 
-    script.receive(link, Message::Claim(claim(term(2, 1))));
+    script.receive(link, Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
     script.pass(limits::LIVE_INTERVAL);
 
     assert_eq!(count!(script.sent(link), Message::Delta(_) | Message::Counts { .. }), 0);
@@ -181,7 +186,7 @@ fn a_former_host_neither_forwards_to_its_new_host_nor_waits_for_its_catch_up() {
 #[test]
 fn a_player_that_hosts_again_numbers_its_calls_from_one() {
     let mut script = Script::host(2).in_round();
-    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    script.receive(script.link(1), Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
     script.lose(1);
 
     script.control(Control::EndMatch);
@@ -201,5 +206,5 @@ fn even_a_busy_host_sends_the_name_of_a_newcomer_before_the_report_that_lists_it
     script.clear();
     script.connect(Side::Answerer, &hello(2, None));
     let sent = script.sent(script.link(1));
-    assert!(matches!(sent[..], [Message::Delta(_), Message::Presence { .. }]), "{sent:?}");
+    assert!(matches!(sent[..], [Message::Delta(_), Message::Presence(_)]), "{sent:?}");
 }

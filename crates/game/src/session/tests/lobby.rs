@@ -1,20 +1,21 @@
 //! When a lobby or a podium is handed back. The simulation's `lobby_tests` try the ways in which a phone goes away.
 
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::{RoundId, Stage};
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, hello, term};
 use crate::Control;
+use crate::message::Message;
+use crate::stage::{RoundId, Stage};
 
 /// Player 0 returns through the relay. Returns whether the scripted session, player 1, asks it to host.
 fn hands_back(script: &mut Script) -> bool {
     let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
     script.input(Input::PathChanged { link, is_relayed: true });
-    script.receive(link, Message::Claim(claim(term(2, 1))));
+    script.receive(link, Message::Room(RoomMessage::Claim(claim(term(2, 1)))));
     script.pass(SECOND);
-    script.sent(link).contains(&Message::HandOver)
+    script.sent(link).contains(&Message::Room(RoomMessage::HandOver))
 }
 
 #[test]
@@ -30,8 +31,11 @@ fn a_host_that_leaves_hands_over_and_one_that_reloads_does_not() {
             script.input(Input::Unloading);
         }
 
-        assert_eq!(count!(script.sent(successor), Message::HandOver), hand_overs);
-        assert_eq!(count!(script.sent(other), Message::HandOver), 0);
+        assert_eq!(
+            count!(script.sent(successor), Message::Room(RoomMessage::HandOver)),
+            hand_overs
+        );
+        assert_eq!(count!(script.sent(other), Message::Room(RoomMessage::HandOver)), 0);
     }
 }
 
@@ -40,10 +44,10 @@ fn a_host_that_has_handed_over_gets_nothing_back() {
     for has_handed_over in [false, true] {
         let mut script = Script::guest(1, 2);
         if has_handed_over {
-            script.receive(script.link(0), Message::HandOver);
+            script.receive(script.link(0), Message::Room(RoomMessage::HandOver));
         }
 
-        script.receive(script.link(0), Message::Bye);
+        script.receive(script.link(0), Message::Room(RoomMessage::Bye));
         script.pass(40 * SECOND);
 
         assert_eq!(hands_back(&mut script), !has_handed_over);
@@ -86,7 +90,7 @@ fn only_a_goodbye_shows_that_a_player_has_left() {
     let mut told = Script::guest(1, 2);
 
     cut_off.lose(0);
-    told.receive(told.link(0), Message::Bye);
+    told.receive(told.link(0), Message::Room(RoomMessage::Bye));
 
     assert!(!cut_off.session.has_said_goodbye(&name));
     assert!(told.session.has_said_goodbye(&name));

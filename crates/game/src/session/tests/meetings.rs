@@ -2,14 +2,14 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::delta::Team;
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_room::limits::FIRST_TIME;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Owners, ROUND, calling, hello, player, record, term};
 use crate::limits;
 use crate::session::rounds::{Event, Rounds};
+use crate::settings::Settings;
+use crate::stage::{RoundId, Stage, StageRecord};
+use crate::team::Team;
 
 /// A host is at the result of `round`. So long `after` it has met another host, it hears that the other group still
 /// plays the first round. Returns the stage that the host calls.

@@ -2,17 +2,16 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::extension::{Feature, Notice};
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::{Stage, StageRecord};
-use seesaw_protocol::wire;
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::count;
 
 use super::{
     NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, calling, claim, player, presses, record,
     term,
 };
-use crate::{Command, Control, Direction, limits};
+use crate::message::Message;
+use crate::stage::{Stage, StageRecord};
+use crate::{Control, Direction, limits};
 
 fn finish_round(script: &mut Script) {
     script.pass(script.snapshot().round_length() + limits::TALLY);
@@ -76,18 +75,26 @@ fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     script.clear();
     script.pass(SECOND);
     assert!(script.session.is_result_provisional());
-    assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
+    assert_eq!(count!(script.sent(script.link(1)), Message::FinalScores(_)), 0);
 
     script.control(Control::Next);
     assert!(!script.session.is_result_provisional());
 }
 
-/// The guest of an older host, at a first result that lacks the seal of player 2, who is away.
+/// The host declares the scores that its guest shows final.
+fn declare_scores(script: &mut Script) {
+    let hash = script.session.game.rounds.finality().shown_hash().expect("scores are shown");
+    script.receive(script.link(0), Message::FinalScores(hash));
+}
+
+/// A guest at a first, final result that lacks the seal of player 2, who is away.
 fn missing_a_player() -> Script {
     let mut script = Script::guest(1, 3);
     script.report_presence(&[0, 1]);
     script.merge(&presses(ROUND, 2, 0));
     script.skip_to(ROUND, Stage::Result);
+    declare_scores(&mut script);
+    assert_eq!(script.session.caveats().missing, [player(2)]);
     script
 }
 
@@ -96,8 +103,10 @@ fn a_podium_misses_a_player_once_and_the_next_podium_does_not() {
     let mut script = missing_a_player();
     script.merge(&presses(NEXT_ROUND, 2, 0));
     script.skip_to(NEXT_ROUND, Stage::Podium { last: 2 });
+    declare_scores(&mut script);
     assert_eq!(script.session.caveats().missing, [player(2)]);
     script.skip_to(NEXT_MATCH, Stage::Podium { last: 1 });
+    declare_scores(&mut script);
     assert_eq!(script.session.caveats().missing, []);
 }
 
@@ -112,45 +121,40 @@ fn a_result_misses_the_players_of_the_last_call_of_its_own_round() {
 
     for (round, missing) in [(ROUND, &[player(2)][..]), (NEXT_ROUND, &[])] {
         script.skip_to(round, Stage::Result);
-        script.pass(limits::FINAL_PATIENCE + SECOND);
+        declare_scores(&mut script);
         assert_eq!(script.session.caveats().missing, missing);
     }
 }
 
 #[test]
-fn a_count_that_the_host_calls_complete_is_no_longer_a_guess() {
+fn a_count_that_the_host_calls_complete_is_not_missed() {
     let mut script = missing_a_player();
     script.report_presence(&[0, 1, 2]);
-    script.notice(0, &Notice::CompleteCounts([(ROUND, player(2))].into()));
-    script.notice(0, &Notice::Understands(Feature::CompleteCounts));
+    script.receive(script.link(0), Message::CompleteCounts([(ROUND, player(2))].into()));
     assert_eq!(script.session.caveats().missing, []);
 }
 
 #[test]
-fn a_count_that_a_player_found_complete_as_the_host_is_no_longer_a_guess() {
+fn a_count_that_a_player_found_complete_as_the_host_is_not_missed() {
     let mut script = missing_a_player();
     script.report_presence(&[0, 1, 2]);
-    script.notice(0, &Notice::Understands(Feature::CompleteCounts));
     let guest = script.connect_guest(2);
-    script.receive(script.link(0), Message::HandOver);
-    script.receive(guest, Message::Bye);
-    script.receive(script.link(0), Message::Claim(claim(term(3, 0))));
+    script.receive(script.link(0), Message::Room(RoomMessage::HandOver));
+    script.receive(guest, Message::Room(RoomMessage::Bye));
+    script.receive(script.link(0), Message::Room(RoomMessage::Claim(claim(term(3, 0)))));
     assert_eq!(script.session.caveats().missing, []);
 }
 
 #[test]
 fn a_host_does_not_report_the_complete_counts_of_an_earlier_match() {
     let mut script = Script::host(3);
-    script.notice(1, &Notice::Understands(Feature::CompleteCounts));
-    script.receive(script.link(2), Message::Bye);
+    script.receive(script.link(2), Message::Room(RoomMessage::Bye));
 
     for round in [ROUND, NEXT_MATCH] {
         script.merge(&presses(round, 2, 0));
         script.skip_to(round, Stage::Result);
 
-        let report = wire::encode(&Notice::CompleteCounts([(round, player(2))].into()));
-        let is_report =
-            |it: &Command| matches!(it, Command::Send { bytes, .. } if bytes[..] == report);
-        assert!(script.commands.iter().any(is_report));
+        let report = Message::CompleteCounts([(round, player(2))].into());
+        assert!(script.sent(script.link(1)).contains(&report));
     }
 }

@@ -2,14 +2,13 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::delta::{LiveCount, PlacedReplica};
-use seesaw_protocol::extension::Notice;
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::{RoundId, Stage};
 use seesaw_room::count;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, hello, player, presses, replica};
+use crate::delta::{LiveCount, PlacedReplica};
+use crate::message::Message;
+use crate::stage::{RoundId, Stage};
 use crate::{Control, Direction, RefusalReason, limits, pace};
 
 #[test]
@@ -83,7 +82,7 @@ fn the_hosts_hash_of_an_earlier_round_does_not_make_a_guest_reveal_its_count() {
     script.skip_to_round(NEXT_ROUND, 2);
     script.pass(script.snapshot().round_length() + limits::SEAL_GRACE);
     for round in [ROUND, NEXT_ROUND] {
-        script.notice(0, &Notice::Reveal { round, hash: None });
+        script.receive(script.link(0), Message::Reveal { round, hash: None });
         assert_eq!(script.session.state().is_sealed(NEXT_ROUND, player(1)), round == NEXT_ROUND);
     }
 }

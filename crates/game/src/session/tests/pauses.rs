@@ -1,15 +1,16 @@
 //! How long votes, holds and deadlines last.
 
-use seesaw_protocol::delta::{Participation, Profile};
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::{Message, Vote};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::profile::{Participation, Profile};
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::count;
 
 use super::{NEXT_MATCH, Play, ROUND, SECOND, Script, calling, hello, record, term};
+use crate::message::{Message, Vote};
 use crate::session::rounds::Event;
+use crate::settings::Settings;
+use crate::stage::{Stage, StageRecord};
 use crate::{Action, Control, Phase, Session, limits};
 
 const PODIUM: Stage = Stage::Podium { last: 1 };
@@ -89,7 +90,7 @@ fn an_idle_crowd_hears_of_a_vote_within_a_second() {
     script.clear();
     ready(&mut script, 1);
     script.pass(limits::DIGEST_INTERVAL);
-    assert_eq!(count!(script.sent(guest), Message::Presence { .. }), 1);
+    assert_eq!(count!(script.sent(guest), Message::Presence(_)), 1);
 }
 
 #[test]
@@ -126,7 +127,7 @@ fn a_host_that_requires_a_start_cancels_the_countdown_of_an_earlier_host() {
     script.merge(&calling(StageRecord { next_at, step: 9, ..record(0, Stage::Lobby) }));
     assert_eq!(deadline(&script), next_at);
 
-    script.receive(script.link(0), Message::HandOver);
+    script.receive(script.link(0), Message::Room(RoomMessage::HandOver));
 
     assert_eq!(deadline(&script), None);
 }

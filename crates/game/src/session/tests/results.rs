@@ -1,15 +1,12 @@
 //! When a result is final.
 
-use seesaw_protocol::commitment::SealHash;
-use seesaw_protocol::delta::Delta;
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::{Hello, Message};
-use seesaw_protocol::stage::{Stage, StageRecord};
 
-use super::{
-    MICRO, Play, ROUND, SECOND, Script, calling, hello, player, record, renaming, replica, term,
-    writer,
-};
+use super::{MICRO, Play, SECOND, Script, calling, hello, record, renaming, replica, term, writer};
+use crate::commitment::SealHash;
+use crate::delta::Delta;
+use crate::message::Message;
+use crate::stage::Stage;
 use crate::{Control, GameState, Phase, limits};
 use seesaw_room::count;
 
@@ -25,11 +22,11 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     script.merge(&renaming(1));
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert!(script.session.is_result_provisional());
-    assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
+    assert_eq!(count!(script.sent(script.link(1)), Message::FinalScores(_)), 0);
 
     script.pass(MICRO);
     assert!(!script.session.is_result_provisional());
-    assert!(count!(script.sent(script.link(1)), Message::SealHash { .. }) > 0);
+    assert!(count!(script.sent(script.link(1)), Message::FinalScores(_)) > 0);
 
     script.control(Control::Next);
     script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
@@ -41,7 +38,7 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
 fn a_guest_tells_the_host_the_hash_of_its_final_count() {
     let mut script = Script::guest(1, 2).in_round();
     script.pass(script.snapshot().round_length() + limits::TALLY);
-    assert_eq!(count!(script.sent(script.link(0)), Message::SealHash { hash: Some(_), .. }), 1);
+    assert_eq!(count!(script.sent(script.link(0)), Message::CountClosed { hash: Some(_), .. }), 1);
 }
 
 #[test]
@@ -56,25 +53,14 @@ fn a_host_that_missed_a_round_waits_for_the_guests_who_began_it() {
 fn a_guest_takes_no_hash_of_other_scores_for_a_declaration() {
     let mut script = Script::guest(1, 2);
     script.lose(0);
-    let nonce = Hello::latest_nonce([0; 16]);
-    let host = script.connect(Side::Offerer, &Hello { nonce, ..hello(0, Some(term(9, 0))) });
+    let host = script.connect(Side::Offerer, &hello(0, Some(term(9, 0))));
     script.receive(host, Message::Delta(calling(record(1, Stage::Result))));
 
-    script.receive(host, Message::SealHash { round: ROUND, hash: Some(SealHash::of_scores(&[])) });
+    script.receive(host, Message::FinalScores(SealHash::of_scores(&[])));
     script.pass(SECOND);
 
     assert!(!script.session.is_host());
     assert!(script.session.is_result_provisional());
-}
-
-#[test]
-fn the_guest_of_an_older_host_needs_the_presses_that_the_result_was_called_with() {
-    for presses in [0, 1] {
-        let mut script = Script::guest(1, 2);
-        let result = StageRecord { presses, ..record(1, Stage::Result) };
-        script.receive(script.link(0), Message::Delta(calling(result)));
-        assert_eq!(script.session.is_result_provisional(), presses > 0);
-    }
 }
 
 #[test]
@@ -88,15 +74,4 @@ fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
         script.receive(guest, Message::Push { delta: Delta::default(), last });
         assert_eq!(script.session.is_result_provisional(), !last);
     }
-}
-
-#[test]
-fn the_guest_of_an_older_host_misses_those_who_are_away_without_a_seal() {
-    let mut script = Script::guest(1, 3);
-    script.merge(&writer(replica(2), 1).entries());
-    script.report_presence(&[0, 1]);
-    script.merge(&calling(record(1, Stage::Result)));
-    assert_eq!(script.session.caveats().missing, [player(2)]);
-    script.report_presence(&[0, 1, 2]);
-    assert_eq!(script.session.caveats().missing, []);
 }

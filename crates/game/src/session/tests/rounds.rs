@@ -3,20 +3,22 @@
 use core::time::Duration;
 
 use litemap::LiteMap;
-use seesaw_protocol::delta::{Participation, Profile, Team};
-use seesaw_protocol::gesture::{Gesture, Reaction};
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{Hello, Message, Vote};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::peer::Hello;
+use seesaw_protocol::profile::{Participation, Profile};
 
 use super::{
     MICRO, Play, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped,
     writer,
 };
+use crate::gesture::{Gesture, Reaction};
+use crate::message::{Message, Vote};
 use crate::rules::{self, Tally};
 use crate::session::rounds::{scores, stages};
+use crate::settings::Settings;
+use crate::stage::{RoundId, Stage, StageRecord};
+use crate::team::Team;
 use crate::{Action, Connection, Control, Direction, Phase, TeamSnapshot, limits};
 use seesaw_room::count;
 
@@ -64,7 +66,7 @@ fn a_repeated_vote_is_not_reported_again() {
         script.receive(script.link(1), Message::Vote { pause, vote: Vote::Ready });
     }
 
-    assert_eq!(count!(script.sent(script.link(2)), Message::Presence { .. }), 1);
+    assert_eq!(count!(script.sent(script.link(2)), Message::Presence(_)), 1);
 }
 
 #[test]

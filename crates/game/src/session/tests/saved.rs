@@ -2,22 +2,35 @@
 
 use alloc::vec::Vec;
 
+use ed25519_dalek::{Signature, VerifyingKey};
+use seesaw_proof::key::SignedBy;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_room::{Input, Saved};
 
 use super::{Play, ROUND, Script, config, replica};
 use crate::{Command, Config, Direction, GameState, Opening};
 
+use crate::session::saved;
+use crate::stage::Stage;
+
+/// A saved session in the present format, and its player.
+fn open(bytes: &[u8]) -> (Saved, PlayerId) {
+    let (_, room, player) =
+        postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).expect("its head");
+    let saved = Saved::decode(&saved::upgrade(bytes.to_vec()), room, player);
+    (saved.expect("every released format is read"), player)
+}
+
 /// Ana's page of version 0.1.0 saved it on the podium, after a round against Ben.
 #[test]
 fn a_session_in_format_14_opens_whole() {
     let bytes = include_bytes!("../../../tests/released/session-14.bin");
-    let (_, game, ana) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).expect("its head");
 
-    let saved = Saved::decode(bytes, game, ana).expect("every released format is read");
+    let (saved, ana) = open(bytes);
 
+    let state = saved::state(&saved);
     let name = |player| saved.state.profiles.iter().find(|(of, _)| *of == player);
-    let counts = saved.state.rounds.iter().flat_map(|round| &round.counts);
+    let counts = state.rounds.iter().flat_map(|round| &round.counts);
     let counts = counts.map(|count| {
         let (_, stamped) = name(count.replica.player).expect("each player has a profile");
         (stamped.profile.name.as_str(), count.positive, count.negative)
@@ -29,20 +42,32 @@ fn a_session_in_format_14_opens_whole() {
     assert_eq!(saved.state.members.len(), 2);
     assert_eq!(saved.presence.len(), 2);
     assert!(saved.followed.is_empty());
+    assert!(matches!(state.stage.map(|record| record.stage), Some(Stage::Podium { last: 1 })));
+}
+
+/// Peers check the signatures of the profiles that a page passes on after its reload.
+#[test]
+fn the_profiles_of_a_session_in_format_14_keep_their_signatures() {
+    let (saved, _) = open(include_bytes!("../../../tests/released/session-14.bin"));
+
+    assert_eq!(saved.state.profiles.len(), 2);
+    for (player, profile) in &saved.state.profiles {
+        let SignedBy { key, signature } = profile.signed_by.expect("a saved profile is signed");
+        let key = VerifyingKey::try_from(key.as_bytes()).expect("an Ed25519 key");
+        let signature = Signature::from_slice(signature.as_bytes()).expect("it has 64 bytes");
+        assert!(key.verify_strict(profile.statement(*player).as_bytes(), &signature).is_ok());
+    }
 }
 
 /// The session of the test above, in which Ben has hosted too.
 #[test]
 fn a_session_in_format_15_opens_whole() {
-    let bytes = include_bytes!("../../../tests/released/session-15.bin");
-    let (_, game, ana) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).expect("its head");
-    let older = include_bytes!("../../../tests/released/session-14.bin");
-    let older = Saved::decode(older, game, ana).expect("every released format is read");
-    let followed = older.presence.iter().copied().filter(|&it| it != ana).collect();
-    let mut expected = older;
-    expected.format = 15;
-    expected.followed = followed;
-    assert_eq!(Saved::decode(bytes, game, ana), Some(expected));
+    let (mut expected, ana) = open(include_bytes!("../../../tests/released/session-14.bin"));
+    expected.followed = expected.presence.iter().copied().filter(|&it| it != ana).collect();
+
+    let (saved, _) = open(include_bytes!("../../../tests/released/session-15.bin"));
+
+    assert_eq!(saved, expected);
 }
 
 /// A slow page may wait for its signature for a whole round.

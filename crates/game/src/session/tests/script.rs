@@ -1,16 +1,18 @@
 //! The room's script, for a session of the game.
 
-use seesaw_protocol::delta::Delta;
-use seesaw_protocol::extension::Notice;
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use alloc::vec::Vec;
+
+use seesaw_protocol::delta::RoomDelta;
+use seesaw_protocol::peer::{self, Channel, Present};
 use seesaw_protocol::time::Instant;
-use seesaw_protocol::wire;
 use seesaw_room::testing::Subject;
-use seesaw_room::{Application, Event, Input, Room};
+use seesaw_room::{Application, Event, Room};
 
 use super::{calling, player, record};
+use crate::delta::Delta;
+use crate::message::{Message, Report};
 use crate::session::replication::Replication;
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::{
     Action, Config, Control, Direction, GameEvent, RefusalReason, Session, Snapshot, limits,
 };
@@ -19,6 +21,9 @@ use crate::{
 pub(super) type Script = seesaw_room::testing::Script<Session>;
 
 impl Subject for Session {
+    type Message = Message;
+    type Delta = Delta;
+
     fn start(config: Config, now: Instant) -> Self {
         Self::new(config, now)
     }
@@ -36,8 +41,24 @@ impl Subject for Session {
         (&mut self.game, &mut self.room)
     }
 
-    fn first_entries() -> Delta {
-        calling(record(0, Stage::Lobby))
+    fn wrap(message: Message) -> (Channel, peer::Message) {
+        (message.channel(), message.wrap(&mut |message| peer::plain_bytes(message).into()))
+    }
+
+    fn unwrap(mut message: peer::Message) -> Message {
+        Message::unwrap(&mut message).expect("a session sends valid messages")
+    }
+
+    fn merge(&mut self, delta: &Delta) {
+        self.game.merge_delta(&mut self.room, delta, None);
+    }
+
+    fn presence(players: Vec<Present>) -> Message {
+        Message::Presence(Report { players, ..Report::default() })
+    }
+
+    fn first_delta(room: RoomDelta) -> Message {
+        Message::Delta(Delta { room, ..calling(record(0, Stage::Lobby)) })
     }
 }
 
@@ -51,9 +72,6 @@ pub(super) trait Play {
 
     /// Goes straight to the first instant of a round of so many players.
     fn skip_to_round(&mut self, round: RoundId, players: u64);
-
-    /// A player sends a notice.
-    fn notice(&mut self, from: u64, notice: &Notice);
 
     fn control(&mut self, control: Control);
 
@@ -90,15 +108,6 @@ impl Play for Script {
     fn skip_to_round(&mut self, round: RoundId, players: u64) {
         let starts_at = self.session.game_time(self.now);
         self.skip_to(round, Stage::Round { starts_at, roster: (0..players).map(player).collect() });
-    }
-
-    fn notice(&mut self, from: u64, notice: &Notice) {
-        let link = self.link(from);
-        self.input(Input::Received {
-            link,
-            channel: Channel::Control,
-            bytes: wire::encode(notice),
-        });
     }
 
     fn control(&mut self, control: Control) {

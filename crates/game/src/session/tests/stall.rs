@@ -3,10 +3,11 @@
 use core::time::Duration;
 
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::Message;
-use seesaw_protocol::stage::Stage;
+use seesaw_protocol::peer::Message as RoomMessage;
 
 use super::{NEXT_ROUND, Play, SECOND, Script, address, calling, record, replica, writer};
+use crate::message::Message;
+use crate::stage::Stage;
 use crate::{Action, Command, Control, Direction, Phase, limits};
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Input, count};
@@ -64,10 +65,10 @@ fn the_pings_that_waited_for_a_stalled_host_are_no_flood() {
     stall_page(&mut script, 8);
 
     for nonce in 0..300 {
-        script.receive(link, Message::Ping { nonce, round_trip_ms: None });
+        script.receive(link, Message::Room(RoomMessage::Ping { nonce, round_trip_ms: None }));
     }
 
-    assert_eq!(count!(script.sent(link), Message::Pong { .. }), 300);
+    assert_eq!(count!(script.sent(link), Message::Room(RoomMessage::Pong { .. })), 300);
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! The parts of the state that only a session asks for.
 
-use seesaw_protocol::delta::{Delta, RoundDelta, Section};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
 use seesaw_room::testing::founding;
 
 use super::{ROUND, SECOND, calling, player, record, removal, replica, sign, writer};
+use crate::delta::{Delta, RoundDelta, Section};
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::{Changes, Direction, GameState, Writer};
 
 /// A state in which player 1 has pressed once.
@@ -80,10 +80,10 @@ fn a_writer_knows_whether_a_state_has_its_entries() {
 fn the_state_of_a_game_shows_the_entries_of_its_room() {
     let mut state = GameState::default();
     let founding = founding(3);
-    state.merge(&founding);
+    state.merge(&founding.clone().into());
     state.merge(&removal(2));
     assert_eq!(state.member(player(1)), Some(founding.members[1]));
     assert_eq!(state.stamped_profile(player(1)).as_ref(), Some(&founding.profiles[1].1));
-    assert_eq!(state.removal(player(2)), removal(2).removals.first());
+    assert_eq!(state.removal(player(2)), removal(2).room.removals.first());
     assert_eq!(state.next_seat(), 3);
 }

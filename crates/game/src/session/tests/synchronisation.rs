@@ -4,16 +4,19 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::handshake::Side;
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::peer::Bytes;
+use seesaw_protocol::peer::Message as RoomMessage;
 
 use super::{
     MICRO, Play, ROUND, SECOND, Script, calling, claim, hello, player, record, removal, renaming,
     replica, term, writer,
 };
+use crate::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
+use crate::message::Message;
 use crate::session::replication::live_interval;
+use crate::stage::{RoundId, Stage, StageRecord};
 use crate::{Command, Control, Direction, LinkId, RefusalReason, limits};
 use seesaw_room::{Input, View, count};
 
@@ -69,7 +72,7 @@ fn a_player_that_hosts_again_does_not_broadcast_what_waited_in_its_former_term()
     }
     script.clear();
 
-    script.receive(script.link(2), Message::Claim(claim(term(2, 2))));
+    script.receive(script.link(2), Message::Room(RoomMessage::Claim(claim(term(2, 2)))));
     script.lose(2);
     assert!(script.session.is_host());
 
@@ -91,7 +94,7 @@ fn only_live_messages_wait_for_the_next_broadcast() {
     assert_eq!([due - MICRO, due].map(awaits), [true, false]);
 
     // The profile is known to be genuine, so no answer of the shell makes the session advance.
-    room.merge(game, &renaming(1));
+    room.merge(game, &renaming(1).room);
     script.receive(script.link(1), Message::Delta(renaming(1)));
     assert_eq!(count!(script.sent(script.link(2)), Message::Delta(_)), 1);
 }
@@ -136,9 +139,12 @@ fn a_guest_stops_following_a_host_that_has_stepped_down_on_a_spare_link_first() 
     let newer = script.room().role().host_link().unwrap();
     let claim = claim(term(2, 2));
 
-    script.receive(older, Message::Claim(claim));
-    script.receive(older, Message::Delta(Delta { claim: Some(claim), ..Delta::default() }));
-    script.receive(newer, Message::Claim(claim));
+    script.receive(older, Message::Room(RoomMessage::Claim(claim)));
+    script.receive(
+        older,
+        Message::Delta(Delta::from(RoomDelta { claim: Some(claim), ..RoomDelta::default() })),
+    );
+    script.receive(newer, Message::Room(RoomMessage::Claim(claim)));
 
     assert_ne!(script.room().role().host_link(), Some(newer));
 }
@@ -263,7 +269,9 @@ fn a_player_that_leaves_sends_its_count_on_the_control_channel() {
     script.clear();
     script.control(Control::Leave);
     let sent = script.sent(host);
-    let [Message::Delta(delta), Message::Bye] = &sent[..] else { panic!("{sent:?}") };
+    let [Message::Delta(delta), Message::Room(RoomMessage::Bye)] = &sent[..] else {
+        panic!("{sent:?}")
+    };
     assert_eq!(delta.rounds[0].counts[0].negative, 1);
 }
 
@@ -341,12 +349,16 @@ fn the_answer_to_a_pull_right_behind_the_result_has_the_hidden_presses() {
 fn a_host_without_spare_capacity_still_compares_its_state() {
     let mut script = Script::host(4);
     let guests = [1, 2, 3].map(|guest| script.link(guest));
+    let filler = Bytes::from_elem(0x7f, 1_000);
     let load_line = |script: &mut Script, round_trip_ms| {
         for guest in guests {
-            script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: Some(round_trip_ms) });
+            script.receive(
+                guest,
+                Message::Room(RoomMessage::Ping { nonce: 0, round_trip_ms: Some(round_trip_ms) }),
+            );
         }
         for _ in 0..50 {
-            script.session.room.outbox().send_data(guests[0], Channel::Control, &[0; 1_000]);
+            script.session.room.outbox().send(guests[0], RoomMessage::Data(filler.clone()));
         }
         script.pass(SECOND / 4);
     };

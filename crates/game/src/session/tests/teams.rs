@@ -2,13 +2,12 @@
 
 use alloc::vec::Vec;
 
-use seesaw_protocol::delta::Profile;
-use seesaw_protocol::delta::Team::{Left, Right};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Stage, StageRecord};
-
 use super::{Play, Script, calling, player, profile, record};
 use crate::Control;
+use crate::GameProfile;
+use crate::settings::Settings;
+use crate::stage::{Stage, StageRecord};
+use crate::team::Team::{Left, Right};
 
 #[test]
 fn proposed_teams_stand_until_a_player_chooses_the_other_team() {
@@ -18,7 +17,7 @@ fn proposed_teams_stand_until_a_player_chooses_the_other_team() {
     let settings = Settings::default().with_teams(true);
     script.merge(&calling(StageRecord { teams, settings, ..record(0, Stage::Lobby) }));
     let mut choose = |team| -> Vec<_> {
-        script.control(Control::Profile(Profile { team: Some(team), ..profile("Ana") }));
+        script.control(Control::Profile(profile("Ana").with_team(Some(team))));
         script.snapshot().players.iter().filter_map(|it| it.team).collect()
     };
 

@@ -101,7 +101,7 @@ fn conclusion(
     let mut search = Discovery::after_loss(succession.to_vec(), START);
     dial(&mut search, DiscoveryStep::DialFirst, LinkId(1));
     search.end_dial(LinkId(1), end);
-    let conclusion = search.conclude(START, searcher, is_open);
+    let conclusion = search.conclude(START, searcher, is_open, false);
     let is_absent = search.found_nobody() && searcher == Searcher::Newcomer;
     let again = START + if is_absent { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
     assert_eq!(search.next_step(again - MICRO, true), None);
@@ -141,7 +141,8 @@ fn a_newcomer_gives_up_only_after_several_sweeps_in_a_row_that_were_answered_in_
         ends.iter().position(|&end| {
             dial(&mut search, DiscoveryStep::DialFirst, LinkId(1));
             search.end_dial(LinkId(1), end);
-            search.conclude(START, Searcher::Newcomer, true) == Conclusion::End(Ending::NoRoute)
+            search.conclude(START, Searcher::Newcomer, true, false)
+                == Conclusion::End(Ending::NoRoute)
         })
     };
 
@@ -178,12 +179,14 @@ fn a_refusal_counts_for_those_who_can_not_go_on_without_its_sender() {
 }
 
 #[test]
-fn a_member_gives_up_only_for_a_later_version() {
+fn a_member_goes_on_beside_an_older_host_only_if_its_application_allows_that() {
     let search = Discovery::new(START);
-    let is_refusal_final =
-        |theirs| search.is_refusal_final(Ending::Version { theirs }, Searcher::Member);
-    assert!(is_refusal_final(PROTOCOL_VERSION + 1));
-    assert!(!is_refusal_final(PROTOCOL_VERSION));
+    let is_refusal_final = |theirs, needs_same_host| {
+        search.is_refusal_final(Ending::Version { theirs }, Searcher::Member, needs_same_host)
+    };
+    assert!(is_refusal_final(PROTOCOL_VERSION + 1, false));
+    assert!(!is_refusal_final(PROTOCOL_VERSION - 1, false));
+    assert!(is_refusal_final(PROTOCOL_VERSION - 1, true));
 }
 
 #[test]
@@ -207,7 +210,7 @@ fn the_second_try_does_not_wait_for_a_dial_without_an_answer() {
 fn sweep(search: &mut Discovery, end: DialEnd, searcher: Searcher) -> Conclusion {
     dial(search, DiscoveryStep::DialFirst, LinkId(1));
     search.end_dial(LinkId(1), end);
-    search.conclude(START, searcher, true)
+    search.conclude(START, searcher, true, false)
 }
 
 #[test]

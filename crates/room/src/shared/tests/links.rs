@@ -28,7 +28,7 @@ fn greeted(secret: Option<u8>) -> (Script, LinkId, Statement) {
     let mut script = Script::host(1);
     let setup = &Setup { link_secret: secret.map(|it| Secret([it; 32])), ..Setup::default() };
     script.session =
-        Page::open_as(config(0, Opening::Create), ApplicationId::SEESAW, setup, script.now);
+        Page::open_as(config(0, Opening::Create), testing::application(), setup, script.now);
     let link = script.attempt(Side::Answerer, testing::address(1));
     script.input(Input::LinkUp { link });
     script.receive(link, Message::Hello(hello(1, None)));

@@ -2,23 +2,15 @@
 
 use core::time::Duration;
 
-use seesaw_protocol::extension::{Feature, Notice};
-use seesaw_protocol::wire;
-
 use super::*;
 use crate::limits::LATEST_TIME;
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
 impl Script {
-    fn announce_readings(&mut self, link: LinkId) {
-        let bytes = wire::encode(&Notice::Understands(Feature::Readings));
-        self.input(Input::Received { link, channel: Channel::Control, bytes });
-    }
-
     fn timed_delta(&mut self, link: LinkId, reading: Duration, delta: &Board) {
         let reading = RoomTime::default() + reading;
-        self.frame(link, &Frame::TimedPart { reading, bytes: &frame::encode(delta) });
+        self.frame(link, &Frame::LastPart { reading, bytes: &frame::encode(delta) });
     }
 
     fn read(&self) -> Duration {
@@ -27,7 +19,7 @@ impl Script {
 
     fn last_reading_sent(&self, link: LinkId) -> Option<Duration> {
         self.frames(link).into_iter().rev().find_map(|frame| match frame {
-            Frame::TimedPart { reading, .. } => Some(reading.saturating_since(RoomTime::default())),
+            Frame::LastPart { reading, .. } => Some(reading.saturating_since(RoomTime::default())),
             _ => None,
         })
     }
@@ -70,7 +62,6 @@ fn the_clock_runs_on_from_the_reading_of_a_merged_change_and_the_host_passes_it_
     let ben = script.link(1);
     let cat = script.link(2);
     let ahead = script.read() + HOUR;
-    script.announce_readings(cat);
 
     script.timed_delta(ben, ahead, &Board::default());
     assert!(script.read() > ahead);
@@ -81,16 +72,13 @@ fn the_clock_runs_on_from_the_reading_of_a_merged_change_and_the_host_passes_it_
 }
 
 #[test]
-fn a_change_carries_a_reading_only_to_a_peer_that_can_decode_it() {
-    let mut script = Script::room_of(3);
-    let old = script.link(1);
-    let new = script.link(2);
-    script.announce_readings(new);
+fn a_change_carries_the_latest_reading() {
+    let mut script = Script::room_of(2);
     let reading = [(); 3].map(|()| script.read())[2];
+
     script.write(&count(0, 1)).unwrap();
-    assert!(script.last_reading_sent(new) >= Some(reading));
-    let bytes = &frame::encode(&count(0, 1));
-    assert_eq!(script.frames(old), [Frame::Part { is_last: true, bytes }]);
+
+    assert!(script.last_reading_sent(script.link(1)) >= Some(reading));
 }
 
 #[test]

@@ -1,23 +1,18 @@
 //! Members that are tabs of one person.
 
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::wire;
 
 use super::*;
 use crate::testing::{profile, stamped};
 
 #[test]
-fn a_host_passes_a_person_on_once_to_each_guest_that_understands_it() {
-    let mut script = Script::room_of(4);
-    let bytes = wire::encode(&Notice::Understands(Feature::People));
-    script.input(Input::Received { link: script.link(2), channel: Channel::Control, bytes });
+fn a_host_passes_a_person_on_once_to_each_guest() {
+    let mut script = Script::room_of(3);
     for person in [8, 9] {
         script.frame(script.link(1), &Frame::People(vec![(player(1), player(person))]));
     }
     assert_eq!([1, 2].map(|it| script.session.person_of(player(it))), [player(8), player(2)]);
     assert_eq!(script.frames(script.link(2)), [Frame::People(vec![(player(1), player(8))])]);
-    assert_eq!(script.frames(script.link(3)), []);
 }
 
 #[test]
@@ -41,9 +36,8 @@ fn a_host_names_and_passes_on_the_person_of_a_member_who_has_left() {
     script.frame(script.link(1), &Frame::People(vec![departed]));
 
     script.receive(script.link(1), Message::Bye);
+    script.clear();
     script.frame(script.link(2), &Frame::People(vec![newcomer, stranger]));
-    let bytes = wire::encode(&Notice::Understands(Feature::People));
-    script.input(Input::Received { link: script.link(2), channel: Channel::Control, bytes });
 
     assert_eq!(script.session.name_of(player(8)).unwrap().as_str(), "Ana");
     assert_eq!(script.session.name_of(player(7)), None);
@@ -59,8 +53,10 @@ fn a_person_who_closes_one_tab_goes_by_the_new_name_of_the_other() {
         script.receive(script.link(closed), Message::Bye);
 
         let profiles = vec![(player(renamed), stamped(renamed, 9, profile("Bo")))];
-        script
-            .receive(script.link(renamed), Message::Delta(Delta { profiles, ..Delta::default() }));
+        script.receive(
+            script.link(renamed),
+            Message::from(RoomDelta { profiles, ..RoomDelta::default() }),
+        );
         assert_eq!(script.session.name_of(player(1)).unwrap().as_str(), "Bo");
 
         script.receive(script.link(renamed), Message::Bye);

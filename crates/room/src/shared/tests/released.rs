@@ -1,14 +1,11 @@
-//! Bytes that released versions have sent and stored, with one value in hexadecimal on each line of a file.
+//! Bytes that released versions have stored, with one value in hexadecimal on each line of a file.
 
 use delta_crdt::document::Tree;
 
 use super::keeping::{MemoryStore, Tab, Words};
 use super::*;
 
-/// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and an ephemeral message.
-const FRAMES: &str = include_str!("released/frames-0.1.4.txt");
-
-/// What that member then saved.
+/// What member 1 of commit c16008af saved after it had written a note and a count.
 const SESSION: &str = include_str!("released/session-0.1.4.txt");
 
 /// A kept list of words, as a device and a server have it. Each line is a piece's id and its bytes.
@@ -38,36 +35,6 @@ fn lines(text: &str) -> Vec<Vec<u8>> {
 
 fn note_and_count() -> Board {
     Board { counter: count(1, 5).counter, ..note(1, 3) }
-}
-
-#[test]
-fn a_host_understands_the_frames_of_a_released_guest() {
-    let mut script = Script::host(2);
-    let link = script.link(1);
-    script.write(&note(1, 3)).unwrap();
-
-    for bytes in lines(FRAMES) {
-        let channel = frame::decode::<Frame<'_>>(&bytes[1..]).unwrap().channel();
-        script.input(Input::Received { link, channel, bytes });
-    }
-
-    assert_eq!(script.refusals(), []);
-    assert_eq!(script.session.state(), &note_and_count());
-    assert_eq!(script.session.poll_message(), Some((player(1), "hello".into())));
-    assert_eq!(script.stream(link), frame::encode(&Board::default()), "the hashes are equal");
-}
-
-#[test]
-fn a_guest_sends_a_released_host_the_released_frames() {
-    let mut script = Script::guest(1, 2);
-    script.write(&note(1, 3)).unwrap();
-    script.subscribe(script.link(0), &Board::default());
-    script.write(&count(1, 5)).unwrap();
-    script.session.send(script.now, &"hello".into()).unwrap();
-    script.input(Input::Tick);
-    let sent = script.frames(script.link(0));
-    let sent = sent.iter().map(|frame| [&[DATA], &frame::encode(frame)[..]].concat());
-    assert_eq!(Vec::from_iter(sent), lines(FRAMES)[1..]);
 }
 
 #[test]

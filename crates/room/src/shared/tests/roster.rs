@@ -1,7 +1,5 @@
 //! How pages with a shared state replicate who is in the room, and who hosts it.
 
-use seesaw_protocol::delta::Digest;
-use seesaw_protocol::extension::{Feature, Notice};
 use seesaw_protocol::membership::Removal;
 use seesaw_protocol::peer::Hello;
 
@@ -9,14 +7,16 @@ use super::*;
 use crate::count;
 use crate::testing::{renaming, sign};
 
-const PULL: Message = Message::Pull { sections: Vec::new(), everything: true };
+fn pull() -> Message {
+    Message::Data(frame::encode(&Frame::PullRoster).into())
+}
 
 fn digest() -> Message {
-    Message::Digest(Digest { claim: Some(testing::claim(term(1, 0))), sections: vec![] })
+    Message::Digest(Some(testing::claim(term(1, 0))), Default::default())
 }
 
 fn names(message: &Message, index: u64) -> bool {
-    matches!(message, Message::Delta(it) if it.profiles.iter().any(|it| it.0 == player(index)))
+    matches!(message, Message::Delta(it, _) if it.profiles.iter().any(|it| it.0 == player(index)))
 }
 
 #[test]
@@ -25,10 +25,10 @@ fn a_host_forwards_a_new_name_to_the_other_guests_only() {
     let ben = script.link(1);
     let cat = script.link(2);
 
-    script.receive(ben, Message::Delta(renaming(1)));
+    script.receive(ben, Message::from(renaming(1)));
 
     assert_eq!(script.sent(ben), []);
-    assert_eq!(script.sent(cat), [Message::Delta(renaming(1))]);
+    assert_eq!(script.sent(cat), [Message::from(renaming(1))]);
 }
 
 #[test]
@@ -37,14 +37,14 @@ fn a_guest_learns_the_name_of_a_newcomer_before_the_report_that_lists_it() {
     script.connect(Side::Answerer, &hello(2, None));
     let sent = script.sent(script.link(1));
     let name = sent.iter().position(|it| names(it, 2)).unwrap();
-    let report = sent.iter().position(|it| matches!(it, Message::Presence { .. })).unwrap();
+    let report = sent.iter().position(|it| matches!(it, Message::Presence(..))).unwrap();
     assert!(name < report);
 }
 
 #[test]
 fn a_member_that_has_missed_entries_gets_them_all() {
     let mut script = Script::room_of(3);
-    script.receive(script.link(1), PULL);
+    script.receive(script.link(1), pull());
     let sent = script.sent(script.link(1));
     assert!((0..3).all(|index| sent.iter().any(|it| names(it, index))));
 }
@@ -62,7 +62,7 @@ fn a_guest_tells_another_guest_neither_its_term_nor_who_is_connected() {
     let other = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
     script.receive(other, digest());
     script.pass(limits::TERM_INTERVAL);
-    assert_eq!(count!(script.sent(other), Message::Digest(_) | Message::Presence { .. }), 0);
+    assert_eq!(count!(script.sent(other), Message::Digest(..) | Message::Presence(..)), 0);
 }
 
 #[test]
@@ -83,14 +83,14 @@ fn a_newcomer_that_finds_nobody_begins_the_room_again() {
 fn a_guest_that_returns_to_its_host_on_an_old_link_is_told_who_is_connected() {
     let mut script = Script::room_of(2);
     script.receive(script.link(1), digest());
-    assert_eq!(count!(script.sent(script.link(1)), Message::Presence { .. }), 1);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Presence(..)), 1);
 }
 
 #[test]
 fn a_guest_repeats_its_term_so_that_a_former_host_can_correct_it() {
     let mut script = Script::guest(1, 2);
     script.pass(limits::TERM_INTERVAL * 3);
-    assert_eq!(count!(script.sent(script.link(0)), Message::Digest(_)), 3);
+    assert_eq!(count!(script.sent(script.link(0)), Message::Digest(..)), 3);
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn a_guest_cannot_remove_anybody() {
     let term = term(0, 1);
     let signed_by = sign(player(1), Removal::statement(player(2), term));
     let removals = vec![Removal { player: player(2), term, signed_by }];
-    script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
+    script.receive(script.link(1), Message::from(RoomDelta { removals, ..RoomDelta::default() }));
     assert!(script.session.application().directory.is_member(player(2)));
 }
 
@@ -115,7 +115,7 @@ fn messages_while_arriving(players: u32) -> usize {
     let sent = script.sent(script.link(2));
     let last = u64::from(players - 1);
     let name = sent.iter().position(|it| names(it, last)).expect("the last name arrives");
-    let lists_all = |it: &Message| matches!(it, Message::Presence { players: listed, .. } if listed.len() == players as usize);
+    let lists_all = |it: &Message| matches!(it, Message::Presence(listed, _) if listed.len() == players as usize);
     let report = sent.iter().position(lists_all).expect("a report lists everybody");
     assert!(name < report);
     sent.len()
@@ -132,8 +132,6 @@ fn a_crowd_that_arrives_together_is_reported_in_batches() {
 fn in_a_crowd_the_name_and_the_person_of_a_newcomer_are_there_before_its_first_edit() {
     let mut script = Script::room_of(17);
     let reader = script.link(2);
-    let bytes = seesaw_protocol::wire::encode(&Notice::Understands(Feature::People));
-    script.input(Input::Received { link: reader, channel: Channel::Control, bytes });
     script.frame(script.link(1), &Frame::People(vec![(player(1), player(80))]));
     let newcomer = script.connect(Side::Answerer, &hello(17, None));
     script.subscribe(newcomer, &Board::default());
@@ -147,8 +145,8 @@ fn in_a_crowd_the_name_and_the_person_of_a_newcomer_are_there_before_its_first_e
         Command::Send { link, bytes, .. } if *link == reader => Some(bytes),
         _ => None,
     });
-    let first = seesaw_protocol::peer::decode(first_bytes.unwrap());
+    let first = peer::decode(first_bytes.unwrap());
     assert!(first.is_ok_and(|message| names(&message, 17)));
     let frames = script.frames(reader);
-    assert!(matches!(frames[..], [Frame::People(_), Frame::Part { .. }]), "{frames:?}");
+    assert!(matches!(frames[..], [Frame::People(_), Frame::LastPart { .. }]), "{frames:?}");
 }

@@ -35,7 +35,7 @@ fn a_saved_state_that_can_not_be_read_is_an_error() {
     assert_eq!(wider.poll_error(), Some(Error::Unreadable));
     assert_eq!(wider.poll_error(), None);
 
-    let later_format = [&[16], &saved[1..]].concat();
+    let later_format = [&[saved[0] + 1], &saved[1..]].concat();
     for bytes in [&saved[..saved.len() - 1], &saved[..5], &later_format] {
         let mut page = Page::shared(reloaded(Some(bytes.into())), "test", now);
         assert_eq!(page.poll_error(), Some(Error::Unreadable));

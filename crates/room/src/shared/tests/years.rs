@@ -12,13 +12,14 @@ fn visitor(index: u64) -> Hello {
     let template = hello(1, None);
     let key = seesaw_proof::ideal::key(index);
     let signed_by = template.request.map(|it| seesaw_proof::key::SignedBy { key, ..it });
-    let profile = seesaw_protocol::delta::StampedProfile { signed_by, ..template.profile.clone() };
+    let profile =
+        seesaw_protocol::profile::StampedProfile { signed_by, ..template.profile.clone() };
     Hello { key, request: signed_by, profile, ..template }
 }
 
 /// The entries of these players, who have arrived in this order.
-fn entries(players: impl IntoIterator<Item = u64>) -> Delta {
-    let mut delta = Delta::default();
+fn entries(players: impl IntoIterator<Item = u64>) -> RoomDelta {
+    let mut delta = RoomDelta::default();
     for (seat, index) in (10..).zip(players) {
         let Hello { request, profile, .. } = visitor(index);
         delta.members.push(Member { player: player(index), seat, request });
@@ -38,13 +39,13 @@ impl Script {
         }
     }
 
-    fn receive_entries(&mut self, link: LinkId, delta: Delta) {
+    fn receive_entries(&mut self, link: LinkId, delta: RoomDelta) {
         for part in delta.into_parts(ENTRIES_PER_MESSAGE) {
-            self.receive(link, Message::Delta(part));
+            self.receive(link, Message::from(part));
         }
     }
 
-    fn name_of(&self, index: u64) -> Option<&seesaw_protocol::delta::Profile> {
+    fn name_of(&self, index: u64) -> Option<&seesaw_protocol::profile::Profile> {
         self.session.application().state().profile(player(index))
     }
 
@@ -103,8 +104,8 @@ fn a_guest_that_remembers_only_others_learns_who_is_connected_now() {
     let mut script = Script::guest(1, 2);
     let host = script.link(0);
     let report = |players: &[u64]| {
-        let present = |&it| Present { player: player(it), round_trip_ms: None, ready: false };
-        Message::Presence { pause: None, players: players.iter().map(present).collect() }
+        let present = |&it| Present { player: player(it), round_trip_ms: None };
+        Message::Presence(players.iter().map(present).collect(), Default::default())
     };
 
     for first in (100..700).step_by(100) {
@@ -125,7 +126,7 @@ fn a_host_repeats_the_name_of_a_returning_member_because_a_guest_may_have_forgot
     let mut script = Script::host(2);
     script.visits(2..3);
     script.connect(Side::Answerer, &visitor(2));
-    let names = |it: &Message| matches!(it, Message::Delta(it) if it.members.len() == 1 && it.profiles == entries([2]).profiles);
+    let names = |it: &Message| matches!(it, Message::Delta(it, _) if it.members.len() == 1 && it.profiles == entries([2]).profiles);
     assert!(script.sent(script.link(1)).iter().any(names));
 }
 
@@ -134,7 +135,7 @@ fn a_host_that_steps_down_asks_again_for_the_entries_that_its_rival_has_sent() {
     let mut script = Script::host(2);
     let link = script.link(1);
     script.receive_entries(link, entries(2..4));
-    let pulls = |script: &Script| crate::count!(script.sent(link), Message::Pull { .. });
+    let pulls = |script: &Script| crate::count!(script.frames(link), Frame::PullRoster);
     assert_eq!(pulls(&script), 0);
     script.receive(link, Message::Claim(claim(term(2, 1))));
     script.pass(SECOND);
@@ -171,7 +172,7 @@ fn a_member_that_has_missed_many_terms_follows_the_present_host() {
     for missed in [300, 1_000_000] {
         let mut script = Script::guest(1, 2).reload(1);
         let host = Replica { incarnation: 300, ..replica(0) };
-        let present = seesaw_protocol::stage::Term { number: 1 + missed, host };
+        let present = seesaw_protocol::term::Term { number: 1 + missed, host };
         let link =
             script.connect(Side::Offerer, &Hello { incarnation: 300, ..hello(0, Some(present)) });
         assert_eq!(script.session.application().state().host_term(), Some(present));
@@ -218,7 +219,7 @@ fn a_standby_link_keeps_no_endless_list_of_forgotten_members() {
     let mut script = Script::guest(1, 3);
     let mut directory = Directory::default();
     let link = script.connect_guest(2);
-    let mut roster = Roster::new(&directory);
+    let mut roster = Roster::new(&directory, Instant::default());
 
     roster.queue_players(&Vec::from_iter((9..).map(player).take(2 * MEMBERS + 1)));
     roster.flush(&directory, script.session.parts_mut().1, link, false);

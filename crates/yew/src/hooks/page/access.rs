@@ -3,9 +3,9 @@
 use core::cell::Ref;
 use core::time::Duration;
 
-use seesaw_protocol::delta::{Colour, Profile};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::name::Name;
+use seesaw_protocol::profile::{Colour, Profile};
 use seesaw_room::Ending;
 use seesaw_room::shared::{Direction, Edit, EphemeralMessage, Error, Value};
 use yew::AttrValue;

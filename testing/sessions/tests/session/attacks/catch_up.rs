@@ -3,16 +3,19 @@
 
 use std::time::Duration;
 
+use game::delta::{Delta, Digest, RoundDelta, Section};
+use game::message::Message;
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Connection, Control, Phase, limits};
 use practice::Clients;
 use practice::clients::{key, player};
 use practice::entries;
-use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Section};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 
 use super::{
@@ -88,7 +91,10 @@ fn a_stranger_uses_up_the_numbers_of_matches() {
 fn a_stranger_enters_phantom_players_with_presses() {
     let members = (100..160).map(|index| entries::member(player(index), 7)).collect();
     let presses = (100..160).map(|index| count(replica(index), 9, 9)).collect();
-    assert_worthless(Delta { members, ..counts(ROUND, presses) });
+    assert_worthless(Delta {
+        room: RoomDelta { members, ..RoomDelta::default() },
+        ..counts(ROUND, presses)
+    });
 }
 
 /// Presses of players who are not members count for nobody, wherever they come from.
@@ -176,8 +182,11 @@ fn an_honest_guest_that_was_away_brings_what_its_group_did() {
     let lobby = RoundId { match_no: 2, round_no: 0 };
     let entered = entries::member(player(99), 3);
     let delta = Delta {
-        members: vec![entered],
-        removals: removed_by(2, &[99]).removals,
+        room: RoomDelta {
+            members: vec![entered],
+            removals: removed_by(2, &[99]).room.removals,
+            ..stage(lobby, Stage::Lobby).room
+        },
         ..stage(lobby, Stage::Lobby)
     };
 
@@ -195,7 +204,7 @@ fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
     let guest = returning_guest(&mut clients);
 
     let members = (100..240).map(|index| entries::member(player(index), 3)).collect();
-    bring(&mut clients, guest, Delta { members, ..Delta::default() });
+    bring(&mut clients, guest, Delta::from(RoomDelta { members, ..RoomDelta::default() }));
     assert_eq!(state(&clients, 0).remembered(), PLAYERS);
 
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
@@ -209,7 +218,11 @@ fn a_guest_that_was_away_takes_the_last_seat_that_a_number_has() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let member = entries::member(player(99), u32::MAX);
-    bring(&mut clients, guest, Delta { members: vec![member], ..Delta::default() });
+    bring(
+        &mut clients,
+        guest,
+        Delta::from(RoomDelta { members: vec![member], ..RoomDelta::default() }),
+    );
     assert!(state(&clients, 0).next_seat() < 1_000);
 }
 
@@ -220,7 +233,11 @@ fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
     let guest = returning_guest(&mut clients);
     let member = entries::member(player(99), limits::SEATS);
 
-    bring(&mut clients, guest, Delta { members: vec![member], ..Delta::default() });
+    bring(
+        &mut clients,
+        guest,
+        Delta::from(RoomDelta { members: vec![member], ..RoomDelta::default() }),
+    );
     assert!(state(&clients, 0).is_member(member.player), "it is believed");
 
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);

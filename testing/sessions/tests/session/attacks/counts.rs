@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
+use game::delta::{Count, Delta, RoundDelta};
+use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use game::message::Message;
+use game::stage::RoundId;
 use game::{Action, Control, Direction, Opening, RefusalReason, Writer};
 use practice::Clients;
 use practice::clients::{config, key, player};
 use practice::entries::{self, live};
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::{Count, Delta, RoundDelta};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::Channel;
 use seesaw_room::Input;
 
 use super::{

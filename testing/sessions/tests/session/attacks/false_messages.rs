@@ -4,6 +4,10 @@
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use game::delta::{Delta, Digest};
+use game::message::{Message, Report, Vote};
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Connection, Control, Direction};
 use practice::clients::player;
 use practice::{Clients, entries};
@@ -11,11 +15,11 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
-use seesaw_protocol::delta::{Delta, Digest};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::peer::{Channel, Message, Present, Refusal, Vote};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Present, Refusal};
+use seesaw_protocol::term::{Claim, Term};
 
 use super::{ROUND, replica, state, term};
 use crate::SECOND;
@@ -43,24 +47,28 @@ fn situations() -> [Clients; 3] {
 /// The false messages of a player, with its own signature wherever one is needed.
 fn false_messages(clients: &Clients, from: usize) -> Vec<Message> {
     let mut messages = vec![
-        Message::Bye,
-        Message::HandOver,
-        Message::SealHash { round: ROUND, hash: None },
+        Message::Room(RoomMessage::Bye),
+        Message::Room(RoomMessage::HandOver),
+        Message::CountClosed { round: ROUND, hash: None },
+        Message::Reveal { round: ROUND, hash: None },
         Message::Pull { sections: Vec::new(), everything: true },
         Message::Vote { pause: ROUND, vote: Vote::Ready },
         Message::Vote { pause: ROUND, vote: Vote::Hold },
     ];
-    messages.extend(refusals().map(Message::Refused));
+    messages.extend(refusals().map(|it| Message::Room(RoomMessage::Refused(it))));
     for players in [&[] as &[usize], &[0], &[1], &[1, 2], &[3, 2, 1, 0], &[0, 1, 2, 3, 4]] {
-        let present =
-            |&it: &usize| Present { player: player(it), round_trip_ms: None, ready: true };
+        let present = |&it: &usize| Present { player: player(it), round_trip_ms: None };
         let players = players.iter().map(present).collect();
-        messages.push(Message::Presence { pause: None, players });
+        messages.push(Message::Presence(Report { players, ..Report::default() }));
     }
     for term in false_terms(clients) {
         let claim = claim(term, from);
         let digest = Digest { claim: Some(claim), sections: Vec::new() };
-        messages.extend([Message::Claim(claim), Message::Suspect(term), Message::Digest(digest)]);
+        messages.extend([
+            Message::Room(RoomMessage::Claim(claim)),
+            Message::Room(RoomMessage::Suspect(term)),
+            Message::Digest(digest),
+        ]);
     }
     for delta in false_deltas(clients, from) {
         messages.push(Message::Push { delta: delta.clone(), last: true });
@@ -71,10 +79,10 @@ fn false_messages(clients: &Clients, from: usize) -> Vec<Message> {
 
 fn refusals() -> impl Iterator<Item = Refusal> {
     use Refusal::{
-        Closed, Flood, Full, Malformed, Misconduct, NotHost, OtherGame, Removed, Uninvited,
+        Closed, Flood, Full, Malformed, Misconduct, NotHost, OtherRoom, Removed, Uninvited,
     };
     let plain =
-        [Closed, Flood, Full, Malformed, Misconduct, NotHost, OtherGame, Removed, Uninvited];
+        [Closed, Flood, Full, Malformed, Misconduct, NotHost, OtherRoom, Removed, Uninvited];
     plain.into_iter().chain([Refusal::Version { ours: 99 }])
 }
 
@@ -94,12 +102,18 @@ fn claim(term: Term, from: usize) -> Claim {
 fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
     let mut deltas = Vec::new();
     for term in false_terms(clients) {
-        deltas.push(Delta { claim: Some(claim(term, from)), ..Delta::default() });
+        deltas.push(Delta::from(RoomDelta {
+            claim: Some(claim(term, from)),
+            ..RoomDelta::default()
+        }));
     }
     for other in (0..=PLAYERS).map(player) {
         let removals = vec![entries::removal(other, Term { host: replica(from), ..term(clients) })];
-        deltas.push(Delta { removals, ..Delta::default() });
-        deltas.push(Delta { members: vec![entries::member(other, 7)], ..Delta::default() });
+        deltas.push(Delta::from(RoomDelta { removals, ..RoomDelta::default() }));
+        deltas.push(Delta::from(RoomDelta {
+            members: vec![entries::member(other, 7)],
+            ..RoomDelta::default()
+        }));
     }
     let known = term(clients);
     let starts_at = clients.session(0).game_time(clients.local(0)) + 3 * SECOND;
@@ -121,16 +135,16 @@ fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
 }
 
 fn removes_somebody(message: &Message) -> bool {
-    matches!(message, Message::Delta(delta) | Message::Push { delta, .. } if !delta.removals.is_empty())
+    matches!(message, Message::Delta(delta) | Message::Push { delta, .. } if !delta.room.removals.is_empty())
 }
 
 /// Whether a host ends a player's game with this message. If it asks for something that it does not want,
 /// it refuses the answer.
 fn dismisses(message: &Message, is_receiver: bool, player: PlayerId) -> bool {
     match message {
-        Message::Refused(_) | Message::Pull { .. } => is_receiver,
+        Message::Room(RoomMessage::Refused(_)) | Message::Pull { .. } => is_receiver,
         Message::Delta(delta) | Message::Push { delta, .. } => {
-            delta.removals.iter().any(|removal| removal.player == player)
+            delta.room.removals.iter().any(|removal| removal.player == player)
         }
         _ => false,
     }
@@ -146,7 +160,7 @@ fn assert_agreement(
 ) {
     for &(to, message, time) in messages {
         if clients.link(to, from).is_some() {
-            let is_live = matches!(message, Message::Suspect(_));
+            let is_live = matches!(message, Message::Room(RoomMessage::Suspect(_)));
             clients.forge(
                 from,
                 to,

@@ -2,18 +2,20 @@
 
 use std::time::Duration;
 
-use game::limits::{self, Rate};
+use game::commitment::Seal;
+use game::delta::{Delta, Digest, RoundDelta, Section};
+use game::gesture::{Gesture, Reaction};
+use game::limits::{self, INCARNATIONS, Rate};
+use game::message::{self, Message, Report, Vote};
+use game::stage::RoundId;
 use game::{Control, Direction, RefusalReason, Writer};
 use practice::clients::{key, player};
 use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::{Delta, Digest, RoundDelta, Seal, Section};
-use seesaw_protocol::gesture::{Gesture, Reaction};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::limits::INCARNATIONS;
-use seesaw_protocol::peer::{Channel, Message, Refusal, Vote};
-use seesaw_protocol::stage::RoundId;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Refusal};
 
 use super::{
     ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told, try_forge,
@@ -62,7 +64,7 @@ fn a_guest_has_everything_sent_again_and_again() {
 
 #[test]
 fn a_guest_has_twenty_thousand_pings_answered() {
-    let ping = Message::Ping { nonce: 1, round_trip_ms: None };
+    let ping = Message::Room(RoomMessage::Ping { nonce: 1, round_trip_ms: None });
     assert_refused(Channel::Live, &ping, limits::PINGS, 1);
 }
 
@@ -75,9 +77,12 @@ fn a_guest_has_digests_compared_without_end() {
 
 #[test]
 fn a_guest_sends_messages_that_need_no_answer() {
-    let presence = Message::Presence { pause: None, players: vec![] };
+    let presence = Message::Presence(Report::default());
     assert_refused(Channel::Control, &presence, limits::MESSAGES, 0);
-    let pong = Message::Pong { nonce: 7, now: seesaw_protocol::time::RoomTime::from_micros(0) };
+    let pong = Message::Room(RoomMessage::Pong {
+        nonce: 7,
+        now: seesaw_protocol::time::RoomTime::from_micros(0),
+    });
     assert_refused(Channel::Live, &pong, limits::MESSAGES, 0);
     assert!(usize::try_from(limits::MESSAGES.burst).expect("small") < limits::INPUT_QUEUE);
 }
@@ -108,7 +113,7 @@ fn a_guest_stays_just_below_the_bounds() {
             &mut clients,
             guest,
             Channel::Live,
-            &Message::Ping { nonce: 1, round_trip_ms: None },
+            &Message::Room(RoomMessage::Ping { nonce: 1, round_trip_ms: None }),
             pings,
         );
         clients.pass(SECOND);
@@ -137,7 +142,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
         let pushes =
             clients.sent(0).iter().filter(|sent| matches!(sent.message, Message::Push { .. }));
         bytes += pushes
-            .map(|sent| seesaw_protocol::peer::encode(&sent.message).expect("it was sent").len())
+            .map(|sent| message::encode(&sent.message).expect("it was sent").len())
             .sum::<usize>();
     }
 
@@ -249,10 +254,12 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
 fn a_guest_makes_another_one_flood_the_host_with_pings() {
     let mut clients = playing();
     clients.forget(2);
-    let question = Message::Suspect(super::term(&clients));
+    let question = Message::Room(RoomMessage::Suspect(super::term(&clients)));
     for _ in 0..limits::SUSPICIONS.burst {
         clients.forge(1, 2, Channel::Live, &question);
     }
-    let is_ping = |sent: &&practice::clients::Sent| matches!(sent.message, Message::Ping { .. });
+    let is_ping = |sent: &&practice::clients::Sent| {
+        matches!(sent.message, Message::Room(RoomMessage::Ping { .. }))
+    };
     assert_eq!(clients.sent(2).iter().filter(is_ping).count(), 1);
 }

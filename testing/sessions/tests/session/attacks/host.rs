@@ -2,6 +2,12 @@
 
 use std::time::Duration;
 
+use game::commitment::{Commitment, Seal};
+use game::delta::{Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta};
+use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use game::message::{self, Message};
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{
     Connection, Control, Direction, GameEvent, Opening, Phase, RefusalReason, Writer, limits,
 };
@@ -10,16 +16,13 @@ use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{Secret, SignedBy};
-use seesaw_protocol::commitment::Commitment;
-use seesaw_protocol::delta::{
-    Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Seal, StampedProfile,
-};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{PlayerId, Replica};
-use seesaw_protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use seesaw_protocol::membership::Member;
-use seesaw_protocol::peer::{self, Channel, Message, Refusal};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Refusal};
+use seesaw_protocol::profile::StampedProfile;
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
 use seesaw_room::Input;
 
@@ -142,7 +145,10 @@ fn the_host_writes_terms_that_nobody_can_exceed() {
     let mut clients = playing();
     let before = state(&clients, 1);
     let last = Term { number: u32::MAX, host: replica(0) };
-    tells(&mut clients, Delta { claim: Some(entries::claim(last)), ..Delta::default() });
+    tells(
+        &mut clients,
+        Delta::from(RoomDelta { claim: Some(entries::claim(last)), ..RoomDelta::default() }),
+    );
     let settings = Settings::default();
     let record = StageRecord::new(ROUND, last, 0, settings, Stage::Result);
     tells(&mut clients, Delta { stage: Some(record), ..Delta::default() });
@@ -153,12 +159,12 @@ fn the_host_writes_terms_that_nobody_can_exceed() {
 fn answers_with(clients: &mut Clients, host: usize, guest: usize, now: RoomTime) {
     let link = clients.link(guest, host);
     let ping = clients.sent(guest).iter().rev().find_map(|sent| match sent.message {
-        Message::Ping { nonce, .. } if Some(sent.link) == link => Some(nonce),
+        Message::Room(RoomMessage::Ping { nonce, .. }) if Some(sent.link) == link => Some(nonce),
         _ => None,
     });
     let nonce = ping.expect("a guest pings its host each second");
     clients.forget(guest);
-    clients.forge(host, guest, Channel::Live, &Message::Pong { nonce, now });
+    clients.forge(host, guest, Channel::Live, &Message::Room(RoomMessage::Pong { nonce, now }));
 }
 
 /// The host answers a ping of guest 1 with a time that is a minute ahead.
@@ -315,7 +321,10 @@ fn the_host_gives_a_guest_another_name() {
     for signed_by in [None, Some(SignedBy { key: key(0), signature })] {
         let mut clients = playing();
         let profile = StampedProfile { signed_by, ..unsigned.clone() };
-        tells(&mut clients, Delta { profiles: vec![(player(2), profile)], ..Delta::default() });
+        tells(
+            &mut clients,
+            Delta::from(RoomDelta { profiles: vec![(player(2), profile)], ..RoomDelta::default() }),
+        );
         let name = clients.snapshot(1).player(player(2)).expect("a player").name.clone();
         assert_eq!(name.as_str(), "P2");
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
@@ -339,7 +348,14 @@ fn the_host_fills_a_guests_state_with_profiles() {
         let signed = StampedProfile { signed_by: Some(SignedBy { key, signature }), ..unsigned };
         let request = Some(SignedBy { key, signature: ideal::sign(key, Member::statement(id)) });
         let members = vec![Member { player: id, seat, request }];
-        tells(&mut clients, Delta { members, profiles: vec![(id, signed)], ..Delta::default() });
+        tells(
+            &mut clients,
+            Delta::from(RoomDelta {
+                members,
+                profiles: vec![(id, signed)],
+                ..RoomDelta::default()
+            }),
+        );
     }
     assert_eq!(state(&clients, 1).profile(player(1)), None, "the host has that much power");
 
@@ -415,8 +431,11 @@ fn a_former_host_ends_the_game_of_its_guest() {
     clients.block_paths();
     let link = clients.link(2, 0).expect("the guest is linked with the host");
 
-    for message in [Message::Claim(entries::claim(next)), Message::Refused(Refusal::Removed)] {
-        let bytes = peer::encode(&message).expect("a short message");
+    for message in [
+        Message::Room(RoomMessage::Claim(entries::claim(next))),
+        Message::Room(RoomMessage::Refused(Refusal::Removed)),
+    ] {
+        let bytes = message::encode(&message).expect("a short message");
         clients.input(2, Input::Received { link, channel: Channel::Control, bytes });
     }
     assert!(!matches!(clients.snapshot(2).connection, Connection::Ended(_)));
@@ -436,9 +455,12 @@ fn the_host_says_that_another_player_hosts() {
         for signed_by in [None, by_host, with_other_key, of_other_term] {
             let claim = Claim { term, signed_by };
             for message in [
-                Message::Claim(claim),
+                Message::Room(RoomMessage::Claim(claim)),
                 Message::Digest(Digest { claim: Some(claim), sections: vec![] }),
-                Message::Delta(Delta { claim: Some(claim), ..Delta::default() }),
+                Message::Delta(Delta::from(RoomDelta {
+                    claim: Some(claim),
+                    ..RoomDelta::default()
+                })),
             ] {
                 let mut clients = playing();
 

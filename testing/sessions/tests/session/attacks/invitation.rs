@@ -4,15 +4,17 @@
 
 use std::time::Duration;
 
+use game::delta::Section;
+use game::message::Message;
+use game::settings::Settings;
 use game::{Config, Connection, Control, Ending, GameEvent, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
-use seesaw_protocol::delta::Section;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
 use seesaw_protocol::limits::PLAYERS;
-use seesaw_protocol::peer::{Channel, Message, Refusal};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Refusal};
+use seesaw_protocol::term::Term;
 
 use super::{hello, impostor, refusals, replica, state, term, try_forge};
 use crate::SECOND;
@@ -233,7 +235,12 @@ fn to_make_the_host_leave() {
         let attacker = clients.join_mute(config(5, Opening::Join));
         let higher = Term { number: term(&clients).number + 1, host: replica(5) };
         clients.greet(attacker, 0, &hello(key(5), 0, Some(higher)));
-        try_forge(&mut clients, attacker, Channel::Control, &Message::Refused(refusal));
+        try_forge(
+            &mut clients,
+            attacker,
+            Channel::Control,
+            &Message::Room(RoomMessage::Refused(refusal)),
+        );
         assert_eq!(connection(&clients, 0), Connection::Connected { server: true }, "{refusal:?}");
         assert_eq!(clients.snapshot(1).host, Some(player(0)));
     }

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
+use game::message::{self, Message, Report};
 use game::{Connection, Control, GameEvent, GameState, LinkId, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{Sent, config, key, player};
 use seesaw_proof::key::{Signature, SignedBy};
 use seesaw_protocol::invitation::InviteProof;
 use seesaw_protocol::limits::MESSAGE_BYTES;
-use seesaw_protocol::peer::{Channel, Hello, Message, Refusal};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello, Refusal};
 use seesaw_room::{Event, Input};
 
 use super::hello;
@@ -74,17 +76,20 @@ fn attacked_as(index: usize) -> Stage {
 fn sent(clients: &Clients, client: usize, link: LinkId) -> (Option<Hello>, Option<Message>) {
     let on_link = || clients.sent(client).iter().filter(|sent| sent.link == link);
     let hello = on_link().rev().find_map(|sent| match &sent.message {
-        Message::Hello(hello) => Some(hello.clone()),
+        Message::Room(RoomMessage::Hello(hello)) => Some(hello.clone()),
         _ => None,
     });
-    let is_proof = |sent: &&Sent| matches!(sent.message, Message::Proof { .. });
+    let is_proof = |sent: &&Sent| matches!(sent.message, Message::Room(RoomMessage::Proof { .. }));
     let proof = on_link().rev().find(is_proof).map(|sent| sent.message.clone());
     (hello, proof)
 }
 
 /// A proof that nobody has signed.
 fn false_proof() -> Message {
-    Message::Proof { signature: Signature::from([1; 64]), invitation: InviteProof::default() }
+    Message::Room(RoomMessage::Proof {
+        signature: Signature::from([1; 64]),
+        invitation: InviteProof::default(),
+    })
 }
 
 impl Stage {
@@ -148,17 +153,22 @@ fn to_turn_a_newcomer_away_in_the_hosts_place() {
         let mut clients = Clients::new();
         let attacker = clients.join_mute(config(0, Opening::Create));
         let newcomer = clients.join(config(1, Opening::Join), Duration::ZERO);
-        clients.forge(attacker, newcomer, Channel::Control, &Message::Refused(refusal));
+        clients.forge(
+            attacker,
+            newcomer,
+            Channel::Control,
+            &Message::Room(RoomMessage::Refused(refusal)),
+        );
         assert_eq!(clients.snapshot(newcomer).connection, Connection::FindingHost, "{refusal:?}");
     }
 }
 
 #[test]
 fn to_be_somebody_without_any_proof() {
-    for message in [Message::Bye, Message::Presence { pause: None, players: vec![] }] {
+    for message in [Message::Room(RoomMessage::Bye), Message::Presence(Report::default())] {
         let mut stage = attacked_as(1);
         let hello = stage.own_hello();
-        stage.say(&Message::Hello(hello));
+        stage.say(&Message::Room(RoomMessage::Hello(hello)));
         stage.say(&message);
         stage.assert_refused(RefusalReason::OutOfPlace);
     }
@@ -168,7 +178,7 @@ fn to_be_somebody_without_any_proof() {
 fn to_hold_a_link_open_without_a_proof() {
     let mut stage = attacked_as(1);
     let hello = stage.own_hello();
-    stage.say(&Message::Hello(hello));
+    stage.say(&Message::Room(RoomMessage::Hello(hello)));
     let link = stage.clients.link(0, stage.attacker);
     stage.clients.pass(limits::HANDSHAKE_TIMEOUT);
     assert_ne!(stage.clients.link(0, stage.attacker), link, "it has to dial again");
@@ -189,7 +199,7 @@ fn to_show_an_old_proof_again() {
     let before = clients.session(0).state().clone();
 
     let attacker = clients.join_mute(config(1, Opening::Join));
-    clients.forge(attacker, 0, Channel::Control, &Message::Hello(hello));
+    clients.forge(attacker, 0, Channel::Control, &Message::Room(RoomMessage::Hello(hello)));
     clients.forge(attacker, 0, Channel::Control, &proof);
 
     assert_refused(&clients, attacker, RefusalReason::FalseSignature, &before);
@@ -199,7 +209,7 @@ fn to_show_an_old_proof_again() {
 fn to_reflect_the_hosts_own_proof() {
     let mut stage = attacked_as(1);
     let hello = stage.own_hello();
-    stage.say(&Message::Hello(hello));
+    stage.say(&Message::Room(RoomMessage::Hello(hello)));
     let link = stage.clients.link(0, stage.attacker).expect("open");
     let proof = sent(&stage.clients, 0, link).1.expect("the host has proved itself");
     stage.say(&proof);
@@ -211,7 +221,7 @@ fn to_reflect_the_hosts_own_hello() {
     let mut stage = attacked_as(1);
     let link = stage.clients.link(0, stage.attacker).expect("open");
     let hello = sent(&stage.clients, 0, link).0.expect("the host has sent a hello");
-    stage.say(&Message::Hello(hello));
+    stage.say(&Message::Room(RoomMessage::Hello(hello)));
     stage.assert_refused(RefusalReason::Impersonation);
 }
 
@@ -226,8 +236,8 @@ fn to_change_what_was_proved() {
     let proof = sent(&stage.clients, stage.attacker, link).1.expect("signed");
     let link = stage.clients.link(0, stage.attacker).expect("open");
 
-    for message in [Message::Hello(changed), proof] {
-        let bytes = seesaw_protocol::peer::encode(&message).expect("small");
+    for message in [Message::Room(RoomMessage::Hello(changed)), proof] {
+        let bytes = message::encode(&message).expect("small");
         stage.clients.handle(0, Input::Received { link, channel: Channel::Control, bytes });
     }
     // The host's own signature, and the verification. The attacker's page hears nothing of it yet: it
@@ -241,8 +251,8 @@ fn to_change_what_was_proved() {
 fn to_say_two_hellos() {
     let mut stage = attacked_as(1);
     let hello = stage.own_hello();
-    stage.say(&Message::Hello(hello.clone()));
-    stage.say(&Message::Hello(Hello { incarnation: 1, ..hello }));
+    stage.say(&Message::Room(RoomMessage::Hello(hello.clone())));
+    stage.say(&Message::Room(RoomMessage::Hello(Hello { incarnation: 1, ..hello })));
     stage.assert_refused(RefusalReason::OutOfPlace);
 }
 
@@ -271,9 +281,9 @@ fn to_get_between_two_players_as_the_signalling_server() {
 fn to_fill_the_memory_behind_an_unverified_proof() {
     let mut stage = attacked_as(1);
     let hello = stage.own_hello();
-    stage.say(&Message::Hello(hello));
+    stage.say(&Message::Room(RoomMessage::Hello(hello)));
     let link = stage.clients.link(0, stage.attacker).expect("open");
-    let proof = seesaw_protocol::peer::encode(&false_proof()).expect("small");
+    let proof = message::encode(&false_proof()).expect("small");
 
     let mut kept = 0;
     for bytes in core::iter::once(proof).chain(core::iter::repeat(vec![0; MESSAGE_BYTES])) {

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
+use game::commitment::{Seal, SealHash};
+use game::delta::{Delta, RoundDelta};
+use game::message::Message;
+use game::stage::{Stage, StageRecord};
 use game::{Control, Direction, Phase, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
-use seesaw_protocol::commitment::SealHash;
-use seesaw_protocol::delta::{Delta, RoundDelta, Seal};
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::stage::{Stage, StageRecord};
+use seesaw_protocol::peer::Channel;
+use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_room::Input;
 
 use super::{ROUND, count, playing, presses, replica, state};
@@ -32,7 +34,12 @@ fn seal(index: usize, (positive, negative): (u32, u32)) -> Seal {
 /// A player tells another one the hash of this final count.
 fn commits(clients: &mut Clients, from: usize, to: usize, presses: (u32, u32)) {
     let hash = Some(SealHash::new(ROUND, presses, seal(from, presses)));
-    clients.forge(from, to, Channel::Control, &Message::SealHash { round: ROUND, hash });
+    let message = if clients.session(from).is_host() {
+        Message::Reveal { round: ROUND, hash }
+    } else {
+        Message::CountClosed { round: ROUND, hash }
+    };
+    clients.forge(from, to, Channel::Control, &message);
 }
 
 /// This final count of a player, and its seal.
@@ -46,7 +53,12 @@ fn final_count(index: usize, presses: (u32, u32)) -> Delta {
 fn wait(clients: &mut Clients, from: usize, to: usize, time: Duration) {
     clients.vanish(from);
     for _ in 0..10 {
-        clients.forge(from, to, Channel::Live, &Message::Ping { nonce: 0, round_trip_ms: None });
+        clients.forge(
+            from,
+            to,
+            Channel::Live,
+            &Message::Room(RoomMessage::Ping { nonce: 0, round_trip_ms: None }),
+        );
         clients.pass(time / 10);
     }
 }

@@ -1,11 +1,13 @@
 //! Members and removals: each needs the signature of the player who wanted it.
 
+use game::delta::Delta;
+use game::message::Message;
 use game::{Control, GameEvent, Opening, RefusalReason};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use seesaw_protocol::delta::Delta;
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::membership::{Member, Removal};
-use seesaw_protocol::peer::{Channel, Hello, Message};
+use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_room::Event;
 
 use super::{bring, hello, playing, refusals, returning_guest, state, term};
@@ -35,7 +37,7 @@ fn the_host_enters_a_player_who_has_not_asked_to_join() {
             0,
             1,
             Channel::Control,
-            &Message::Delta(Delta { members, ..Delta::default() }),
+            &Message::Delta(Delta::from(RoomDelta { members, ..RoomDelta::default() })),
         );
 
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature]);
@@ -68,7 +70,7 @@ fn a_member_removes_a_player_in_the_name_of_the_host() {
         let mut clients = clients.clone();
         let removals = vec![Removal { player: victim, term, signed_by }];
 
-        bring(&mut clients, member, Delta { removals, ..Delta::default() });
+        bring(&mut clients, member, Delta::from(RoomDelta { removals, ..RoomDelta::default() }));
 
         assert_eq!(refusals(&clients, 0), [RefusalReason::FalseSignature]);
         assert!(state(&clients, 0).is_member(victim));

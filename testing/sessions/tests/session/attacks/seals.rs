@@ -3,15 +3,16 @@
 
 use std::time::Duration;
 
+use game::delta::{Delta, RoundDelta};
+use game::message::Message;
+use game::settings::Settings;
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Control, Direction, GameEvent, Phase, Writer, limits};
 use practice::clients::player;
 use practice::{Clients, entries};
 use seesaw_proof::key::Secret;
-use seesaw_protocol::delta::{Delta, RoundDelta};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::settings::Settings;
-use seesaw_protocol::stage::{RoundId, Stage, StageRecord};
+use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::RoomTime;
 
 use super::{

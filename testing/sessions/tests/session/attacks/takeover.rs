@@ -1,12 +1,16 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0003).
 
+use game::delta::{Delta, Digest, Section};
+use game::message::{self, Message};
+use game::stage::StageRecord;
 use game::{Connection, Control, Ending, GameEvent, Opening, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use seesaw_protocol::delta::{Delta, Digest, Section};
+use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{self, Channel, Message, Refusal};
-use seesaw_protocol::stage::{StageRecord, Term};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Refusal};
+use seesaw_protocol::term::Term;
 use seesaw_room::{Event, Input};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
@@ -50,7 +54,7 @@ fn assert_undisturbed(clients: &mut Clients, guest: usize) {
 fn a_guest_claims_the_next_term() {
     let digest = |claim| Message::Digest(Digest { claim: Some(claim), sections: vec![] });
     for (attacker, guest) in [(1, 2), (2, 1)] {
-        for message in [Message::Claim, digest] {
+        for message in [|claim| Message::Room(RoomMessage::Claim(claim)), digest] {
             let mut clients = playing();
             let claim = message(entries::claim(next_term(&clients, replica(attacker))));
             for to in [guest, 0] {
@@ -66,7 +70,7 @@ fn a_guest_claims_the_next_term_while_the_server_is_down() {
     let mut clients = playing();
     clients.stop_server();
     clients.drop_sockets(0);
-    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
+    let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(&clients, replica(2)))));
     clients.forge(2, 0, Channel::Control, &claim);
     assert_undisturbed(&mut clients, 1);
 }
@@ -76,8 +80,8 @@ fn a_guest_claims_the_next_term_while_the_server_is_down() {
 fn a_guest_claims_the_next_term_as_the_host_s_tab_becomes_visible() {
     let mut clients = playing();
     let link = clients.link(0, 2).expect("they are linked");
-    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
-    let bytes = peer::encode(&claim).expect("a claim is small");
+    let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(&clients, replica(2)))));
+    let bytes = message::encode(&claim).expect("a claim is small");
     clients.handle(0, Input::Resumed);
     clients.input(0, Input::Received { link, channel: Channel::Control, bytes });
     assert_undisturbed(&mut clients, 1);
@@ -87,7 +91,7 @@ fn a_guest_claims_the_next_term_as_the_host_s_tab_becomes_visible() {
 fn the_successor_claims_the_next_term_in_the_lobby_and_waits_for_a_late_pong() {
     let mut clients = Clients::connected(3);
     clients.pass(SECOND);
-    let claim = Message::Claim(entries::claim(next_term(&clients, replica(1))));
+    let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(&clients, replica(1)))));
     clients.forge(1, 2, Channel::Control, &claim);
     clients.fall_asleep(0);
     clients.pass(SECOND * 7 / 5);
@@ -101,7 +105,12 @@ fn a_guest_raises_the_host_s_term_beyond_what_an_absent_player_believes() {
     clients.input(3, Input::Unloading);
     for leap in [250, 60, 20, 20] {
         let claimed = Term { number: term(&clients).number + leap, host: replica(2) };
-        clients.forge(2, 0, Channel::Control, &Message::Claim(entries::claim(claimed)));
+        clients.forge(
+            2,
+            0,
+            Channel::Control,
+            &Message::Room(RoomMessage::Claim(entries::claim(claimed))),
+        );
         clients.pass(30 * SECOND);
     }
     clients.input(3, Input::Resumed);
@@ -145,7 +154,10 @@ fn guests_make_the_host_flood_another_guest_with_claims() {
     let mut clients = Clients::connected(5);
     for attacker in 2..5 {
         for _ in 0..limits::CLAIMS.burst / 2 {
-            let claim = Message::Claim(entries::claim(next_term(&clients, replica(attacker))));
+            let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(
+                &clients,
+                replica(attacker),
+            ))));
             clients.forge(attacker, 0, Channel::Control, &claim);
         }
     }
@@ -164,7 +176,12 @@ fn a_member_returns_and_removes_a_guest_and_the_host() {
 fn a_member_tells_the_host_that_another_group_has_removed_it() {
     let mut clients = playing();
     let client = return_from_group_of(&mut clients, reloaded());
-    clients.forge(client, 0, Channel::Control, &Message::Refused(Refusal::Removed));
+    clients.forge(
+        client,
+        0,
+        Channel::Control,
+        &Message::Room(RoomMessage::Refused(Refusal::Removed)),
+    );
     assert_undisturbed(&mut clients, 1);
 }
 
@@ -177,7 +194,12 @@ fn an_honest_former_host_that_is_a_guest_now_tells_the_incumbent_of_its_removal(
         clients.control(host, Control::HandOver(player(next)));
     }
     let client = return_from_group_of(&mut clients, replica(1));
-    clients.forge(client, 0, Channel::Control, &Message::Refused(Refusal::Removed));
+    clients.forge(
+        client,
+        0,
+        Channel::Control,
+        &Message::Room(RoomMessage::Refused(Refusal::Removed)),
+    );
     assert_eq!(clients.snapshot(0).connection, Connection::Ended(Ending::Removed));
 }
 
@@ -215,7 +237,12 @@ fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
     let former = clients.join_mute(game::Config { incarnation: 1, ..config(0, Opening::Join) });
     let term = Term { number: 1, host: Replica { incarnation: 1, ..replica(0) } };
     clients.greet(former, incumbent, &hello(key(0), 1, Some(term)));
-    clients.forge(former, incumbent, Channel::Control, &Message::Refused(Refusal::Removed));
+    clients.forge(
+        former,
+        incumbent,
+        Channel::Control,
+        &Message::Room(RoomMessage::Refused(Refusal::Removed)),
+    );
 
     assert_eq!(clients.snapshot(incumbent).connection, Connection::Ended(Ending::Removed));
 }
@@ -224,7 +251,7 @@ fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
 fn claim_after_sleep(clients: &mut Clients) {
     clients.sleep(10 * SECOND);
     clients.input(0, Input::Tick);
-    let claim = Message::Claim(entries::claim(next_term(clients, replica(2))));
+    let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(clients, replica(2)))));
     clients.forge(2, 0, Channel::Control, &claim);
 }
 
@@ -253,7 +280,8 @@ fn an_honest_rival_meets_a_host_whose_guest_has_not_answered_since_it_woke_up() 
         clients.input(0, Input::Resumed);
         clients.pass(waited);
 
-        let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
+        let claim =
+            Message::Room(RoomMessage::Claim(entries::claim(next_term(&clients, replica(2)))));
         clients.forge(2, 0, Channel::Control, &claim);
 
         assert_eq!(clients.snapshot(0).host, Some(player(host)), "after {waited:?}");
@@ -265,7 +293,7 @@ fn a_guest_takes_the_place_that_the_host_has_offered_to_another() {
     let mut clients = Clients::connected(4);
     clients.vanish(3);
     clients.control(0, Control::HandOver(player(3)));
-    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
+    let claim = Message::Room(RoomMessage::Claim(entries::claim(next_term(&clients, replica(2)))));
     clients.forge(2, 0, Channel::Control, &claim);
     assert_undisturbed(&mut clients, 1);
 }
@@ -290,7 +318,10 @@ fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
         Digest { claim: Some(entries::claim(claimed)), sections: vec![(Section::Members, 7)] };
 
     clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
-    let delta = Delta { members: vec![entries::member(player(7), 3)], ..Delta::default() };
+    let delta = Delta::from(RoomDelta {
+        members: vec![entries::member(player(7), 3)],
+        ..RoomDelta::default()
+    });
     clients.forge(2, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
     assert!(clients.session(0).state().is_member(player(7)));
 

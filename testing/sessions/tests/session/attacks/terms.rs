@@ -2,14 +2,17 @@
 
 use std::time::Duration;
 
+use game::delta::Digest;
+use game::gesture::{Gesture, Reaction};
+use game::message::{Message, Report, Vote};
+use game::stage::StageRecord;
 use game::{Connection, Control, GameEvent, Opening, RefusalReason, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use seesaw_protocol::delta::Digest;
-use seesaw_protocol::gesture::{Gesture, Reaction};
 use seesaw_protocol::id::Replica;
-use seesaw_protocol::peer::{Channel, Hello, Message, Vote};
-use seesaw_protocol::stage::{Claim, StageRecord, Term};
+use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_protocol::peer::{Channel, Hello};
+use seesaw_protocol::term::{Claim, Term};
 use seesaw_room::Event;
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
@@ -73,9 +76,9 @@ fn a_guest_says_what_only_the_host_may_say() {
     for to in [0, 1] {
         clients.forget(to);
 
-        let presence = Message::Presence { pause: None, players: vec![] };
+        let presence = Message::Presence(Report::default());
         clients.forge(2, to, Channel::Control, &presence);
-        clients.forge(2, to, Channel::Control, &Message::HandOver);
+        clients.forge(2, to, Channel::Control, &Message::Room(RoomMessage::HandOver));
         let gestures = Message::Gestures(vec![(player(0), reaction), (player(1), reaction)]);
         clients.forge(2, to, Channel::Live, &gestures);
 
@@ -115,7 +118,7 @@ fn a_guest_uses_up_the_numbers_of_terms() {
             break;
         }
         let number = hosts(&clients, 0).number + 200;
-        let claim = Message::Claim(entries::claim(Term { number, host: own }));
+        let claim = Message::Room(RoomMessage::Claim(entries::claim(Term { number, host: own })));
         clients.forge(guest, 0, Channel::Control, &claim);
     }
     assert!(hosts(&clients, 0).number <= limits::TERMS.burst + 3, "{:?}", hosts(&clients, 0));
@@ -135,7 +138,12 @@ fn a_guest_claims_the_last_term_that_a_number_has() {
     let last = Term { number: u32::MAX, host: own };
     clients.forget(0);
 
-    clients.forge(guest, 0, Channel::Control, &Message::Claim(entries::claim(last)));
+    clients.forge(
+        guest,
+        0,
+        Channel::Control,
+        &Message::Room(RoomMessage::Claim(entries::claim(last))),
+    );
     assert_eq!(refusals(&clients, 0), [RefusalReason::HostOnly], "it counts as misconduct");
 
     let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
@@ -149,7 +157,8 @@ fn a_guest_floods_the_host_with_claims() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     clients.forget(0);
-    let claim = Message::Claim(entries::claim(Term { number: 1, host: replica(1) }));
+    let claim =
+        Message::Room(RoomMessage::Claim(entries::claim(Term { number: 1, host: replica(1) })));
 
     let burst = usize::try_from(limits::CLAIMS.burst).expect("small");
     for _ in 0..2 * burst {
@@ -170,6 +179,11 @@ fn a_host_without_the_first_address_follows_the_host_of_another_group() {
     clients.control(0, Control::HandOver(player(1)));
     clients.pass(SECOND);
     let claimed = Term { number: term(&clients).number + 1, host: replica(3) };
-    clients.forge(3, 1, Channel::Control, &Message::Claim(entries::claim(claimed)));
+    clients.forge(
+        3,
+        1,
+        Channel::Control,
+        &Message::Room(RoomMessage::Claim(entries::claim(claimed))),
+    );
     assert!(clients.events(1).contains(&GameEvent::Room(Event::HostChanged { host: player(3) })));
 }

@@ -47,7 +47,7 @@ impl Game {
         self.flaw == Some(flaw)
     }
 
-    /// Whether a term is lower than another: `Ord` of `seesaw_protocol::stage::Term`.
+    /// Whether a term is lower than another: `Ord` of `seesaw_protocol::term::Term`.
     pub(crate) fn is_lower(&self, term: Term, other: Term) -> bool {
         let host = |term: Term| match self.flaw {
             Some(Flaw::TermsWithoutReplica) => None,

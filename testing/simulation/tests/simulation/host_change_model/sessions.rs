@@ -5,7 +5,7 @@ use std::fmt;
 
 use game::{LeadershipRole, Session};
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::stage::Term;
+use seesaw_protocol::term::Term;
 use simulation::{Change, Moment, TabView, run_observed};
 
 use super::reach::Allowed;

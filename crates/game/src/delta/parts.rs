@@ -3,7 +3,9 @@
 
 use alloc::vec::Vec;
 
-use crate::delta::{Delta, RoundDelta};
+use seesaw_protocol::delta::RoomDelta;
+
+use super::{Delta, RoundDelta};
 use crate::stage::{Stage, StageRecord};
 
 impl Delta {
@@ -15,28 +17,21 @@ impl Delta {
     /// If `entries` is zero and the delta has an entry.
     #[must_use]
     pub fn into_parts(self, entries: usize) -> Vec<Self> {
-        let size = self.profiles.len()
-            + self.members.len()
-            + self.removals.len()
+        let size = self.room.player_entries()
             + self.stage.as_ref().map_or(0, players_in)
             + self.rounds.iter().map(entries_of).sum::<usize>();
         if size <= entries {
             return Vec::from([self]);
         }
         let mut parts = Vec::new();
-        let Delta { claim, stage, members, removals, profiles, rounds } = self;
-        let first = Delta { claim, stage, ..Delta::default() };
+        let Delta { mut room, stage, rounds } = self;
+        let claim = RoomDelta { claim: room.claim.take(), ..RoomDelta::default() };
+        let first = Delta { stage, ..claim.into() };
         if !first.is_empty() {
             parts.push(first);
         }
-        for chunk in members.chunks(entries) {
-            parts.push(Delta { members: chunk.to_vec(), ..Delta::default() });
-        }
-        for chunk in removals.chunks(entries) {
-            parts.push(Delta { removals: chunk.to_vec(), ..Delta::default() });
-        }
-        for chunk in profiles.chunks(entries) {
-            parts.push(Delta { profiles: chunk.to_vec(), ..Delta::default() });
+        if !room.is_empty() {
+            parts.extend(room.into_parts(entries).into_iter().map(Delta::from));
         }
         let mut push = |round| parts.push(Delta { rounds: Vec::from([round]), ..Delta::default() });
         for RoundDelta { round, commitments, counts, seals } in rounds {
@@ -72,16 +67,20 @@ fn entries_of(round: &RoundDelta) -> usize {
 mod tests {
     use alloc::vec;
 
-    use crate::commitment::Commitment;
-    use crate::delta::{Count, Profile, Seal, StampedProfile, Team};
-    use crate::id::{PlayerId, Replica};
-    use crate::membership::{Member, Removal};
-    use crate::name::Name;
-    use crate::settings::Settings;
-    use crate::stage::{RoundId, Term};
-    use crate::time::RoomTime;
     use seesaw_proof::chain::Element;
     use seesaw_proof::key::{PublicKey, Signature, SignedBy};
+    use seesaw_protocol::id::{PlayerId, Replica};
+    use seesaw_protocol::membership::{Member, Removal};
+    use seesaw_protocol::name::Name;
+    use seesaw_protocol::profile::{Profile, StampedProfile};
+    use seesaw_protocol::term::Term;
+    use seesaw_protocol::time::RoomTime;
+
+    use crate::commitment::{Commitment, Seal};
+    use crate::delta::Count;
+    use crate::settings::Settings;
+    use crate::stage::RoundId;
+    use crate::team::Team;
 
     use super::*;
 
@@ -117,8 +116,11 @@ mod tests {
         let profile = Profile::new(Name::clean("Ana").expect("letters are a name"), 0.into());
         let profile = StampedProfile { stamp: 1, profile, signed_by: None };
         Delta {
-            members: vec![Member { player: player(1), seat: 0, request: None }],
-            profiles: (0..7).map(|bits| (player(bits), profile.clone())).collect(),
+            room: RoomDelta {
+                members: vec![Member { player: player(1), seat: 0, request: None }],
+                profiles: (0..7).map(|bits| (player(bits), profile.clone())).collect(),
+                ..RoomDelta::default()
+            },
             rounds: vec![round(1), round(2)],
             ..Delta::default()
         }
@@ -129,9 +131,9 @@ mod tests {
         let mut joined = Delta::default();
         for part in whole().into_parts(3) {
             let entries = part.rounds.iter().map(entries_of).sum::<usize>();
-            assert!(part.profiles.len() + part.members.len() + entries <= 3);
-            joined.members.extend(part.members);
-            joined.profiles.extend(part.profiles);
+            assert!(part.room.player_entries() + entries <= 3);
+            joined.room.members.extend(part.room.members);
+            joined.room.profiles.extend(part.room.profiles);
             for round in part.rounds {
                 if joined.rounds.last().is_none_or(|last| last.round != round.round) {
                     joined.rounds.push(RoundDelta::new(round.round));
@@ -167,9 +169,16 @@ mod tests {
         let signed_by =
             SignedBy { key: PublicKey::from([0; 32]), signature: Signature::from([0; 64]) };
         let removals = vec![Removal { player: player(1), term, signed_by }];
-        let delta = Delta { stage: stage.clone(), removals: removals.clone(), ..Delta::default() };
+        let delta = Delta {
+            room: RoomDelta { removals: removals.clone(), ..RoomDelta::default() },
+            stage: stage.clone(),
+            ..Delta::default()
+        };
         assert_eq!(delta.clone().into_parts(10).len(), 1);
-        let parts = [Delta { stage, ..Delta::default() }, Delta { removals, ..Delta::default() }];
+        let parts = [
+            Delta { stage, ..Delta::default() },
+            Delta::from(RoomDelta { removals, ..RoomDelta::default() }),
+        ];
         assert_eq!(delta.into_parts(9), parts);
     }
 }

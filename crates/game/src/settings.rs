@@ -1,24 +1,14 @@
 //! The settings that the host chooses for a match.
 
-// Pages that run an older version of Seesaw can't decode a new setting. So a match must fall back to the setting's
-// default while such a page takes part. To add a setting:
+// To add a setting:
 //
-// 1. Add a field to `Settings`. Add a `Feature` for the setting, as in step 1 of the recipe in `extension.rs`.
-// 2. Encode the field in `compatibility.rs`, so that settings with the default value have the same bytes as before. Add
-//    the expected bytes to the test `crates/protocol/tests/wire/peer_wire.rs`.
-// 3. In `Features::readable`, reset the new field to its default if the receiving peer has not announced the setting's
-//    feature.
-// 4. Choose the field's type so that the default sorts before every other value. A peer can receive the setting first
-//    as the default and then with its real value, and its merge keeps the larger value.
-// 5. In `Peers::confirm` (`crates/room/src/peers/handshake.rs`), record that a peer's first `Pull` message has arrived.
-// 6. In `crates/game/src/session/rounds/calls.rs`, make the host switch the match to the setting's default when a guest
-//    lacks the feature. To switch, the host announces the current stage of the match again, with the default value. The
-//    host must not decide this before the guest's first `Pull` message has arrived (step 5).
-// 7. Add the setting to the form in `src/components/lobby/settings.rs`, and to the simulated matches in
-//    `testing/simulation/src/plan.rs`. If the setting changes who wins, add it to `crates/game/src/rules.rs` too.
-// 8. Test the setting with a newcomer, with an older guest and with a change of host. Then run `cargo xtask sim`.
+// 1. Add a field to `Settings` and to `Fields`, and the expected bytes to the test `crates/game/tests/game/wire.rs`.
+//    Pages of the last release can't decode such a stage, so raise `PROTOCOL_VERSION`. A saved session holds a stage
+//    too, so add a format version as `CONTRIBUTING.md` describes.
+// 2. Add the setting to the form in `src/components/lobby/settings.rs`, and to the simulated matches in
+//    `testing/simulation/src/plan.rs`. If the setting changes who wins, add it to `rules.rs` too.
+// 3. Test the setting with a newcomer and with a change of host. Then run `cargo xtask sim`.
 
-use core::cmp::Reverse;
 use core::ops::RangeInclusive;
 use core::time::Duration;
 
@@ -48,12 +38,42 @@ pub struct Settings {
     teams: bool,
     twist: Option<Twist>,
     party: bool,
-    /// Reversed, so that of two otherwise equal stages the ungraded one wins, which all peers can read.
-    graded: Reverse<bool>,
+    graded: bool,
 }
 
-/// The settings as they are encoded, not validated yet. The module `compatibility` converts them.
-pub(crate) type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
+/// The settings as they are encoded, not validated yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Fields {
+    pub(crate) rounds: u8,
+    pub(crate) round_secs: u8,
+    pub(crate) pause_secs: Option<u8>,
+    pub(crate) teams: bool,
+    pub(crate) twist: Option<Twist>,
+    pub(crate) party: bool,
+    pub(crate) graded: bool,
+}
+
+impl TryFrom<Fields> for Settings {
+    type Error = SettingsError;
+
+    fn try_from(fields: Fields) -> Result<Self, SettingsError> {
+        let settings = Self::new(fields.rounds, fields.round_secs)?
+            .with_pause_secs(fields.pause_secs)
+            .with_teams(fields.teams)
+            .with_twist(fields.twist)
+            .with_party(fields.party)
+            .with_graded(fields.graded);
+        // The setters correct whatever is out of bounds.
+        if Fields::from(settings) == fields { Ok(settings) } else { Err(SettingsError) }
+    }
+}
+
+impl From<Settings> for Fields {
+    fn from(settings: Settings) -> Self {
+        let Settings { rounds, round_secs, pause_secs, teams, twist, party, graded } = settings;
+        Self { rounds, round_secs, pause_secs, teams, twist, party, graded }
+    }
+}
 
 /// The settings are outside the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -105,10 +125,6 @@ impl Settings {
         self.pause_secs.map(|secs| Duration::from_secs(secs.into()))
     }
 
-    pub(crate) const fn pause_secs(self) -> Option<u8> {
-        self.pause_secs
-    }
-
     /// Whether two teams play against each other.
     #[must_use]
     pub const fn teams(self) -> bool {
@@ -128,11 +144,10 @@ impl Settings {
     }
 
     /// Whether the last places of a large Party match get different shares, and not one point each. This is not a
-    /// choice of the players: the host sets it while all its guests
-    /// [know that rule](crate::extension::Feature::GradedShares).
+    /// choice of the players: the host sets it when it calls the first round.
     #[must_use]
     pub const fn graded(self) -> bool {
-        self.graded.0
+        self.graded
     }
 }
 
@@ -169,8 +184,7 @@ impl Settings {
         Self { twist, ..self }
     }
 
-    /// With the Party rules, or the classic ones. Only a peer that [knows them](crate::extension::Feature::Party)
-    /// can read such settings.
+    /// With the Party rules, or the classic ones.
     #[must_use]
     pub const fn with_party(self, party: bool) -> Self {
         Self { party, ..self }.with_graded(self.graded())
@@ -179,7 +193,7 @@ impl Settings {
     /// With or without [graded shares](Self::graded). A classic match never has them.
     #[must_use]
     pub const fn with_graded(self, graded: bool) -> Self {
-        Self { graded: Reverse(graded && self.party), ..self }
+        Self { graded: graded && self.party, ..self }
     }
 }
 
@@ -197,7 +211,7 @@ impl Default for Settings {
             teams: false,
             twist: None,
             party: false,
-            graded: Reverse(false),
+            graded: false,
         }
     }
 }
@@ -210,11 +224,12 @@ mod tests {
     fn bounds_are_kept() {
         assert!(Settings::new(1, 5).is_ok());
         assert!(Settings::new(9, 60).is_ok());
-        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61), (0x83, 15), (0x43, 15)] {
+        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61)] {
             assert_eq!(Settings::new(rounds, secs), Err(SettingsError), "{rounds} × {secs} s");
         }
         for pause in [0, 2, 61] {
-            assert_eq!(Settings::try_from((3, 15, Some(pause), false, None)), Err(SettingsError));
+            let fields = Fields { pause_secs: Some(pause), ..Settings::default().into() };
+            assert_eq!(Settings::try_from(fields), Err(SettingsError));
         }
     }
 
@@ -222,7 +237,7 @@ mod tests {
     fn a_changed_number_becomes_the_nearest_that_is_allowed() {
         let settings =
             Settings::default().with_rounds(0).with_round_secs(99).with_pause_secs(Some(1));
-        assert_eq!(Fields::from(settings), (1, 60, Some(3), false, None));
+        assert_eq!((settings.rounds, settings.round_secs, settings.pause_secs), (1, 60, Some(3)));
         assert_eq!(settings.with_pause_secs(None).pause(), None);
     }
 }

@@ -5,10 +5,10 @@
 use seesaw_proof::chain::{ChainId, Element};
 use seesaw_proof::hash::{Purpose, hash, truncated};
 use seesaw_proof::key::{SignedBy, Statement};
+use seesaw_protocol::id::Replica;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteArray;
 
-use crate::id::Replica;
 use crate::stage::RoundId;
 
 /// The roots of a replica's hash chains in a round, signed by its player.
