@@ -13,7 +13,7 @@
 //!
 //! `cargo xtask sim --counter` runs many seeds on all cores.
 //!
-//! The files, from the bottom up: `queue`, `trace` and `report`; `plan`, what a seed decides;
+//! The files, from the bottom up: `trace` and `report`; `plan`, what a seed decides;
 //! `machine`, `network` and `clients`, the parts of the world; `ledger`, what the clients know;
 //! `world`, which connects them; `checks`; and `simulation`, the loop with the faults.
 
@@ -24,7 +24,6 @@ mod ledger;
 mod machine;
 mod network;
 mod plan;
-mod queue;
 mod report;
 mod simulation;
 mod trace;

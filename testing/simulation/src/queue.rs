@@ -2,39 +2,44 @@
 //! they were planned. The queue also keeps the present time: that of the last event taken out.
 
 use core::cmp::Ordering;
+use core::ops::Add;
 use core::time::Duration;
 use std::collections::BinaryHeap;
 
 use crate::time::Moment;
 
-/// A queue of planned events of type `E`.
+/// A queue of planned events of type `E`, at times of type `T`.
 #[derive(Debug)]
-pub(crate) struct Queue<E> {
-    heap: BinaryHeap<Entry<E>>,
+pub(crate) struct Queue<E, T = Moment> {
+    heap: BinaryHeap<Entry<E, T>>,
     planned: u64,
-    now: Moment,
+    now: T,
 }
 
 #[derive(Debug)]
-struct Entry<E> {
-    at: Moment,
+struct Entry<E, T> {
+    at: T,
     number: u64,
     event: E,
 }
 
 impl<E> Default for Queue<E> {
     fn default() -> Self {
-        Self { heap: BinaryHeap::new(), planned: 0, now: Moment::default() }
+        Self::starting_at(Moment::default())
     }
 }
 
-impl<E> Queue<E> {
-    pub(crate) const fn now(&self) -> Moment {
+impl<E, T: Copy + Ord + Add<Duration, Output = T>> Queue<E, T> {
+    pub(crate) fn starting_at(now: T) -> Self {
+        Self { heap: BinaryHeap::new(), planned: 0, now }
+    }
+
+    pub(crate) const fn now(&self) -> T {
         self.now
     }
 
     /// Plans an event. One whose time has passed happens now.
-    pub(crate) fn at(&mut self, at: Moment, event: E) {
+    pub(crate) fn at(&mut self, at: T, event: E) {
         self.planned += 1;
         self.heap.push(Entry { at: at.max(self.now), number: self.planned, event });
     }
@@ -53,25 +58,25 @@ impl<E> Queue<E> {
 }
 
 /// The earliest entry is the greatest, because `BinaryHeap` is a max-heap.
-impl<E> Ord for Entry<E> {
+impl<E, T: Ord> Ord for Entry<E, T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        (other.at, other.number).cmp(&(self.at, self.number))
+        (&other.at, other.number).cmp(&(&self.at, self.number))
     }
 }
 
-impl<E> PartialOrd for Entry<E> {
+impl<E, T: Ord> PartialOrd for Entry<E, T> {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl<E> PartialEq for Entry<E> {
+impl<E, T: Ord> PartialEq for Entry<E, T> {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other) == Ordering::Equal
     }
 }
 
-impl<E> Eq for Entry<E> {}
+impl<E, T: Ord> Eq for Entry<E, T> {}
 
 #[cfg(test)]
 mod tests {

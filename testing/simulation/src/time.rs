@@ -14,13 +14,13 @@ pub struct Moment(u64);
 impl Moment {
     /// Microseconds since the start of the run.
     #[must_use]
-    pub const fn as_micros(self) -> u64 {
+    pub(crate) const fn as_micros(self) -> u64 {
         self.0
     }
 
     /// How much later this is than `earlier`; zero if it is not later.
     #[must_use]
-    pub const fn since(self, earlier: Self) -> Duration {
+    pub(crate) const fn since(self, earlier: Self) -> Duration {
         Duration::from_micros(self.0.saturating_sub(earlier.0))
     }
 

@@ -17,9 +17,9 @@ use super::ledger::Ledger;
 use super::machine::{Machine, count_of, world};
 use super::network::Network;
 use super::plan::Plan;
-use super::queue::Queue;
 use super::report::{Tally, Violation};
 use super::trace::Trace;
+use crate::queue::Queue;
 
 /// After how long a node is started again that could not start.
 const RESTART: Duration = Duration::from_millis(300);
@@ -27,7 +27,7 @@ const RESTART: Duration = Duration::from_millis(300);
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) rng: Rng,
-    pub(crate) queue: Queue<Event>,
+    pub(crate) queue: Queue<Event, Instant>,
     pub(crate) network: Network,
     pub(crate) machines: Vec<Machine>,
     pub(crate) adders: Vec<Adder>,
@@ -63,7 +63,7 @@ impl World {
         let pages = (0..plan.pages).map(|_| Page::new(id())).collect();
         let adders = (0..plan.adders).map(|_| Adder::new(id(), plan.machines, &mut rng)).collect();
         Self {
-            queue: Queue::new(),
+            queue: Queue::starting_at(Instant::from_micros(0)),
             network: Network::new(plan.quality),
             machines: (0..plan.machines).map(|_| Machine::new(plan.log_bytes)).collect(),
             adders,
