@@ -20,20 +20,17 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("load", &["harness", "seesaw-protocol"]),
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
-    ("tutorial", &["seesaw-yew"]),
+    ("tutorial", &[]),
     ("game", &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("broker", &["seesaw-protocol"]),
-    ("world-counter", &["harness", "delta-crdt", "seesaw-protocol"]),
-    ("practice", &["seesaw-proof", "seesaw-protocol", "game"]),
-    (
-        "transport",
-        &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "broker"],
-    ),
-    ("sessions", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
+    ("world-counter", &["delta-crdt", "seesaw-protocol"]),
+    ("practice", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game"]),
+    ("sessions", &[]),
     ("micro", &["delta-crdt", "seesaw-protocol", "seesaw-room", "game", "practice"]),
     (
         "simulation",
         &[
+            "harness",
             "delta-crdt",
             "seesaw-proof",
             "seesaw-protocol",
@@ -42,38 +39,25 @@ const ARROWS: &[(&str, &[&str])] = &[
             "broker",
             "world-counter",
             "practice",
-            "harness",
         ],
     ),
-    ("server", &["harness", "seesaw-protocol", "broker", "world-counter"]),
-    ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "server"]),
+    ("server", &["seesaw-protocol", "broker", "world-counter"]),
+    ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice"]),
     (
         "seesaw",
         &[
             "seesaw-proof",
+            "seesaw-catalogue",
+            "seesaw-lab",
             "seesaw-protocol",
             "seesaw-room",
             "seesaw-yew",
             "game",
-            "transport",
             "practice",
-            "seesaw-catalogue",
-            "seesaw-lab",
         ],
     ),
     ("e2e", &["harness"]),
-    (
-        "fuzz",
-        &[
-            "delta-crdt",
-            "seesaw-proof",
-            "seesaw-protocol",
-            "game",
-            "world-counter",
-            "practice",
-            "server",
-        ],
-    ),
+    ("fuzz", &[]),
     ("xtask-play", &[]),
     ("xtask", &["harness", "xtask-play"]),
 ];
@@ -130,9 +114,7 @@ fn check_arrow(package: &str, taken: &[String]) -> Vec<String> {
     let Some((_, granted)) = ARROWS.iter().find(|(name, _)| *name == package) else {
         return vec![format!("{package} is not in the table of dependencies")];
     };
-    // Some packages depend on themselves, to be tested with all of their features.
-    let is_granted = |name: &str| granted.contains(&name) || name == package;
-    let others = taken.iter().filter(|name| !is_granted(name));
+    let others = taken.iter().filter(|name| !granted.contains(&name.as_str()));
     others.map(|name| format!("{package} depends on {name}, which is not below it")).collect()
 }
 
@@ -163,7 +145,6 @@ mod tests {
     #[test]
     fn a_dependency_that_points_up_is_a_violation() {
         assert_eq!(check_arrow("game", &["delta-crdt".to_owned()]), Vec::<String>::new());
-        assert_eq!(check_arrow("delta-crdt", &["delta-crdt".to_owned()]), Vec::<String>::new());
         let violations = check_arrow("delta-crdt", &["seesaw-protocol".to_owned()]);
         assert_eq!(violations, ["delta-crdt depends on seesaw-protocol, which is not below it"]);
     }
