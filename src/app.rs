@@ -180,7 +180,7 @@ impl Component for App {
                 address::replace(invitation, address::is_display());
                 self.arrive(ctx, true);
                 // A host who types the code of their own lobby wants a second player.
-                if newcomer::host_of_lobby(invitation.game).is_none() {
+                if newcomer::host_of_lobby(invitation.room).is_none() {
                     self.resume();
                 }
             }
@@ -323,7 +323,7 @@ fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {
 fn create_game(profile: Profile) -> Route {
     let invitation = join_code::draw_invitation(random::bits);
     let route = if profile.is_display() { Route::Display } else { Route::Game };
-    enter_game(invitation.game, &Identity::fresh(Opening::Create, profile));
+    enter_game(invitation.room, &Identity::fresh(Opening::Create, profile));
     route(invitation)
 }
 

@@ -49,14 +49,14 @@ impl Content {
             {
                 Self::NoServer
             }
-            Route::Game(Invitation { game, .. }) if Identity::load(game).is_none() => {
+            Route::Game(Invitation { room: game, .. }) if Identity::load(game).is_none() => {
                 Self::Join(game)
             }
-            Route::Game(Invitation { game, .. }) => {
+            Route::Game(Invitation { room: game, .. }) => {
                 Self::Game { game: Some(game), is_display: false }
             }
             // Some in-app browsers open the display link in the player's own tab. That tab must keep its player.
-            Route::Display(Invitation { game, .. }) => {
+            Route::Display(Invitation { room: game, .. }) => {
                 Self::Game { game: Some(game), is_display: !is_player(game) }
             }
             Route::Code { code, is_display } if is_display || is_named => {

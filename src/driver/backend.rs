@@ -34,7 +34,7 @@ pub(crate) fn prepare(game: RoomId, token: String) {
             && Identity::load(game).is_none()
         {
             let player = PlayerId::of(game, keys.public());
-            net::preconnect(Address::Player { game, player }, &token);
+            net::preconnect(Address::Player { room: game, player }, &token);
         }
     });
 }
@@ -73,7 +73,7 @@ impl Backend {
                     net::warm_up();
                 }
                 Self::Online(Box::new(Platform::new(
-                    config.invitation.game,
+                    config.invitation.room,
                     keys,
                     Rc::new(on_incoming),
                 )))

@@ -60,7 +60,7 @@ impl Playing {
             Some(invitation) if mode == GameMode::Online => invitation,
             _ => Invitation::public(game),
         };
-        let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
+        let config = identity.clone().config(Invitation { room: game, ..invitation }, game, key);
         let (with_cues, _cue_listener) = feedback::with_cues(callbacks.driver.clone(), mode);
         let driver = Driver::start(config, backend, with_cues);
 

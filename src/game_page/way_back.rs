@@ -50,7 +50,7 @@ impl Component for WayBack {
         let onclick = ctx.props().on_resume.reform(move |_| invitation);
         let has_found_host = finder.side().code().is_some();
         html! {
-            if has_found_host || last_game::was_hosted_here(invitation.game) {
+            if has_found_host || last_game::was_hosted_here(invitation.room) {
                 <button class="yes" {onclick}>{ words.back_to_game() }</button>
             }
         }

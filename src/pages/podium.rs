@@ -128,7 +128,7 @@ fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control
 fn count_for_world(snapshot: &Snapshot) -> Html {
     let p = snapshot.pressed.positive;
     let n = snapshot.pressed.negative;
-    let match_id = format!("{}/{}", snapshot.invitation.game, snapshot.match_no);
+    let match_id = format!("{}/{}", snapshot.invitation.room, snapshot.match_no);
     html! {
         if p + n > 0 {
             <seesaw-world match={match_id} p={p.to_string()} n={n.to_string()} text="" />

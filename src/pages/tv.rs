@@ -104,7 +104,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                         if has_code {
                             <p class="how">{ fitted_address(&text::fill(words.go_and_type(), &[link.site()])) }</p>
                         } else {
-                            // A host of an older version holds no code, and then the link is all there is.
+                            // Until the host holds a code, the link is all there is.
                             <p class="how">{ words.scan() }<small>{ &link.url }</small></p>
                         }
                         <GameCode />

@@ -28,7 +28,7 @@ pub(crate) fn recent() -> Option<Invitation> {
     let at: u64 = at.parse().ok()?;
     let invitation: Invitation = invitation.parse().ok()?;
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
-    (is_recent && identity::has_unseen_player(invitation.game)).then_some(invitation)
+    (is_recent && identity::has_unseen_player(invitation.room)).then_some(invitation)
 }
 
 /// Notes that the player with this token has begun to host, or has stopped.

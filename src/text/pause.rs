@@ -17,7 +17,7 @@ pub(super) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
     if view_model::is_reconnecting_on_podium(snapshot) {
         return None;
     }
-    // A lobby or a podium has a countdown only if a bot or an older page hosts it.
+    // A lobby or a podium has a countdown only if a bot hosts it.
     if view_model::is_between_matches(snapshot) && snapshot.next_in.is_none() {
         return Some(status_before_match(words, snapshot));
     }

@@ -206,7 +206,7 @@ impl Shown {
             effects.push(Effect::ReplaceInvitation(new.invitation));
         }
         if new.connection == Connection::Ended(Ending::Left) {
-            effects.push(Effect::Leave(new.invitation.game));
+            effects.push(Effect::Leave(new.invitation.room));
         }
         if self.connection.is_restored_by(new.connection) {
             effects.push(Effect::ToastReconnected);

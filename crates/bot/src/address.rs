@@ -134,7 +134,7 @@ mod tests {
             let address = GameAddress::of_link(link).unwrap();
             let game = RoomId::from_random(1);
             assert_eq!(address.invitation, Invitation::public(game));
-            let socket = address.socket(Address::Host { game, index: 0 }, "a b");
+            let socket = address.socket(Address::Host { room: game, index: 0 }, "a b");
             let expected = format!("{server}&id=000000000001-0&token=a+b&lease=15&relay=1");
             assert_eq!(socket.as_str(), expected);
         }

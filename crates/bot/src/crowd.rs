@@ -183,7 +183,7 @@ impl Crowd {
             identities.collect::<Result<_, getrandom::Error>>()?;
         let name = |identity: &Identity| identity.profile.name.to_string();
         let names: Vec<String> = waiting.iter().map(|(_, identity)| name(identity)).collect();
-        let ids = waiting.iter().map(|(_, identity)| identity.player(address.invitation.game));
+        let ids = waiting.iter().map(|(_, identity)| identity.player(address.invitation.room));
         let recorder = Recorder::new(ids.zip(names.iter().cloned()));
         // The channel can be unbounded: each bot sends only a few messages per round.
         let (reporter, news) = mpsc::unbounded_channel();

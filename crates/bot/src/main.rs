@@ -143,7 +143,7 @@ async fn run(cli: &Cli) -> Result<()> {
 fn address(cli: &Cli) -> Result<GameAddress> {
     let address = if cli.host.host {
         let invitation = Invitation {
-            game: RoomId::from_random(getrandom::u64()?),
+            room: RoomId::from_random(getrandom::u64()?),
             code: InviteCode::from_random(getrandom::u64()?),
         };
         GameAddress::of_new_game(&cli.link, invitation)?

@@ -223,7 +223,7 @@ impl Relay {
 
     fn register(&mut self, socket: SocketId, id: &PeerId) {
         if let Some(client) = self.clients.get_mut(&socket)
-            && let Ok(Address::Player { game, player }) = id.as_str().parse()
+            && let Ok(Address::Player { room: game, player }) = id.as_str().parse()
         {
             client.player = Some((game, player));
             self.players.insert((game, player), socket);

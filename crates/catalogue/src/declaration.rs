@@ -10,8 +10,8 @@ pub struct Passage {
 }
 
 /// The form of an entry: one line, a list of lines, or a [`Passage`].
-#[doc(hidden)]
 pub trait Text<'a> {
+    /// Builds the entry from its lines.
     fn of(lines: &'a [&'static str]) -> Self;
 }
 
@@ -37,7 +37,6 @@ impl Text<'_> for Passage {
 }
 
 /// Takes the strings from the lines of a catalogue, after this many others.
-#[doc(hidden)]
 #[must_use]
 pub fn read<const LINES: usize>(catalogue: &'static str, others: usize) -> [&'static str; LINES] {
     let mut lines = catalogue.lines().skip(others);

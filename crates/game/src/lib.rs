@@ -71,7 +71,6 @@ pub mod guard;
 pub mod limits;
 mod match_numbers;
 pub mod message;
-#[doc(hidden)]
 pub mod mutants;
 mod pace;
 pub mod party;
@@ -92,8 +91,6 @@ pub use changes::{Changes, MergeOutcome};
 pub use event::GameEvent;
 pub use pace::max_presses;
 pub use profile::GameProfile;
-#[doc(hidden)]
-pub use seesaw_room::claims;
 pub use seesaw_room::{
     Clock, ClockJump, Command, Config, Connection, Ending, Keys, Leadership, LeadershipRole,
     LinkId, LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,

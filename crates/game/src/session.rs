@@ -75,7 +75,6 @@ impl Session {
     /// From now on, a match that this player hosts begins only with [`Control::Start`](crate::Control::Start) or
     /// [`Control::Rematch`](crate::Control::Rematch). Otherwise the players' votes begin it too, which suits a host
     /// without a person, such as a bot.
-    #[doc(hidden)]
     pub const fn require_start(&mut self) {
         self.game.rounds.require_start();
     }
@@ -206,7 +205,6 @@ impl Session {
     }
 
     /// Whether a player of this name has told this page that they are leaving, and has not come back.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_said_goodbye(&self, name: &Name) -> bool {
         let state = self.state();

@@ -238,7 +238,7 @@ mod tests {
     #[test]
     fn an_address_belongs_to_one_socket_at_a_time() {
         let mut loopback = Loopback::default();
-        let address = Address::Host { game: GAME, index: 0 };
+        let address = Address::Host { room: GAME, index: 0 };
         assert_eq!(open(&mut loopback, 0, address), Kind::Open);
         assert_eq!(open(&mut loopback, 1, address), Kind::IdTaken);
         loopback.carry_out(0, Command::CloseSocket { socket: SocketId(1) });
@@ -253,7 +253,7 @@ mod tests {
     fn an_offer_to_an_address_that_nobody_holds_expires() {
         let mut loopback = Loopback::default();
         let [here, there] =
-            [1, 2].map(|bits| Address::Player { game: GAME, player: PlayerId::from_random(bits) });
+            [1, 2].map(|bits| Address::Player { room: GAME, player: PlayerId::from_random(bits) });
         open(&mut loopback, 0, here);
         let dst = Some(there.to_peer_id());
         let envelope = Envelope { dst: dst.clone(), ..Envelope::bare(Kind::Offer) };

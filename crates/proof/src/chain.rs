@@ -10,9 +10,9 @@
 //! # Eight bytes
 //!
 //! An element is the first [`ELEMENT_BYTES`] of a SHA-256. To raise another's count by one, an
-//! attacker has to find a value that hashes to the newest element, at 2⁻⁶⁴ a try. The chain lives for
-//! a round, a minute at most. A graphics card that tries 2³⁴ values a second succeeds within that
-//! minute with a probability of 2⁻²⁴, and has then raised one count by one press. Neither other
+//! attacker has to find a value that hashes to the newest element, at 2⁻⁶⁴ a try. A chain is meant to
+//! live for a minute at most. A graphics card that tries 2³⁴ values a second succeeds within that
+//! minute with a probability of 2⁻²⁴, and has then raised one count by one. Neither other
 //! chains nor earlier work help it: each hash covers the identifier of its chain and the position in
 //! it, so every try is for one element of one chain. The owner itself could look for collisions,
 //! which cost 2³²; a collision gives it two secrets for one chain, and no count that it could not
@@ -27,10 +27,9 @@ use crate::hash::{Purpose, hash, truncated};
 /// The bytes of an [`Element`].
 pub const ELEMENT_BYTES: usize = 8;
 
-/// The highest count that a chain can prove. The longest round, 60 seconds, allows 3,050 presses. This constant also
+/// The highest count that a chain can prove. It allows 68 increments a second for a minute. This constant also
 /// bounds the number of hashes that checking a false proof can cost.
-#[doc(alias = "MAX_LENGTH")]
-pub const LONGEST: u32 = 4_096;
+pub const MAX_LENGTH: u32 = 4_096;
 
 /// The identifier of a chain, which every hash of the chain covers. No other chain of the same secret may have
 /// it.
@@ -62,7 +61,7 @@ impl From<Element> for [u8; ELEMENT_BYTES] {
 }
 
 /// A chain with its secret elements, as its owner keeps it. All elements are in memory, 8 bytes for
-/// each count: the longest takes 32 KiB for the time of a round, and a press costs no hash.
+/// each count: the longest takes 32 KiB, and an increment costs no hash.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Chain {
     /// The element that proves a count of `k` is at position `k`.
@@ -70,14 +69,14 @@ pub struct Chain {
 }
 
 impl Chain {
-    /// The chain of an owner's secret that proves counts up to `length`, or up to [`LONGEST`] if
+    /// The chain of an owner's secret that proves counts up to `length`, or up to [`MAX_LENGTH`] if
     /// that is less. The same arguments always make the same chain. It costs `length` hashes.
     #[must_use]
     pub fn new(id: ChainId, secret: &[u8; 32], length: u32) -> Self {
         let last = hash(Purpose::ChainSeed, &[secret, &id.0]);
         let mut element = Element(truncated(last));
         let mut elements = Vec::from([element]);
-        for count in (1..=length.min(LONGEST)).rev() {
+        for count in (1..=length.min(MAX_LENGTH)).rev() {
             element = element.previous(id, count);
             elements.push(element);
         }
@@ -124,10 +123,10 @@ impl Proof {
 
     /// Whether this proves a count of the same chain as `known` does, at least as high. `known` must
     /// have been checked before, down to the signed root. The check costs as many hashes as the count
-    /// rose, and none if the count fell or is above [`LONGEST`].
+    /// rose, and none if the count fell or is above [`MAX_LENGTH`].
     #[must_use]
     pub fn follows(self, id: ChainId, known: Self) -> bool {
-        if self.count < known.count || self.count > LONGEST {
+        if self.count < known.count || self.count > MAX_LENGTH {
             return false;
         }
         let mut element = self.element;

@@ -3,15 +3,15 @@
 // To sign something new:
 //
 // 1. Add a variant to `Purpose`, and give it a label. All labels must have the same length.
-// 2. In `crates/protocol`, build the `Statement` that is signed. The statement must include the game's id and
-//    everything that the signature vouches for.
-// 3. Make the sender sign the statement, and the receiver verify the signature. Both functions named here are in
-//    `crates/game/src/session/application.rs`.
+// 2. Build the `Statement` that is signed. The statement must include the room's id and everything that the signature
+//    vouches for.
+// 3. Make the sender sign the statement, and the receiver verify the signature. Both functions named here belong to the
+//    trait `seesaw_room::Application`.
 //    - The sender requests the signature with `Command::Sign`. The signature arrives later, as a `Change::Signed` in
 //      `handle_change`.
 //    - The receiver lists the signatures to verify in `add_checks`. Add the new signature there.
 // 4. In `testing/sessions/tests/session/attacks`, test a forged signature, a replayed signature, and a signature
-//    from another game.
+//    from another room.
 
 use sha2::{Digest, Sha256};
 
@@ -32,19 +32,19 @@ pub enum Purpose {
     Handshake,
     /// The proof that a session description which restarts ICE is from the other end of the link.
     Restart,
-    /// The proof that a peer knows a game's invite code.
+    /// The proof that a peer knows a room's invite code.
     Invitation,
     /// A new invite code, from a secret.
     InviteCode,
     /// The statement that a player appears like this.
     Profile,
-    /// The statement that a replica proves its counts of a round with these hash chains.
+    /// The statement that a replica proves its counts with these hash chains.
     Commitment,
     /// The final count of a replica, before it shows the count.
     Seal,
     /// The statement that a replica hosts in a term.
     Claim,
-    /// The statement that a player asks to join a game.
+    /// The statement that a player asks to join a room.
     Request,
     /// The statement that the host of a term removes a player.
     Removal,
@@ -52,7 +52,7 @@ pub enum Purpose {
     Ideal,
     /// A key with which a link encrypts what it sends through the relay.
     Relay,
-    /// The code by which somebody knocks at a game, and the secrets of those who hold and call it.
+    /// The code by which somebody knocks at a room, and the secrets of those who hold and call it.
     JoinCode,
 }
 

@@ -1,5 +1,5 @@
 //! Proofs of who wrote something: keys and signatures as bytes, and PayWord hash chains, by which a
-//! replica proves each of its presses without a signature for each.
+//! replica proves each increment of a count without a signature for each.
 //!
 //! This crate has no clock, no randomness and no key pair. Signatures are made outside of it
 //! (`WebCrypto` in a browser) and handed in as bytes.
@@ -8,7 +8,7 @@
 //! use seesaw_proof::chain::{Chain, ChainId, Proof};
 //!
 //! // One replica makes a chain from its secret, and publishes the root of it with a signature. The identifier
-//! // is made of the round and the replica.
+//! // names the count and the replica.
 //! let id = ChainId([1; 16]);
 //! let chain = Chain::new(id, &[7; 32], 800);
 //! let root = Proof::of_zero(chain.root());
@@ -23,9 +23,7 @@
 
 extern crate alloc;
 
-#[doc(hidden)]
 pub mod chain;
-#[doc(hidden)]
 pub mod hash;
 pub mod ideal;
 pub mod key;

@@ -1,7 +1,7 @@
 //! The laws of hash chains: what the owner proves is accepted, and nothing else is.
 
 use proptest::prelude::*;
-use seesaw_proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, LONGEST, Proof};
+use seesaw_proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, MAX_LENGTH, Proof};
 
 const SECRET: [u8; 32] = [7; 32];
 
@@ -32,9 +32,9 @@ fn a_chain_has_its_golden_elements() {
 #[test]
 fn a_chain_ends_at_the_longest_length() {
     let chain = Chain::new(id(), &SECRET, u32::MAX);
-    assert!(chain.proof(LONGEST).is_some());
-    assert!(chain.proof(LONGEST + 1).is_none());
-    assert!(proof(&chain, LONGEST).follows(id(), Proof::of_zero(chain.root())));
+    assert!(chain.proof(MAX_LENGTH).is_some());
+    assert!(chain.proof(MAX_LENGTH + 1).is_none());
+    assert!(proof(&chain, MAX_LENGTH).follows(id(), Proof::of_zero(chain.root())));
 }
 
 #[test]

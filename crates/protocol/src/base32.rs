@@ -1,5 +1,5 @@
 //! Ids as text: Crockford's base 32 in lower case. It leaves out the letters that are mistaken for
-//! digits, so that a game's id can be read aloud. PeerJS clients accept such ids.
+//! digits, so that a room's id can be read aloud. PeerJS clients accept such ids.
 
 use alloc::string::String;
 

@@ -38,8 +38,8 @@ impl Side {
 ///   the browsers compare with the certificates of the connection. A signalling server that puts its
 ///   own certificate in between makes the two sides see different descriptions, and neither accepts
 ///   the other's proof.
-/// - The hellos contain the protocol version, the game, both keys, and a fresh nonce of each side. A
-///   proof of an earlier handshake or of another game is worthless.
+/// - The hellos contain the protocol version, the room, both keys, and a fresh nonce of each side. A
+///   proof of an earlier handshake or of another room is worthless.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Transcript {
     /// The session description of the offer.

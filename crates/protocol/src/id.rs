@@ -1,4 +1,4 @@
-//! Identifiers of games, players and replicas, and their addresses at the signalling server.
+//! Identifiers of rooms, players and replicas, and their addresses at the signalling server.
 
 use alloc::string::{String, ToString};
 use core::fmt;
@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::base32;
 
-/// Digits of a game's id: 60 bits, so that no two games get the same one. The id is public; the invite code
+/// Digits of a room's id: 60 bits, so that no two rooms get the same one. The id is public; the invite code
 /// is the secret.
-const GAME_DIGITS: u32 = 12;
-const GAME_BITS: u64 = (1 << 60) - 1;
+const ROOM_DIGITS: u32 = 12;
+const ROOM_BITS: u64 = (1 << 60) - 1;
 
 /// Digits of a player's id: all 64 bits.
 const PLAYER_DIGITS: u32 = 13;
@@ -32,7 +32,7 @@ impl RoomId {
     /// The id made of the lowest 60 of 64 random bits.
     #[must_use]
     pub const fn from_random(bits: u64) -> Self {
-        Self(bits & GAME_BITS)
+        Self(bits & ROOM_BITS)
     }
 }
 
@@ -43,14 +43,14 @@ impl From<[u8; 8]> for RoomId {
 }
 
 impl From<RoomId> for [u8; 8] {
-    fn from(game: RoomId) -> Self {
-        game.0.to_be_bytes()
+    fn from(room: RoomId) -> Self {
+        room.0.to_be_bytes()
     }
 }
 
 impl fmt::Display for RoomId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&base32::encode(self.0, GAME_DIGITS))
+        f.write_str(&base32::encode(self.0, ROOM_DIGITS))
     }
 }
 
@@ -58,17 +58,17 @@ impl FromStr for RoomId {
     type Err = ParseIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
-        base32::decode(text, GAME_DIGITS as usize).map(Self).ok_or(ParseIdError)
+        base32::decode(text, ROOM_DIGITS as usize).map(Self).ok_or(ParseIdError)
     }
 }
 
-/// The id of a player in one game; eight bytes on the wire. Only one browser tab uses an id at a time, but another tab
+/// The id of a player in one room; eight bytes on the wire. Only one browser tab uses an id at a time, but another tab
 /// can take it over.
 ///
-/// The id is a hash of the player's public key and the game's id ([`PlayerId::of`]). Stealing an id would take a second
-/// key with the same hash: each try succeeds with a probability of 2⁻⁶⁴, and tries for one game are useless for
+/// The id is a hash of the player's public key and the room's id ([`PlayerId::of`]). Stealing an id would take a second
+/// key with the same hash: each try succeeds with a probability of 2⁻⁶⁴, and tries for one room are useless for
 /// another. A player can find two keys with the *same* id in about 2³² tries, but owns both and gains nothing. One
-/// person's ids in two games can't be linked, because each game gets its own key.
+/// person's ids in two rooms can't be linked, because each room gets its own key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "[u8; 8]", into = "[u8; 8]")]
 pub struct PlayerId(u64);
@@ -76,9 +76,9 @@ pub struct PlayerId(u64);
 impl PlayerId {
     /// The id of the player with this public key.
     #[must_use]
-    pub fn of(game: RoomId, key: PublicKey) -> Self {
-        let game: [u8; 8] = game.into();
-        Self::from(truncated(hash(Purpose::PlayerId, &[&game, key.as_bytes()])))
+    pub fn of(room: RoomId, key: PublicKey) -> Self {
+        let room: [u8; 8] = room.into();
+        Self::from(truncated(hash(Purpose::PlayerId, &[&room, key.as_bytes()])))
     }
 
     /// The id made of 64 random bits, which belongs to no key.
@@ -122,7 +122,7 @@ impl FromStr for PlayerId {
 
 /// A writer of counts: a player in one incarnation. Each page load is a new incarnation, because a reloaded page may
 /// have lost its last count. If it counted from zero again in the same entry, the old, higher count would hide the new
-/// presses.
+/// increments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Replica {
     /// The player that the count belongs to.
@@ -135,29 +135,29 @@ pub struct Replica {
 /// clients accept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Address {
-    /// An address of a game's host, whichever player that is. Index 0 is the usual one. A higher index is used while
+    /// An address of a room's host, whichever player that is. Index 0 is the usual one. A higher index is used while
     /// the server still reserves the lower ones for hosts that vanished.
     Host {
-        /// The game that is hosted there.
-        game: RoomId,
-        /// The index of the host address within the game.
+        /// The room that is hosted there.
+        room: RoomId,
+        /// The index of the host address within the room.
         index: u8,
     },
     /// A player's own address, whether it hosts or not.
     Player {
-        /// The game that the player is in.
-        game: RoomId,
+        /// The room that the player is in.
+        room: RoomId,
         /// The player.
         player: PlayerId,
     },
 }
 
 impl Address {
-    /// The game that the address belongs to.
+    /// The room that the address belongs to.
     #[must_use]
-    pub const fn game(self) -> RoomId {
+    pub const fn room(self) -> RoomId {
         match self {
-            Self::Host { game, .. } | Self::Player { game, .. } => game,
+            Self::Host { room, .. } | Self::Player { room, .. } => room,
         }
     }
 
@@ -180,8 +180,8 @@ impl Address {
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Host { game, index } => write!(f, "{game}-{index}"),
-            Self::Player { game, player } => write!(f, "{game}-{player}"),
+            Self::Host { room, index } => write!(f, "{room}-{index}"),
+            Self::Player { room, player } => write!(f, "{room}-{player}"),
         }
     }
 }
@@ -192,11 +192,11 @@ impl FromStr for Address {
     /// Parses a peer id, accepting only the canonical spelling. The signalling server compares ids as strings, so any
     /// other spelling of an address names a different client.
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
-        let (game, whose) = text.split_once('-').ok_or(ParseIdError)?;
-        let game = game.parse()?;
+        let (room, whose) = text.split_once('-').ok_or(ParseIdError)?;
+        let room = room.parse()?;
         let address = match whose.parse() {
-            Ok(player) => Self::Player { game, player },
-            Err(_) => Self::Host { game, index: whose.parse().map_err(|_| ParseIdError)? },
+            Ok(player) => Self::Player { room, player },
+            Err(_) => Self::Host { room, index: whose.parse().map_err(|_| ParseIdError)? },
         };
         if address.to_string() == text { Ok(address) } else { Err(ParseIdError) }
     }
@@ -208,11 +208,11 @@ mod tests {
 
     #[test]
     fn ids_round_trip_through_text() {
-        let game = RoomId::from_random(0xfedc_ba98_7654_3210);
+        let room = RoomId::from_random(0xfedc_ba98_7654_3210);
         let player = PlayerId::from_random(u64::MAX);
-        assert_eq!(game.to_string().parse(), Ok(game));
+        assert_eq!(room.to_string().parse(), Ok(room));
         assert_eq!(player.to_string().parse(), Ok(player));
-        for address in [Address::Host { game, index: 2 }, Address::Player { game, player }] {
+        for address in [Address::Host { room, index: 2 }, Address::Player { room, player }] {
             assert_eq!(address.to_peer_id().parse(), Ok(address));
             let capitals = address.to_peer_id().to_uppercase();
             assert_eq!(capitals.parse::<Address>(), Err(ParseIdError), "another client's id");
@@ -221,8 +221,8 @@ mod tests {
 
     #[test]
     fn a_peer_id_has_the_form_that_peerjs_clients_require() {
-        let game = RoomId::from_random(1);
-        let id = Address::Host { game, index: 0 }.to_peer_id();
+        let room = RoomId::from_random(1);
+        let id = Address::Host { room, index: 0 }.to_peer_id();
         assert_eq!(id, "000000000001-0");
         let words = id.split('-').all(|word| word.bytes().all(|b| b.is_ascii_alphanumeric()));
         assert!(words);

@@ -1,4 +1,4 @@
-//! The invitation to a game, and the proof that a peer knows it or an earlier one.
+//! The invitation to a room, and the proof that a peer knows it or an earlier one.
 
 use core::fmt;
 use core::str::FromStr;
@@ -10,12 +10,12 @@ use serde_bytes::ByteArray;
 
 use crate::id::{ParseIdError, RoomId};
 
-/// The secret part of a game's invitation: 60 random bits, which the signalling server never learns.
+/// The secret part of a room's invitation: 60 random bits, which the signalling server never learns.
 ///
 /// A host admits new players only if they know the code, and new players follow a host only if it
 /// does. The host can replace the code, and the old invitation then admits nobody new.
 ///
-/// It is written in the same way as a game's id.
+/// It is written in the same way as a room's id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct InviteCode(RoomId);
 
@@ -34,7 +34,7 @@ impl InviteCode {
     }
 }
 
-/// A game's current invite code and the three before it, newest first. In a game with fewer former codes, the first
+/// A room's current invite code and the three before it, newest first. In a room with fewer former codes, the first
 /// code fills the remaining places.
 ///
 /// A player who was away may know only an older code, and recognises the host by that code.
@@ -42,7 +42,7 @@ impl InviteCode {
 pub struct InviteCodes([InviteCode; 4]);
 
 impl InviteCodes {
-    /// The codes of a game whose first code, `code`, has never been replaced.
+    /// The codes of a room whose first code, `code`, has never been replaced.
     #[must_use]
     pub const fn new(code: InviteCode) -> Self {
         Self([code; 4])
@@ -77,7 +77,7 @@ impl InviteCodes {
     }
 }
 
-/// The proof that a peer knows a game's invite codes ([`InviteCodes::prove`]). 68 bytes on the wire.
+/// The proof that a peer knows a room's invite codes ([`InviteCodes::prove`]). 68 bytes on the wire.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct InviteProof([ByteArray<16>; 4]);
 
@@ -95,26 +95,26 @@ impl InviteProof {
     }
 }
 
-/// The part of a URL that leads into a game: the game's id and its invite code, as 24 base-32 digits.
+/// The part of a URL that leads into a room: the room's id and its invite code, as 24 base-32 digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invitation {
-    /// The game. The signalling server learns it.
-    pub game: RoomId,
-    /// The game's secret.
+    /// The room. The signalling server learns it.
+    pub room: RoomId,
+    /// The room's secret.
     pub code: InviteCode,
 }
 
 impl Invitation {
-    /// The invitation to a game without a secret, such as a practice. Its code is 0.
+    /// The invitation to a room without a secret. Its code is 0.
     #[must_use]
-    pub const fn public(game: RoomId) -> Self {
-        Self { game, code: InviteCode::from_random(0) }
+    pub const fn public(room: RoomId) -> Self {
+        Self { room, code: InviteCode::from_random(0) }
     }
 }
 
 impl fmt::Display for Invitation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.game, self.code.0)
+        write!(f, "{}{}", self.room, self.code.0)
     }
 }
 
@@ -122,8 +122,8 @@ impl FromStr for Invitation {
     type Err = ParseIdError;
 
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
-        let (game, code) = text.split_at_checked(text.len() / 2).ok_or(ParseIdError)?;
-        Ok(Self { game: game.parse()?, code: InviteCode(code.parse()?) })
+        let (room, code) = text.split_at_checked(text.len() / 2).ok_or(ParseIdError)?;
+        Ok(Self { room: room.parse()?, code: InviteCode(code.parse()?) })
     }
 }
 
@@ -136,8 +136,8 @@ mod tests {
 
     #[test]
     fn an_invitation_round_trips_through_text() {
-        let game = RoomId::from_random(0xfedc_ba98_7654_3210);
-        let invitation = Invitation { game, code: InviteCode::from_random(7) };
+        let room = RoomId::from_random(0xfedc_ba98_7654_3210);
+        let invitation = Invitation { room, code: InviteCode::from_random(7) };
         let text = invitation.to_string();
         assert_eq!(text.len(), 24);
         assert_eq!(text.parse(), Ok(invitation));

@@ -1,6 +1,6 @@
-//! A game's join code of six characters, and the messages to and from the page that holds it.
+//! A room's join code of six characters, and the messages to and from the page that holds it.
 //!
-//! The code is derived from the game's invitation, and the host registers it as a signalling id. A [`Call`] travels to
+//! The code is derived from the room's invitation, and the host registers it as a signalling id. A [`Call`] travels to
 //! the host as the description of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes
 //! them on.
 
@@ -24,7 +24,7 @@ pub const ALPHABET: &str = "CFHJKLMQRTWXY2346789";
 /// The number of characters in a code. Of the 64 million codes, 61 million can be drawn; the others are rude.
 pub const LENGTH: usize = 6;
 
-/// The number of codes that a game can try. Among a thousand games, one in 10¹⁴ finds all of them taken.
+/// The number of codes that a room can try. Among a thousand rooms, one in 10¹⁴ finds all of them taken.
 const ATTEMPTS: u8 = 3;
 
 /// Pairs of a character outside the alphabet and the alphabet's character that people misread as it.
@@ -34,7 +34,7 @@ const LOOK_ALIKES: [[u8; 2]; 8] = [*b"OQ", *b"0Q", *b"IL", *b"1L", *b"Z2", *b"B8
 const RUDE_GROUPS: &str = "69 88 HH 666 KKK XXX WTF FCK FKC FCQ FKK FXK F4K F4C FML JFC CCK CLT TWT TW4T \
                            J3W HTLR K4CK CTM XYJ KRW";
 
-/// A code with which a newcomer asks a game's host for the invitation.
+/// A code with which a newcomer asks a room's host for the invitation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JoinCode([u8; LENGTH]);
 
@@ -44,7 +44,7 @@ pub struct JoinCode([u8; LENGTH]);
 pub struct ParseJoinCodeError;
 
 impl JoinCode {
-    /// The code of a game. The host tries the next `attempt` if another game holds the code. Every player computes the
+    /// The code of a room. The host tries the next `attempt` if another room holds the code. Every player computes the
     /// same codes, so a code survives a change of host, and ends when the invitation is replaced.
     #[must_use]
     pub fn of(invitation: Invitation, attempt: u8) -> Self {
@@ -55,7 +55,7 @@ impl JoinCode {
         }))
     }
 
-    /// The codes that a game can have, in the order in which its first host tries them.
+    /// The codes that a room can have, in the order in which its first host tries them.
     pub fn candidates(invitation: Invitation) -> impl Iterator<Item = Self> {
         (0..ATTEMPTS).map(move |attempt| Self::of(invitation, attempt))
     }
@@ -104,14 +104,14 @@ impl FromStr for JoinCode {
     }
 }
 
-/// Draws the invitation of a new game from a source of random bits. None of the game's codes contains a rude group.
+/// Draws the invitation of a new room from a source of random bits. None of the room's codes contains a rude group.
 ///
 /// A rude code is avoided by redrawing the invitation, because all versions must derive the same codes from it.
 pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
-    let game = RoomId::from_random(random());
+    let room = RoomId::from_random(random());
     let mut bits = random();
     loop {
-        let invitation = Invitation { game, code: InviteCode::from_random(bits) };
+        let invitation = Invitation { room, code: InviteCode::from_random(bits) };
         if !has_rude_code(invitation) {
             return invitation;
         }
@@ -119,12 +119,12 @@ pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
     }
 }
 
-/// [Replaces](InviteCodes::replace) the invitation of a game by one whose codes contain no rude group.
-pub fn replace_link(codes: &mut InviteCodes, game: RoomId, secret: &Secret) {
+/// [Replaces](InviteCodes::replace) the invitation of a room by one whose codes contain no rude group.
+pub fn replace_link(codes: &mut InviteCodes, room: RoomId, secret: &Secret) {
     let mut drawn = *codes;
     loop {
         drawn.replace(secret);
-        if !has_rude_code(Invitation { game, code: drawn.present() }) {
+        if !has_rude_code(Invitation { room, code: drawn.present() }) {
             return codes.learn(drawn.present());
         }
     }
@@ -134,7 +134,7 @@ fn has_rude_code(invitation: Invitation) -> bool {
     JoinCode::candidates(invitation).any(JoinCode::is_rude)
 }
 
-/// The signalling token with which any host of a game holds its code.
+/// The signalling token with which any host of a room holds its code.
 #[must_use]
 pub fn token(invitation: Invitation) -> String {
     to_hex(&derive::<16>(b"hold", invitation, &[]))
@@ -160,7 +160,7 @@ pub enum Call {
         /// The name that the host sees.
         name: Name,
     },
-    /// A player asks whether the code is that of its own game.
+    /// A player asks whether the code is that of its own room.
     Which,
 }
 
@@ -264,7 +264,7 @@ mod tests {
     use super::*;
 
     fn invitation(secret: u64) -> Invitation {
-        Invitation { game: RoomId::from_random(7), code: InviteCode::from_random(secret) }
+        Invitation { room: RoomId::from_random(7), code: InviteCode::from_random(secret) }
     }
 
     #[test]
@@ -295,7 +295,7 @@ mod tests {
             let mut bits = [7, seed].into_iter();
             let first = draw_invitation(|| bits.next().unwrap());
             let mut codes = InviteCodes::new(first.code);
-            replace_link(&mut codes, first.game, &Secret([1; 32]));
+            replace_link(&mut codes, first.room, &Secret([1; 32]));
             let second = Invitation { code: codes.present(), ..first };
             assert!(!is_rude(first), "seed {seed}");
             assert!(!is_rude(second), "seed {seed}");
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn few_codes_are_rude_and_a_running_game_keeps_such_a_code() {
+    fn few_codes_are_rude_and_a_running_room_keeps_such_a_code() {
         let rude = (0..20_000).filter(|&seed| JoinCode::of(invitation(seed), 0).is_rude()).count();
         assert!((1..1_000).contains(&rude), "{rude} of 20,000");
         assert_eq!("KKK9RX".parse().map(JoinCode::grouped), Ok("KKK 9RX".into()));

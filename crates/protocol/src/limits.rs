@@ -35,5 +35,5 @@ pub const QUEUED_SIGNALS: usize = 64;
 pub const SIGNAL_HEARTBEAT: Duration = Duration::from_secs(5);
 
 /// The lease that our own client asks for: three heartbeats. It is short because a vanished host's id stays taken until
-/// the lease ends, while the game's next host may be waiting to register that id.
+/// the lease ends, while the room's next host may be waiting to register that id.
 pub const SIGNAL_LEASE: Duration = Duration::from_secs(15);

@@ -1,6 +1,6 @@
-//! The entries that add a player to a game or remove one. Each entry is signed by the player who asked for it, so
-//! anybody can check it, no matter who forwards it. A player's id depends on the game's id, so a signature from one
-//! game is not valid in another.
+//! The entries that add a player to a room or remove one. Each entry is signed by the player who asked for it, so
+//! anybody can check it, no matter who forwards it. A player's id depends on the room's id, so a signature from one
+//! room is not valid in another.
 
 use seesaw_proof::hash::Purpose;
 use seesaw_proof::key::{SignedBy, Statement};
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::id::PlayerId;
 use crate::term::Term;
 
-/// A member of the game and its place in the order of arrival.
+/// A member of the room and its place in the order of arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Member {
     /// The player.

@@ -87,7 +87,7 @@ pub enum Message {
     Pong {
         /// The nonce of the ping.
         nonce: u32,
-        /// The sender's estimate of the game's time when it answered.
+        /// The sender's estimate of the room's time when it answered.
         now: RoomTime,
     },
     /// Entries of the room's replicated state, and those of the application that must be merged with them. On the
@@ -108,7 +108,7 @@ pub enum Message {
     Proof {
         /// The sender's signature.
         signature: Signature,
-        /// Proves that the sender knows the game's invite codes. A member may know older ones.
+        /// Proves that the sender knows the room's invite codes. A member may know older ones.
         invitation: InviteProof,
     },
     /// From the host: the receiver is to claim the next term. On the control channel.
@@ -181,13 +181,13 @@ pub struct Present {
     pub round_trip_ms: Option<u16>,
 }
 
-/// The first half of the handshake: the sender's version, game and identity.
+/// The first half of the handshake: the sender's version, room and identity.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
     /// [`PROTOCOL_VERSION`] of the sender.
     pub version: u32,
-    /// The sender's game.
-    pub game: RoomId,
+    /// The sender's room.
+    pub room: RoomId,
     /// The sender's application.
     pub application: ApplicationId,
     /// The sender's public key, from which its id is derived.
@@ -213,7 +213,7 @@ impl Hello {
     /// The sender's replica. The receiver can trust it only after verifying the sender's proof.
     #[must_use]
     pub fn replica(&self) -> Replica {
-        let player = PlayerId::of(self.game, self.key);
+        let player = PlayerId::of(self.room, self.key);
         Replica { player, incarnation: self.incarnation }
     }
 
@@ -234,14 +234,14 @@ pub enum Refusal {
         /// [`PROTOCOL_VERSION`] of the side that refuses.
         ours: u32,
     },
-    /// The other side is in another game.
-    #[error("another game is played here")]
+    /// The other side is in another room.
+    #[error("this is another room")]
     OtherRoom,
     /// The host has removed the player.
-    #[error("the host has removed you from this game")]
+    #[error("the host has removed you from this room")]
     Removed,
-    /// The game has reached [`PLAYERS`](crate::limits::PLAYERS).
-    #[error("this game is full")]
+    /// The room has reached [`PLAYERS`](crate::limits::PLAYERS).
+    #[error("this room is full")]
     Full,
     /// This side is not the host and has no use for the link.
     #[error("this player is not the host")]
@@ -258,8 +258,8 @@ pub enum Refusal {
     /// The host lets nobody new in.
     #[error("the host lets nobody new in")]
     Closed,
-    /// The other side is new, and does not know the game's invite code.
-    #[error("the link to this game was replaced by a new one")]
+    /// The other side is new, and does not know the room's invite code.
+    #[error("the link to this room was replaced by a new one")]
     Uninvited,
 }
 

@@ -22,8 +22,8 @@ pub struct StampedProfile {
 }
 
 impl StampedProfile {
-    /// The statement that `player` signs to confirm this profile. A player's id is derived from the game's id, so the
-    /// statement is valid in no other game.
+    /// The statement that `player` signs to confirm this profile. A player's id is derived from the room's id, so the
+    /// statement is valid in no other room.
     #[must_use]
     pub fn statement(&self, player: PlayerId) -> Statement {
         let player: [u8; 8] = player.into();

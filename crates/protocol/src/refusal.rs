@@ -13,8 +13,8 @@ pub enum RefusalReason {
     /// The message came before the hello, on the wrong channel, or without having been asked for.
     #[error("out of place")]
     OutOfPlace,
-    /// The hello names another game.
-    #[error("another game")]
+    /// The hello names another room.
+    #[error("another room")]
     OtherRoom,
     /// The hello names another player than the address of the link does.
     #[error("another player's name")]
@@ -25,16 +25,16 @@ pub enum RefusalReason {
     /// An entry of the application has a false proof.
     #[error("false proof")]
     FalseProof,
-    /// The sender was removed from the game.
+    /// The sender was removed from the room.
     #[error("removed player")]
     Removed,
-    /// The game has as many players as it may have.
-    #[error("game full")]
+    /// The room has as many players as it may have.
+    #[error("room full")]
     Full,
     /// The host lets nobody new in.
     #[error("nobody is let in")]
     Closed,
-    /// The sender is new, and does not know the game's invite code.
+    /// The sender is new, and does not know the room's invite code.
     #[error("old link")]
     Uninvited,
     /// A guest wrote another player's entry of the application.

@@ -38,7 +38,7 @@ const LIVE: u8 = 2;
 pub enum Frame<'a> {
     /// Shows that the socket works, and measures its round trip.
     Probe,
-    /// Bytes between two players of one game. The game is that of the sender's address.
+    /// Bytes between two players of one room. The room is that of the sender's address.
     Record {
         /// A frame of the live channel may be dropped when it is late.
         channel: Channel,

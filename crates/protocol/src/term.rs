@@ -18,8 +18,8 @@ pub struct Term {
 }
 
 impl Term {
-    /// The statement with which the host claims this term. The host's id is derived from the game's id, so the
-    /// statement is valid in no other game.
+    /// The statement with which the host claims this term. The host's id is derived from the room's id, so the
+    /// statement is valid in no other room.
     #[must_use]
     pub fn statement(&self) -> Statement {
         Statement::new(Purpose::Claim, &[&crate::encoding::plain_bytes(self)])

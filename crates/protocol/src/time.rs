@@ -70,7 +70,7 @@ point_in_time! {
 }
 
 point_in_time! {
-    /// A point on the game's clock, in microseconds: the clock that the first host started and that
+    /// A point on the room's clock, in microseconds: the clock that the first host started and that
     /// each later host continues. Every announced instant is a point on it.
     RoomTime
 }
@@ -83,21 +83,21 @@ impl Offset {
     /// The offset between two readings that were taken at the same moment. It saturates; only a
     /// forged reading can be that far away.
     #[must_use]
-    pub fn between(local: Instant, game: RoomTime) -> Self {
-        let difference = i128::from(game.0) - i128::from(local.0);
+    pub fn between(local: Instant, room: RoomTime) -> Self {
+        let difference = i128::from(room.0) - i128::from(local.0);
         Self(i64::try_from(difference).unwrap_or(if difference < 0 { i64::MIN } else { i64::MAX }))
     }
 
-    /// The game's time at a local instant.
+    /// The room's time at a local instant.
     #[must_use]
-    pub fn to_game(self, local: Instant) -> RoomTime {
+    pub fn to_room(self, local: Instant) -> RoomTime {
         RoomTime(local.0.saturating_add_signed(self.0))
     }
 
-    /// The local instant of a game time.
+    /// The local instant of a room time.
     #[must_use]
-    pub fn to_local(self, game: RoomTime) -> Instant {
-        Instant(game.0.saturating_add_signed(self.0.saturating_neg()))
+    pub fn to_local(self, room: RoomTime) -> Instant {
+        Instant(room.0.saturating_add_signed(self.0.saturating_neg()))
     }
 
     /// The offset in microseconds, for display.
@@ -114,11 +114,11 @@ mod tests {
     #[test]
     fn an_offset_converts_in_both_directions() {
         let local = Instant::from_micros(5_000_000);
-        for game in [0, 4_999_999, 5_000_000, 90_000_000_000] {
-            let game = RoomTime::from_micros(game);
-            let offset = Offset::between(local, game);
-            assert_eq!(offset.to_game(local), game);
-            assert_eq!(offset.to_local(game), local);
+        for room in [0, 4_999_999, 5_000_000, 90_000_000_000] {
+            let room = RoomTime::from_micros(room);
+            let offset = Offset::between(local, room);
+            assert_eq!(offset.to_room(local), room);
+            assert_eq!(offset.to_local(room), local);
         }
     }
 

@@ -175,7 +175,7 @@ impl Clock {
         let mut earliest = u64::MIN;
         let mut latest = u64::MAX;
         for sample in &self.samples {
-            let shared = sample.offset.to_game(now);
+            let shared = sample.offset.to_room(now);
             let error = sample.round_trip / 2;
             earliest = earliest.max((shared - error).as_micros());
             latest = latest.min((shared + error).as_micros());
@@ -192,21 +192,14 @@ impl Clock {
     /// The room's time at the `local` time of this page.
     #[must_use]
     pub fn shared(&self, local: Instant) -> RoomTime {
-        self.offset.to_game(local)
-    }
-
-    /// The name under which [`shared`](Self::shared) was released.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn game(&self, local: Instant) -> RoomTime {
-        self.shared(local)
+        self.offset.to_room(local)
     }
 
     /// The latest room time that any follower of the same hosts can have. It is later than [`shared`](Self::shared) if
     /// the present host's clock fell behind while its machine slept.
     #[must_use]
     pub fn latest(&self, local: Instant) -> RoomTime {
-        self.max_offset.to_game(local)
+        self.max_offset.to_room(local)
     }
 
     /// When the room's time will be `shared`.

@@ -44,7 +44,7 @@ impl Config {
     /// This player.
     #[must_use]
     pub fn player(&self) -> PlayerId {
-        PlayerId::of(self.invitation.game, self.key)
+        PlayerId::of(self.invitation.room, self.key)
     }
 }
 

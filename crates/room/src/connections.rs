@@ -166,7 +166,7 @@ impl Connections {
             if restart_at > now {
                 out.wake_at(restart_at);
             } else {
-                link.restart(Address::Player { game: self.room, player }, socket, silent_since);
+                link.restart(Address::Player { room: self.room, player }, socket, silent_since);
                 out.command(Command::MakeOffer { link: id });
             }
         }

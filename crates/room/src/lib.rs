@@ -119,7 +119,7 @@ pub use output::{Command, Event, Output, RefusalReason};
 pub use session::Session;
 pub use status::{Connection, Ending};
 
-// These are needed only by a crate that implements `Application` itself, such as the game.
+// These are needed only by a crate that implements `Application` itself.
 pub use {
     clock::{Clock, ClockJump},
     conditions::Conditions,
@@ -133,7 +133,7 @@ pub use {
     state::{RoomKeys, RoomState},
 };
 
-// These serve the game and the tests.
+// These serve the other crates of this workspace.
 #[doc(hidden)]
 pub use {
     persistence::Saved,

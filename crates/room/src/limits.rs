@@ -274,7 +274,6 @@ pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 /// How long a member that was lost counts as away from a lobby. A host gets its place back if it returns to that lobby
 /// within this time, and everybody can use the relay. That is long enough to send the invitation from a phone, and to
 /// read the first replies.
-#[doc(hidden)]
 pub const AWAY_TIME: Duration = Duration::from_mins(5);
 
 /// After a shorter sleep or stall, a host's guests have often not given up yet.
@@ -347,7 +346,7 @@ pub const OWN_TERM_COST: u32 = 4;
 /// numbers for a century.
 pub const FIRST_TERM: u32 = u32::MAX / 2;
 
-/// The highest seat number. The members of a game have lower seats, unless it was partitioned many times. The host of a
+/// The highest seat number. The members of a room have lower seats, unless it was partitioned many times. The host of a
 /// shared state renumbers the seats when it reaches this number.
 pub const SEATS: u32 = 2_048;
 
@@ -429,8 +428,8 @@ pub const RELOAD_TIME: Duration = Duration::from_secs(5);
 
 // The log.
 
-/// The rate limit on the log lines of one topic: 60 at once, and then one in three seconds, which is more than the
-/// shortest rounds need. Further lines are dropped, and the log says so.
+/// The rate limit on the log lines of one topic: 60 at once, and then one in three seconds, which is more than a
+/// busy application needs. Further lines are dropped, and the log says so.
 pub(crate) const LOG_LINES: Rate = Rate { burst: 60 * LOG_LINE_COST, per_second: 1 };
 
 /// How many tokens of [`LOG_LINES`] a line takes.

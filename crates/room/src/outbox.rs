@@ -67,7 +67,6 @@ impl Outbox {
 
     /// The queueing delay, which the sender of a repeated message adds to its interval. It is zero while the
     /// messages between the host and its guests are on time.
-    #[doc(hidden)]
     #[must_use]
     #[inline]
     pub const fn queueing_delay(&self) -> Duration {
@@ -75,7 +74,6 @@ impl Outbox {
     }
 
     /// Returns whether a control message that can wait may be sent now. Otherwise asks to be woken when it may.
-    #[doc(hidden)]
     pub fn poll_capacity(&mut self) -> bool {
         let Some(at) = self.throttle.busy_until() else { return true };
         self.wake_at(at);
@@ -257,7 +255,7 @@ mod tests {
         let profile = crate::profile("Ana", 0).unwrap();
         let hello = Hello {
             version: PROTOCOL_VERSION,
-            game: RoomId::from_random(1),
+            room: RoomId::from_random(1),
             application: crate::testing::application(),
             key: ideal::key(1),
             nonce: Default::default(),

@@ -65,7 +65,7 @@ impl Start {
     /// Decodes the saved session in `config`, if it belongs to this player and room. The room's clock resumes from the
     /// time of the save, plus the time that has passed since.
     pub(crate) fn new(config: &Config) -> Self {
-        let room = config.invitation.game;
+        let room = config.invitation.room;
         let player = config.player();
         let bytes = config.saved.as_deref().unwrap_or_default();
         let saved = Saved::decode(bytes, room, player);
@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_session_is_saved_for_one_player_of_one_game_in_a_known_format() {
+    fn a_session_is_saved_for_one_player_of_one_room_in_a_known_format() {
         let room = RoomId::from_random(1);
         let player = PlayerId::from_random(2);
         let now = RoomTime::from_micros(0);

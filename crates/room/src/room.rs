@@ -92,7 +92,7 @@ impl Room {
         start: Start,
         now: Instant,
     ) -> Self {
-        let id = config.invitation.game;
+        let id = config.invitation.room;
         let player = config.player();
         let me = Replica { player, incarnation: config.incarnation };
         let Start { saved, time, has_old_state } = start;

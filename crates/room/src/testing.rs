@@ -50,7 +50,7 @@ pub fn replica(index: u64) -> Replica {
 
 /// A player's own address at the signalling server.
 pub fn address(index: u64) -> Address {
-    Address::Player { game: ROOM, player: player(index) }
+    Address::Player { room: ROOM, player: player(index) }
 }
 
 /// The configuration of a player's first page.
@@ -122,7 +122,7 @@ pub fn removal(index: u64) -> RoomDelta {
 pub fn hello(index: u64, term: Option<Term>) -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
-        game: ROOM,
+        room: ROOM,
         application: application(),
         key: ideal::key(index),
         nonce: Nonce::default(),

@@ -182,7 +182,7 @@ mod tests {
     use super::*;
 
     const INVITATION: Invitation =
-        Invitation { game: RoomId::from_random(77), code: InviteCode::from_random(78) };
+        Invitation { room: RoomId::from_random(77), code: InviteCode::from_random(78) };
 
     #[test]
     fn a_fragment_names_a_game_or_nothing_or_is_wrong() {
@@ -190,7 +190,7 @@ mod tests {
         assert_eq!(Route::from_fragment("#"), Route::Landing);
         assert_eq!(Route::from_fragment(&format!("#{INVITATION}")), Route::Game(INVITATION));
         assert_eq!(Route::from_fragment(PRACTICE_LINK), Route::Practice);
-        assert_eq!(Route::from_fragment(&format!("#{}", INVITATION.game)), Route::Wrong);
+        assert_eq!(Route::from_fragment(&format!("#{}", INVITATION.room)), Route::Wrong);
         assert_eq!(Route::from_fragment(&format!("#{INVITATION}0")), Route::Wrong);
         assert_eq!(Route::from_fragment("#%20"), Route::Wrong);
     }

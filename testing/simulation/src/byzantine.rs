@@ -215,7 +215,7 @@ impl ByzantinePlayers {
         let sockets: Vec<SocketId> = scene.signalling.sockets(tab).collect();
         let socket = *sockets.get(self.rng.index(sockets.len().max(1)))?;
         let other = TabId::new(self.rng.index(scene.tabs.len()));
-        let from = Address::Player { game: scene.game, player: scene.tabs[other].player() };
+        let from = Address::Player { room: scene.game, player: scene.tabs[other].player() };
         let src = Some(from.to_peer_id());
         let envelope = match self.rng.below(3) {
             0 => Envelope::bare(Kind::IdTaken),

@@ -37,6 +37,10 @@ use self::simulation::Simulation;
 use plan::Plan;
 use practice::random::Rng;
 
+// The counter does not depend on the game, but must accept every press that the game accepts.
+const _: () =
+    assert!(world_counter::limits::PRESSES_PER_SECOND == game::limits::PRESSES_PER_SECOND);
+
 /// Runs a seed.
 #[must_use]
 pub fn run(seed: u64) -> Report {

@@ -130,7 +130,7 @@ impl Scene {
         let stages = honest.filter_map(|tab| tab.session()?.state().stage());
         let latest = stages.max_by_key(|record| (record.term, record.step));
         latest.map_or(Invitation::public(self.game), |record| Invitation {
-            game: self.game,
+            room: self.game,
             code: record.invite_codes.present(),
         })
     }
@@ -174,7 +174,7 @@ mod tests {
         let mut scene: Scene = Scene::new(Plan::with_only_bad_links(&mut rng), rng, false);
         let Scene { env, tabs, signalling, game, .. } = &mut scene;
         let page = &tabs[TabId::new(0)];
-        let address = Address::Player { game: *game, player: page.player() };
+        let address = Address::Player { room: *game, player: page.player() };
         signalling.open(env, page, SocketId(1), address, String::new());
 
         signalling.send_frame(env, page.id(), SocketId(1), vec![0]);

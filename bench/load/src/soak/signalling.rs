@@ -61,5 +61,5 @@ async fn register(target: &Target, game: u32, player: PlayerId) -> Result<Socket
 }
 
 fn address(game: u32, player: PlayerId) -> Address {
-    Address::Player { game: RoomId::from_random(game.into()), player }
+    Address::Player { room: RoomId::from_random(game.into()), player }
 }

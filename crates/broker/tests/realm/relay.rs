@@ -18,7 +18,7 @@ fn source(number: u8) -> Source {
 
 fn id(game: u64, player: u64) -> PeerId {
     PeerId::new(
-        &Address::Player { game: RoomId::from_random(game), player: PlayerId::from_random(player) }
+        &Address::Player { room: RoomId::from_random(game), player: PlayerId::from_random(player) }
             .to_peer_id(),
     )
     .expect("an address is an id")

@@ -1,5 +1,5 @@
 //! The side of a player who does not host, or of a display. It shows a code only after the code's holder has proved
-//! that it hosts this game: another game may have the first code, and a host of an older version holds none.
+//! that it hosts this game: another game may have the first code.
 
 use alloc::string::String;
 use alloc::vec::Vec;

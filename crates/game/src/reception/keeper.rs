@@ -163,7 +163,7 @@ impl Keeper {
 
         if self.policy == Policy::Closed {
             // Even after a new invitation, a former player knows the game's id, and the session admits that player.
-            let proof = join_code::proof(Invitation::public(self.invitation.game), &knock.caller);
+            let proof = join_code::proof(Invitation::public(self.invitation.room), &knock.caller);
             self.connection.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
         }
         self.connection.send(Kind::Answer, knock.caller.clone(), knock.reply.encode());

@@ -199,7 +199,7 @@ impl Knocker {
             (Kind::Answer, Some(Reply::Here(proof))) => {
                 let former = self.former.take()?;
                 let proves = |invitation| join_code::proof(invitation, &self.id) == proof;
-                let is_same_game = proves(former) || proves(Invitation::public(former.game));
+                let is_same_game = proves(former) || proves(Invitation::public(former.room));
                 is_same_game.then_some(Answer::Admitted(former))
             }
             (Kind::Answer, Some(Reply::Link { key, record })) => {

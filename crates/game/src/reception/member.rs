@@ -102,7 +102,7 @@ impl Member {
             let keeper = Keeper::new(now, self.invitation, self.known, secret());
             self.duty = Duty::Keeps(keeper.into());
         } else if !is_in_round {
-            // Ask a new host even if the code is known: a host of an older version may hold a different code.
+            // Ask a new host even if the code is known: a host that never learnt it may hold a different one.
             let finder = Finder::new(now, self.invitation, self.known, secret()).into();
             self.duty = Duty::Finds { finder, host, since: now };
         }

@@ -43,7 +43,7 @@ impl View<'_> {
             record.map_or(*self.room.membership.codes(), |record| record.invite_codes);
 
         Snapshot {
-            invitation: Invitation { game: self.room.identity.room, code: invite_codes.present() },
+            invitation: Invitation { room: self.room.identity.room, code: invite_codes.present() },
             me: self.me(),
             connection: self.connection,
             host: self.state().host_term().map(|term| term.host.player),

@@ -65,7 +65,7 @@ impl Snapshot {
     /// The light, while a final is played.
     #[must_use]
     pub fn light(&self) -> Option<Signal> {
-        let lights = Lights::of(self.invitation.game, self.settings, self.round_id())?;
+        let lights = Lights::of(self.invitation.room, self.settings, self.round_id())?;
         Some(lights.at(self.since_start()?))
     }
 

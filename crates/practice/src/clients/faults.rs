@@ -45,7 +45,7 @@ impl Clients {
             sdp: Some(Loopback::description(client, LinkId(u32::MAX))),
             ..Payload::default()
         };
-        let src = Some(Address::Player { game: GAME, player }.to_peer_id());
+        let src = Some(Address::Player { room: GAME, player }.to_peer_id());
         let envelope = Envelope { src, payload: Some(payload), ..Envelope::bare(Kind::Offer) };
         self.input(to, Input::Signalled { socket: SocketId(1), envelope });
         let link = self.link(to, client).expect("an offer is answered");

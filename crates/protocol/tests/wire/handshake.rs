@@ -15,7 +15,7 @@ fn hello() -> Hello {
     let profile = Profile::new(name, Colour::from(4));
     Hello {
         version: PROTOCOL_VERSION,
-        game: RoomId::from_random(1),
+        room: RoomId::from_random(1),
         application: ApplicationId::named("counter"),
         key: PublicKey::from([2; 32]),
         nonce: [3; 16].into(),
@@ -63,7 +63,7 @@ fn the_hash_of_a_hello_covers_each_field() {
     let original = hash_hello(&hello());
     for change in [
         |hello: &mut Hello| hello.version += 1,
-        |hello: &mut Hello| hello.game = RoomId::from_random(9),
+        |hello: &mut Hello| hello.room = RoomId::from_random(9),
         |hello: &mut Hello| hello.key = PublicKey::from([9; 32]),
         |hello: &mut Hello| hello.nonce[15] ^= 1,
         |hello: &mut Hello| hello.incarnation += 1,
@@ -87,15 +87,15 @@ fn descriptions_with_other_fingerprints_have_other_hashes() {
 }
 
 #[test]
-fn a_key_has_another_id_in_another_game() {
+fn a_key_has_another_id_in_another_room() {
     let key = PublicKey::from([2; 32]);
-    let [here, there] = [1, 2].map(|game| PlayerId::of(RoomId::from_random(game), key));
+    let [here, there] = [1, 2].map(|room| PlayerId::of(RoomId::from_random(room), key));
     assert_ne!(here, there);
     let other = PublicKey::from([3; 32]);
     assert_ne!(here, PlayerId::of(RoomId::from_random(1), other));
 }
 
-/// Computed with Python's hashlib. A change would give every player of a running game another id.
+/// Computed with Python's hashlib. A change would give every player of a running room another id.
 #[test]
 fn an_id_is_the_beginning_of_the_golden_hash() {
     let id = PlayerId::of(RoomId::from_random(1), PublicKey::from([2; 32]));

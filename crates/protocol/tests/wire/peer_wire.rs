@@ -55,7 +55,7 @@ fn delta() -> RoomDelta {
 fn hello() -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
-        game: RoomId::from_random(0xabc),
+        room: RoomId::from_random(0xabc),
         application: ApplicationId::named("counter"),
         key: PublicKey::from([0xee; 32]),
         nonce: [0xdd; 16].into(),

@@ -73,7 +73,7 @@ impl Connections {
 
     /// Dials a host address, unless a dial is under way.
     fn dial_host(&mut self, now: Instant, index: u8, state: &RoomState, out: &mut Outbox) {
-        let address = Address::Host { game: self.room, index };
+        let address = Address::Host { room: self.room, index };
         if !self.links.values().any(|link| link.is_pending() && link.address() == address) {
             self.dial(now, address, state, out);
         }
@@ -90,7 +90,7 @@ impl Connections {
         out: &mut Outbox,
     ) -> Option<Event> {
         let from: Address = envelope.src?.parse().ok()?;
-        if from.game() != self.room {
+        if from.room() != self.room {
             return None;
         }
         if from.player() == Some(self.me.player) {

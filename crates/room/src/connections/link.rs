@@ -296,7 +296,7 @@ mod tests {
     /// The two ends of an established link.
     fn ends() -> [Link; 2] {
         let player = PlayerId::from_random(1);
-        let address = Address::Player { game: RoomId::from_random(1), player };
+        let address = Address::Player { room: RoomId::from_random(1), player };
         let now = Instant::from_micros(0);
         [Side::Offerer, Side::Answerer].map(|side| {
             let mut link = Link::new(side, address, SocketId(1), String::new(), now);

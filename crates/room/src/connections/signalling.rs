@@ -385,7 +385,7 @@ impl Signalling {
     }
 
     fn open_own_socket(&mut self, now: Instant) {
-        let address = Address::Player { game: self.room, player: self.me };
+        let address = Address::Player { room: self.room, player: self.me };
         self.own_socket = Some(self.client.open(address, now));
         self.reopen_at = None;
     }

@@ -23,7 +23,7 @@ fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Out
 #[test]
 fn the_oldest_attempt_of_a_stranger_makes_space_for_a_dial() {
     let Owners { mut connections, state, now, .. } = Owners::new(0, 2);
-    connections.attempt(Side::Offerer, Address::Host { game: ROOM, index: 1 }, now);
+    connections.attempt(Side::Offerer, Address::Host { room: ROOM, index: 1 }, now);
     connections.attempt(Side::Answerer, address(1), now);
     let strangers: Vec<_> =
         (3..limits::LINKS).map(|_| connections.attempt(Side::Answerer, address(9), now)).collect();

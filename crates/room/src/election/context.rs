@@ -131,7 +131,7 @@ impl Context<'_> {
         if !self.state.is_member(player) || is_linked || is_dialling_a_player {
             return None;
         }
-        Some(Address::Player { game: self.room, player })
+        Some(Address::Player { room: self.room, player })
     }
 
     /// Whether this player has failed to reach the signalling server at all, and can do nothing without it.
@@ -173,7 +173,7 @@ impl Context<'_> {
         let room = self.room;
         if step == DiscoveryStep::DialFurther {
             return (1..limits::HOST_ADDRESSES)
-                .map(|index| Address::Host { game: room, index })
+                .map(|index| Address::Host { room: room, index })
                 .collect();
         }
 
@@ -183,9 +183,9 @@ impl Context<'_> {
             && host.player != self.me.player
             && self.peers.with_player(host.player).is_none()
         {
-            addresses.push(Address::Player { game: room, player: host.player });
+            addresses.push(Address::Player { room: room, player: host.player });
         }
-        addresses.push(Address::Host { game: room, index: 0 });
+        addresses.push(Address::Host { room: room, index: 0 });
         addresses
     }
 }

@@ -82,7 +82,7 @@ impl Standby {
             return (links_to_close, None);
         }
         let may_dial = self.reserve_dial(player, context.now, out);
-        (links_to_close, may_dial.then_some(Address::Player { game: context.room, player }))
+        (links_to_close, may_dial.then_some(Address::Player { room: context.room, player }))
     }
 
     /// Returns `true` if `player` may be dialled now, and starts the next backoff. Otherwise schedules a wake-up for

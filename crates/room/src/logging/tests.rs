@@ -65,11 +65,10 @@ fn each_flood_is_cut_short_and_the_log_says_so() {
 }
 
 #[test]
-fn an_evening_of_the_shortest_rounds_loses_no_line() {
+fn an_evening_of_three_lines_in_eleven_seconds_loses_no_line() {
     let mut log = Log::new("topic");
 
     let lines = logged(|| {
-        // A countdown, a round and a pause take at least 11 seconds, and log three lines.
         for line in 0..3_000 {
             log.info(
                 Instant::default() + Duration::from_secs(line / 3 * 11),

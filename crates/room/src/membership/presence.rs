@@ -70,7 +70,6 @@ impl Presence {
 
     /// As the host of a crowd: whether the guests will be told of the last change later, together with further changes.
     /// The new players' entries can wait too, because [`Change::Presence`](crate::Change::Presence) precedes the report.
-    #[doc(hidden)]
     #[must_use]
     pub const fn is_report_postponed(&self) -> bool {
         self.is_report_postponed

@@ -36,7 +36,7 @@ impl Membership {
         let random = hash(Purpose::Nonce, &[&identity.secret.0, &id.0.to_be_bytes()]);
         Hello {
             version: PROTOCOL_VERSION,
-            game: identity.room,
+            room: identity.room,
             application: identity.application,
             key: identity.key,
             nonce: truncated(random).into(),

@@ -77,7 +77,7 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
 }
 
 #[test]
-fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
+fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_room_has() {
     let now = Instant::default();
     let mut awaited = Awaited::default();
 

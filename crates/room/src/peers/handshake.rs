@@ -62,7 +62,7 @@ impl Peers {
         let is_incarnation_possible = self.is_incarnation_possible(replica, last_incarnation);
         let handshake = self.handshake_mut(id).ok_or(RefusalReason::OutOfPlace)?;
 
-        if hello.game != identity.room {
+        if hello.room != identity.room {
             return Err(RefusalReason::OtherRoom);
         }
         if hello.application != identity.application {

@@ -42,7 +42,6 @@ impl Room {
     }
 
     /// Lets an away host get its place in the application's lobby back, although this page has not seen it lost.
-    #[doc(hidden)]
     pub fn await_host(&mut self, host: PlayerId) {
         self.election.record_earlier_loss(host, self.now);
     }

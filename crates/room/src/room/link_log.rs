@@ -57,7 +57,7 @@ impl LinkLog {
     }
 
     /// Logs a refusal that leaves the link open. Each reason is logged once, because a peer that lags behind may send a
-    /// refused message for every press.
+    /// refused message for every change.
     pub(super) fn refused(
         &mut self,
         now: Instant,

@@ -80,7 +80,6 @@ impl Room {
     }
 
     /// Whether this player hosts, and has [throttled](crate::Outbox::queueing_delay) its messages by much.
-    #[doc(hidden)]
     #[inline]
     #[must_use]
     pub fn is_behind(&self) -> bool {
@@ -146,7 +145,6 @@ impl Room {
     }
 
     /// The away host: the first host that was lost in the application's lobby, and may still get its place back.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaited_host(&self, state: &RoomState) -> Option<PlayerId> {
         self.election.away_host(self.now, state)
@@ -154,7 +152,6 @@ impl Room {
 
     /// Whether this player has come back to the lobby that it hosted, and expects to host its guests again shortly.
     /// Until then, its role and the list of connected players change several times.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_returning_host(&self) -> bool {
         // A mere stall must not take the lobby off the screen, which would close its open dialogs.

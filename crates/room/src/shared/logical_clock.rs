@@ -23,21 +23,21 @@ impl LogicalClock {
     /// Returns a new timestamp, which is above all earlier ones even if no time has passed.
     pub(super) fn read(&self, now: Instant) -> RoomTime {
         let timestamp =
-            self.offset.to_game(now).as_micros().max(self.highest_micros.load(Relaxed) + 1);
+            self.offset.to_room(now).as_micros().max(self.highest_micros.load(Relaxed) + 1);
         self.highest_micros.store(timestamp, Relaxed);
         RoomTime::from_micros(timestamp)
     }
 
     /// An upper bound of all timestamps so far. Unlike [`read`](Self::read), this does not advance the clock.
     pub(super) fn upper_bound(&self, now: Instant) -> RoomTime {
-        self.offset.to_game(now).max(RoomTime::from_micros(self.highest_micros.load(Relaxed)))
+        self.offset.to_room(now).max(RoomTime::from_micros(self.highest_micros.load(Relaxed)))
     }
 
     /// Advances the clock to a timestamp from another clock, if that is ahead. Returns the size of the jump.
     pub(super) fn observe(&mut self, now: Instant, timestamp: RoomTime) -> Duration {
         // A dishonest peer can send any value, so keep it well within the range of `Offset`.
         let timestamp = timestamp.min(LATEST_TIME);
-        let jump = timestamp.saturating_since(self.offset.to_game(now));
+        let jump = timestamp.saturating_since(self.offset.to_room(now));
         if !jump.is_zero() {
             self.offset = Offset::between(now, timestamp);
         }

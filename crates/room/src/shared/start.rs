@@ -108,7 +108,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         setup: &Setup,
         now: Instant,
     ) -> Self {
-        let room_id = config.invitation.game;
+        let room_id = config.invitation.room;
         let mut shared = Shared::new(&config, setup, now);
 
         let saved_for = config.saved.as_deref().and_then(Saved::room_and_player);

@@ -259,7 +259,7 @@ impl<S: Subject> Script<S> {
     /// As [`Self::connect`], for a peer that knows these codes.
     pub fn connect_with(&mut self, side: Side, hello: &Hello, codes: InviteCodes) -> LinkId {
         let link =
-            self.attempt(side, Address::Player { game: ROOM, player: hello.replica().player });
+            self.attempt(side, Address::Player { room: ROOM, player: hello.replica().player });
         self.input(Input::LinkUp { link });
         self.receive(link, Message::Hello(hello.clone()));
         if let Some(statement) = self.room().peers.awaited_proof(link) {

@@ -14,7 +14,7 @@ use crate::testing::{ROOM, SECOND, address, config, hello, player, renaming, rep
 use crate::{Command, Config, Ending, Input, LinkId, Opening, SocketId, limits};
 
 const fn host_address(index: u8) -> Address {
-    Address::Host { game: ROOM, index }
+    Address::Host { room: ROOM, index }
 }
 
 #[test]

@@ -84,7 +84,7 @@ fn late_messages_are_logged_once_and_not_one_by_one() {
 #[test]
 fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
     let mut script = Script::host(2);
-    let stranger = Hello { game: RoomId::from_random(99), ..hello(5, None) };
+    let stranger = Hello { room: RoomId::from_random(99), ..hello(5, None) };
 
     let lines = logged(|| {
         for _ in 0..500 {
@@ -96,7 +96,7 @@ fn a_flood_of_refused_handshakes_does_not_hide_a_members_goodbye() {
     });
 
     assert_eq!(lines.len(), 62);
-    assert_eq!(lines[0], "link 2 did not open: this page refused it (another game)");
+    assert_eq!(lines[0], "link 2 did not open: this page refused it (another room)");
     assert_eq!(
         lines[61],
         r#"link 1 to "Ana" closed: the player left, or closed or reloaded the page"#

@@ -225,7 +225,7 @@ fn without_urgency_a_relayed_guest_confirms_a_silence_and_follows_the_successor(
 /// The successor has found the first address taken, because the other nodes had not missed the host's node yet.
 #[test]
 fn a_host_that_is_back_at_the_server_looks_for_a_rival_at_once() {
-    let later = [1, 2].map(|index| Address::Host { game: crate::testing::ROOM, index });
+    let later = [1, 2].map(|index| Address::Host { room: crate::testing::ROOM, index });
     for (mut script, looks) in
         [(host(3, true), true), (Script::incumbent(1), false), (Script::guest(1, 3), false)]
     {

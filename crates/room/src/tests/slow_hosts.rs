@@ -121,7 +121,7 @@ fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay(
     assert!(excused.abs_diff(2 * delay) <= Duration::from_millis(15), "{excused:?}");
 }
 
-/// The game becomes urgent with its countdown, so nobody misses a press meanwhile.
+/// An application becomes urgent ahead of time, so nobody misses a change meanwhile.
 #[test]
 fn the_successor_of_a_crowd_lets_its_host_draw_the_first_urgent_page() {
     assert!(time_until_question(17, Duration::ZERO, Duration::ZERO) > 3 * SECOND / 4);

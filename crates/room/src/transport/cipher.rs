@@ -159,14 +159,14 @@ mod tests {
     #[test]
     fn a_changed_record_does_not_open_and_does_not_use_up_its_number() {
         let (mut offerer, mut answerer) = ends();
-        let record = offerer.seal(b"press").unwrap();
+        let record = offerer.seal(b"delta").unwrap();
         // The route only finds the link, whose keys are its own.
         for at in size_of::<Route>()..record.len() {
             let mut changed = record.clone();
             changed[at] ^= 2;
             assert_eq!(open(&mut answerer, &changed), None, "byte {at}");
         }
-        assert_eq!(open(&mut answerer, &record).unwrap(), b"press");
+        assert_eq!(open(&mut answerer, &record).unwrap(), b"delta");
     }
 
     #[test]

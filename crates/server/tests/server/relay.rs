@@ -17,7 +17,7 @@ const ANNOUNCEMENT: &str = r#"{"type":"OPEN","payload":{"msg":"relay"}}"#;
 fn query(player: u64) -> String {
     let game = RoomId::from_random(1);
     let player = PlayerId::from_random(player);
-    format!("key=peerjs&id={}&token=t&relay=1", Address::Player { game, player })
+    format!("key=peerjs&id={}&token=t&relay=1", Address::Player { room: game, player })
 }
 
 /// A player's socket, which has got the relay.

@@ -91,8 +91,8 @@ impl RoomKey {
             Form::Long(key) | Form::Strong(key) => {
                 let bits =
                     |label| u64::from_be_bytes(truncated(self.derive(label, key, application)));
-                let game = RoomId::from_random(bits(b"room id."));
-                Invitation { game, code: InviteCode::from_random(bits(b"invite..")) }
+                let room = RoomId::from_random(bits(b"room id."));
+                Invitation { room, code: InviteCode::from_random(bits(b"invite..")) }
             }
         }
     }
@@ -250,7 +250,7 @@ mod tests {
     #[test]
     fn each_application_has_its_own_room_under_one_key() {
         let key = RoomKey::strong();
-        assert_ne!(key.invitation("list").game, key.invitation("chat").game);
+        assert_ne!(key.invitation("list").room, key.invitation("chat").room);
         let list = key.server_keys("list").unwrap();
         let chat = key.server_keys("chat").unwrap();
         assert_ne!(list.access_token, chat.access_token);

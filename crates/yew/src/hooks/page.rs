@@ -157,7 +157,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
     ) -> Self {
         let SessionInputs { mut config, keys, storage_id, record, is_kept_member, person } = inputs;
         let is_readable = |saved: &[u8]| {
-            seesaw_room::shared::is_readable::<V::Delta>(saved, config.invitation.game)
+            seesaw_room::shared::is_readable::<V::Delta>(saved, config.invitation.room)
         };
         let (save_slot, saved_sessions) = Slot::choose(storage_id, &is_readable);
         config.saved = saved_sessions.own;

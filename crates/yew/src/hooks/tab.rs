@@ -76,7 +76,7 @@ pub(super) async fn enter(options: &RoomOptions, name: &str) -> SessionInputs {
 
     // All tabs are the same person as the kept member, whichever member they entered as.
     let kept_keys = record.as_ref().map(|record| KeyPair::with_private_key(&record.private_key));
-    let kept_id = kept_keys.map(|keys| PlayerId::of(config.invitation.game, keys.public()));
+    let kept_id = kept_keys.map(|keys| PlayerId::of(config.invitation.room, keys.public()));
     let person = person::choose(storage_id, kept_id);
     SessionInputs { config, keys, storage_id, record, is_kept_member, person }
 }

@@ -76,8 +76,8 @@ fn envelope(choices: &mut Choices) -> Envelope<Payload> {
     let kind =
         if choices.below(8) > 0 { Kind::Offer } else { kinds[usize::from(choices.below(8))] };
     let from = match choices.below(4) {
-        0 => Address::Host { game: GAME, index: choices.below(4) },
-        index => Address::Player { game: GAME, player: player(index) },
+        0 => Address::Host { room: GAME, index: choices.below(4) },
+        index => Address::Player { room: GAME, player: player(index) },
     };
     let payload = Payload {
         connection_id: Some(format!("1-{}", choices.below(6))),
@@ -102,7 +102,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
             let sender = choices.below(4);
             Message::Room(RoomMessage::Hello(Hello {
                 version: PROTOCOL_VERSION,
-                game: GAME,
+                room: GAME,
                 application: game::application_id(),
                 key: clients::key(sender.into()),
                 nonce: Default::default(),

@@ -52,7 +52,7 @@ fn hello(key: PublicKey, incarnation: u16, host_term: Option<Term>) -> Hello {
     let profile = game::profile("Mallory", 3).expect("letters are a name");
     Hello {
         version: PROTOCOL_VERSION,
-        game: GAME,
+        room: GAME,
         application: game::application_id(),
         key,
         nonce: Nonce::default(),

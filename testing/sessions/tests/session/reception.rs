@@ -17,7 +17,7 @@ use seesaw_protocol::time::Instant;
 const START: Instant = Instant::from_micros(0);
 
 fn link() -> Invitation {
-    Invitation { game: RoomId::from_random(7), code: InviteCode::from_random(0x1234_5678_9abc) }
+    Invitation { room: RoomId::from_random(7), code: InviteCode::from_random(0x1234_5678_9abc) }
 }
 
 fn keeper() -> Keeper {
@@ -140,7 +140,7 @@ fn a_policy_decides_for_those_who_wait_and_those_who_come() {
 #[test]
 fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
     let replaced = Invitation { code: InviteCode::from_random(1), ..link() };
-    let of_another_game = Invitation { game: RoomId::from_random(8), ..link() };
+    let of_another_game = Invitation { room: RoomId::from_random(8), ..link() };
     for (policy, former, expected) in [
         (Policy::Closed, link(), Answer::Admitted(link())),
         (Policy::Closed, replaced, Answer::Admitted(replaced)),

@@ -174,7 +174,7 @@ fn only_many_late_counts_close_the_link() {
     assert!(clients.link(0, 2).is_none());
 }
 
-/// A page of version 0.1.7 sends a refused count at each frame while its keys are pressed too fast.
+/// A page whose clock lags behind sends a refused count at each frame.
 #[test]
 fn late_counts_at_the_pace_of_an_unmodified_page_never_close_the_link() {
     let mut clients = playing();
@@ -232,7 +232,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
     let profile = game::profile("P3", 0).expect("letters are visible");
     let mut hello = Hello {
         version: PROTOCOL_VERSION,
-        game: GAME,
+        room: GAME,
         application: game::application_id(),
         key: key(3),
         nonce: Default::default(),
@@ -254,7 +254,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
 #[test]
 fn a_false_hello_is_refused() {
     let other_game = RoomId::from_random(5);
-    assert_hello_refused(|hello| hello.game = other_game, RefusalReason::OtherRoom);
+    assert_hello_refused(|hello| hello.room = other_game, RefusalReason::OtherRoom);
     assert_hello_refused(|hello| hello.key = key(1), RefusalReason::Impersonation);
     assert_hello_refused(|hello| hello.key = key(0), RefusalReason::Impersonation);
     let theirs = PROTOCOL_VERSION + 1;

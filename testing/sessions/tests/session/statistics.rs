@@ -37,7 +37,7 @@ fn only_a_guest_measures_the_games_clock() {
     assert_eq!(host.clock_samples, 0);
     assert!(guest.clock_samples > 0);
     let game_time =
-        |of: &SessionStatistics, client: usize| of.offset.to_game(clients.local(client));
+        |of: &SessionStatistics, client: usize| of.offset.to_room(clients.local(client));
     assert_eq!(game_time(&host, 0), game_time(&guest, 1));
     assert_ne!(host.offset, guest.offset, "the clocks of the clients are hours apart");
 }

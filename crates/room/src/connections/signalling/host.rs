@@ -37,7 +37,7 @@ impl HostSockets {
             room,
             registered: None,
             has_first_address: false,
-            pending: Some(client.open(Address::Host { game: room, index: 0 }, now)),
+            pending: Some(client.open(Address::Host { room: room, index: 0 }, now)),
             retry_at: None,
             failures: 0,
             beacons: Default::default(),
@@ -161,7 +161,7 @@ impl HostSockets {
 
     /// Opens a socket that tries to register the host address with this index.
     fn try_address(&mut self, index: u8, now: Instant, client: &mut Client) {
-        self.pending = Some(client.open(Address::Host { game: self.room, index }, now));
+        self.pending = Some(client.open(Address::Host { room: self.room, index }, now));
     }
 }
 
@@ -179,7 +179,7 @@ impl HostSockets {
             if socket.is_none() {
                 // Each socket needs an address of its own. The ids right after the host's belong to no player's key.
                 let player = PlayerId::from_random(me.to_bits().wrapping_add(offset));
-                *socket = Some(client.open(Address::Player { game: self.room, player }, now));
+                *socket = Some(client.open(Address::Player { room: self.room, player }, now));
             }
         }
     }
@@ -187,7 +187,7 @@ impl HostSockets {
     /// Sends `player` a beacon on each socket for beacons, and on the socket of the host address.
     pub(super) fn send_beacon(&self, player: PlayerId, client: &mut Client) {
         for socket in self.beacons.iter().chain([&self.registered]).flatten() {
-            client.send_sign_of_life(socket.id, Address::Player { game: self.room, player });
+            client.send_sign_of_life(socket.id, Address::Player { room: self.room, player });
         }
     }
 

@@ -193,7 +193,7 @@ impl State {
         expires_at: Option<Instant>,
     ) -> Option<bool> {
         let nodes = self.nodes.as_ref().filter(|nodes| nodes.cluster.is_connected())?;
-        let id = Address::Player { game: parcel.game, player: parcel.to }.to_peer_id();
+        let id = Address::Player { room: parcel.game, player: parcel.to }.to_peer_id();
         Some(nodes.parcels.try_send((nodes.cluster.node_of(&id)?, parcel, expires_at)).is_ok())
     }
 

@@ -169,7 +169,8 @@ mod tests {
         ] {
             let realm = Realm::new(broker::Config::default(), 1_000_000, Arc::default());
             let realm = realm.with_relay(Some(config));
-            let params = ConnectParams::new(&Address::Player { game, player }.to_peer_id(), "t");
+            let params =
+                ConnectParams::new(&Address::Player { room: game, player }.to_peer_id(), "t");
             let params = ConnectParams { lease: Some(lease), ..params };
             let socket = realm.connect(source, (params, true), &realm.outbox());
             let mut state = realm.lock();

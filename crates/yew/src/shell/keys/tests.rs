@@ -49,7 +49,7 @@ async fn the_signature_of_a_key_is_valid_for_its_statement() {
     assert_eq!(call(&verify, &check(8)).await, false);
 }
 
-/// A page that has forgotten a round and is shown it again signs the same commitment again.
+/// A page that has forgotten what it signed may be asked to sign the same statement again.
 #[wasm_bindgen_test]
 async fn a_statement_keeps_its_signature_in_a_browser_that_randomises_them() {
     let [_, sign, _] = open("randomised").await;

@@ -21,7 +21,7 @@ use crate::SECOND;
 
 /// The page of a player who has the link with this code.
 fn page(index: usize, opening: Opening, code: InviteCode) -> Config {
-    Config { invitation: Invitation { game: GAME, code }, ..config(index, opening) }
+    Config { invitation: Invitation { room: GAME, code }, ..config(index, opening) }
 }
 
 fn join(clients: &mut Clients, index: usize, code: InviteCode) -> usize {

@@ -92,14 +92,14 @@ fn offer(clients: &mut Clients, client: usize, from: Address, connection: &str) 
 /// The server names the senders of messages, and can name whom it likes.
 #[test]
 fn an_offer_comes_from_another_player_of_the_game() {
-    let of = |game, index| Address::Player { game, player: player(index) };
+    let of = |game, index| Address::Player { room: game, player: player(index) };
     let long = "c".repeat(65);
     for (from, connection, is_answered) in [
         (of(GAME, 7), &long[1..], true),
         (of(GAME, 7), &long[..], false),
         (of(GAME, 0), "itself", false),
         (of(RoomId::from_random(5), 7), "another game", false),
-        (Address::Host { game: GAME, index: 0 }, "an address that many can have", false),
+        (Address::Host { room: GAME, index: 0 }, "an address that many can have", false),
     ] {
         let mut clients = Clients::connected(1);
 
@@ -115,12 +115,12 @@ fn strangers_have_the_host_make_connections_without_end() {
     let mut clients = Clients::connected(2);
 
     for index in 0..1_000 {
-        offer(&mut clients, 0, Address::Player { game: GAME, player: player(1_000 + index) }, "c");
+        offer(&mut clients, 0, Address::Player { room: GAME, player: player(1_000 + index) }, "c");
     }
     let burst = usize::try_from(limits::STRANGERS.burst).expect("small");
     assert_eq!(clients.open_links(0), 1 + burst);
 
-    let guest = Address::Player { game: GAME, player: player(1) };
+    let guest = Address::Player { room: GAME, player: player(1) };
     for connection in 0..1_000 {
         offer(&mut clients, 0, guest, &connection.to_string());
     }
@@ -162,7 +162,7 @@ fn the_server_restarts_ice_on_links_that_stand() {
     let mut clients = playing();
     let links = [1, 2].map(|guest| clients.link(0, guest));
     for guest in [1, 2] {
-        offer(&mut clients, 0, Address::Player { game: GAME, player: player(guest) }, "0-1");
+        offer(&mut clients, 0, Address::Player { room: GAME, player: player(guest) }, "0-1");
     }
     clients.deliver(usize::MAX);
     assert_eq!([1, 2].map(|guest| clients.link(0, guest)), links);

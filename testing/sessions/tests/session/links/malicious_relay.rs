@@ -102,7 +102,7 @@ impl Middle {
             let config = Config { secret: Secret([9; 32]), ..config(1 - facing) };
             let mut end = Transport::new(&config, WebRtc::Missing);
             let address = seesaw_protocol::id::Address::Player {
-                game: config.invitation.game,
+                room: config.invitation.room,
                 player: config.player(),
             };
             end.carry_out(

@@ -69,7 +69,7 @@ pub(crate) struct World {
 
 pub(crate) fn config(at: usize) -> Config {
     Config {
-        invitation: Invitation { game: RoomId::from_random(1), code: CODE },
+        invitation: Invitation { room: RoomId::from_random(1), code: CODE },
         key: seesaw_proof::ideal::key(at as u64),
         incarnation: 0,
         token: "a secret".into(),
@@ -116,7 +116,7 @@ impl Page {
     }
 
     fn address(&self) -> Address {
-        Address::Player { game: self.config.invitation.game, player: self.config.player() }
+        Address::Player { room: self.config.invitation.room, player: self.config.player() }
     }
 }
 

@@ -4,7 +4,7 @@
 
 use std::cmp::Ordering;
 
-use game::claims::{Case, Position, Verdict, Via, judge};
+use seesaw_room::claims::{Case, Position, Verdict, Via, judge};
 
 use super::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
 use super::steps::is_dead;
