@@ -40,7 +40,7 @@ mod writer;
 pub use disk::{Disk, DiskFile, Trouble};
 pub use error::StoreError;
 pub use files::{Files, Part};
-pub use log::{LOG_BYTES, check_damaged_log};
+pub use log::{LOG_BYTES, check_damaged_log, has_log_length};
 pub use pair::Pair;
 pub use snapshot::{Snapshot, may_lack_log, snapshot};
 pub use writer::Store;

@@ -34,6 +34,18 @@ pub enum StoreError {
          `counter import` into a new one"
     )]
     LostLog(Vec<Pair>),
+    /// There is a log, but no database.
+    #[error(
+        "the store is missing or empty, but its log (its name with `.log`) exists; put the store back, or move the \
+         log away and then `counter import` a backup, or start without one"
+    )]
+    LostDatabase,
+    /// The file with the name of the log is something else.
+    #[error(
+        "the store needs its name with `.log` for its own log, but that file is something else, such as this \
+         program's output; move that file, or give the store another name"
+    )]
+    ForeignLog,
     /// A later version of the program has written the store.
     #[error(
         "the store's {part} has format {found}, which is newer than this program's format {known}; use a \

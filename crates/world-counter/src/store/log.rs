@@ -5,9 +5,9 @@
 //! only one state of one store, and old records never have to be erased.
 //!
 //! Each record ends with the *mark* of its log. A record is written only after the previous one is durable, so a crash
-//! can damage only the last record. If two marks follow the last intact record, something other than a crash has
-//! damaged the log. A damaged last record is ignored. Only its mark or its hash tells it apart from the old records
-//! that the file still holds.
+//! can damage only the last record. If two marks follow the last intact record, or if a whole record continues the
+//! damaged one, something other than a crash has damaged the log. A damaged last record is ignored. Only its mark or
+//! its hash tells it apart from the old records that the file still holds.
 //!
 //! The file ends with an *ending* that is written once. It holds the version of the format and a *seal*, by which the
 //! database recognises its log. A file without an ending has the first version.
@@ -145,7 +145,15 @@ pub(super) fn read(mut log: &[u8], start: Hash) -> Logged {
     }
     let marks = log.windows(MARK_BYTES).filter(|bytes| *bytes == mark(&start)).count();
     let has_ignored_record = marks > 0 || lacks_only_its_mark(log, &last, &start);
-    Logged { rows, is_damaged: marks > 1, has_ignored_record }
+    let is_damaged = marks > 1 || is_continued(log, &start);
+    Logged { rows, is_damaged, has_ignored_record }
+}
+
+/// Whether a whole record with the mark of `start` follows the hash of the first record of `log`.
+fn is_continued(log: &[u8], start: &Hash) -> bool {
+    let Some((_, first_hash, rest)) = split_record(log) else { return false };
+    let Some((body, hash, _)) = split_record(rest) else { return false };
+    body.ends_with(mark(start)) && hash == following(&first_hash, body)
 }
 
 /// Whether the first record of `log` would follow `last` if it ended with the mark of `start`.
@@ -158,6 +166,14 @@ fn lacks_only_its_mark(log: &[u8], last: &Hash, start: &Hash) -> bool {
 /// The last bytes of the file with this seal.
 pub(super) fn ending(seal: &Hash) -> Vec<u8> {
     [seal, NAME, &[VERSION]].concat()
+}
+
+/// Whether a file of `file_bytes` can be a log with this `capacity`. A log gets its whole length before anything is
+/// written to it, so this holds after a crash too. The logs of version 0.1.0 have no ending.
+#[must_use]
+pub fn has_log_length(file_bytes: u64, capacity: usize) -> bool {
+    let with_ending = capacity + ending(&Hash::default()).len();
+    file_bytes == with_ending as u64 || file_bytes == capacity as u64
 }
 
 /// The version of the format that a file has.
@@ -280,9 +296,8 @@ mod tests {
                 assert_eq!(found.rows, [], "another byte {at}");
                 assert!(found.is_damaged, "another byte {at}");
             } else if at < 2 * record {
-                // A mark that is damaged itself is not found.
                 assert_eq!(found.rows, [row(1)]);
-                assert_eq!(found.is_damaged, at < 2 * record - 8);
+                assert!(found.is_damaged, "another byte {at}");
             } else {
                 assert_eq!(found.rows, [row(1), row(2)], "another byte {at}");
                 assert!(!found.is_damaged, "another byte {at}");
