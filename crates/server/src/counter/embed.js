@@ -15,7 +15,14 @@
 /** @typedef {{ name: string, value: string, p: string, n: string }} Reading */
 /**
  * What this browser has counted on one counter, and not handed over yet.
- * @typedef {{ client: string, clock: number, p: number, n: number, tokens: Token[], counted?: true }} State
+ * @typedef {object} State
+ * @property {string} client
+ * @property {number} clock
+ * @property {number} p
+ * @property {number} n
+ * @property {Token[]} tokens
+ * @property {true} [counted]
+ * @property {boolean} [refused] The server has refused the presses. Only an element for this counter offers them again.
  */
 
 /** The element that loaded this script. A module has no current script. */
@@ -44,6 +51,9 @@ const MOST = { presses: 1, tokens: 8, names: 100, bytes: 512, query: 4_000 };
 const ROBOT =
   /^(?!.*cubot).*bot\b|crawl|spider|slurp|archiver|preview|prerender|lighthouse|inspectiontool|googleother|-google|externalhit|https?:\/\//i;
 
+/** The host names that mean the reader's own machine. */
+const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
+
 /** The first and the longest pause before something is tried again, in milliseconds. */
 const PAUSE = { first: 1_000, longest: 60_000 };
 
@@ -55,6 +65,13 @@ const atServer = (path) => new URL(path, new URL(SERVER ?? '', location.href));
 
 /** @param {string} cause */
 const report = (cause) => console.error(`seesaw-counter: ${cause}`);
+
+/** Whether this page is its author's preview, whose views and presses don't belong at a public server. */
+function isPreview() {
+  const { protocol, hostname } = location;
+  const isLocal = protocol === 'file:' || (protocol.startsWith('http') && LOOPBACK.test(hostname));
+  return isLocal && !LOOPBACK.test(atServer('.').hostname);
+}
 
 /**
  * Chromium before 103 has no signal for a timeout, and waits as long as it likes.
@@ -164,6 +181,9 @@ function merge(state, { node, next_slot, slot }) {
   return true;
 }
 
+/** @param {State} state */
+const hasUnsent = ({ p, n, tokens }) => p + n + tokens.length > 0;
+
 /** @returns {State} */
 function newState() {
   const words = crypto.getRandomValues(new Uint32Array(4));
@@ -193,6 +213,24 @@ class Client {
     const client = Client.all.get(name) ?? new Client(name, openDatabase());
     Client.all.set(name, client);
     return client;
+  }
+
+  /** Sends what earlier pages could not hand over, because the reader left too soon or the server was away. */
+  static async sendPending() {
+    const database = await openDatabase();
+    if (!database) return;
+    const prefix = atServer('counters/').href;
+    const ofServer = IDBKeyRange.bound(prefix, `${prefix}\uffff`);
+    const store = database.transaction('clients').objectStore('clients');
+    const keys = store.getAllKeys(ofServer);
+    const states = store.getAll(ofServer);
+    states.onsuccess = () => {
+      for (const [at, state] of states.result.entries()) {
+        if (!Array.isArray(state?.tokens) || state.refused || !hasUnsent(state)) continue;
+        const [name] = String(keys.result[at]).slice(prefix.length).split('/');
+        Client.of(decodeURIComponent(name)).send();
+      }
+    };
   }
 
   /**
@@ -245,26 +283,30 @@ class Client {
    * @param {boolean} once Not if this browser has counted before.
    */
   async count(once) {
+    if (isPreview()) return;
     let counts = true;
     try {
       await this.change((state) => {
         counts = !(once && state.counted);
         if (counts) state.p += 1;
         state.counted = true;
+        state.refused = false;
       });
-      this.showPressed();
+      this.showPressed(true);
       this.send();
     } catch {
       if (counts) await this.spare?.count(once);
     }
   }
 
-  showPressed() {
-    for (const display of feed.displays) if (display.name === this.name) display.showPressed(true);
+  /** @param {boolean} isPressed */
+  showPressed(isPressed) {
+    for (const display of feed.displays) if (display.name === this.name) display.showPressed(isPressed);
   }
 
   /** Hands over what there is, after what is under way, and again later if something is left. */
   send() {
+    if (isPreview()) return;
     this.sending = this.sending.then(async () => {
       const isDone = await this.handOver().catch(() => false);
       clearTimeout(this.timer);
@@ -276,9 +318,9 @@ class Client {
   /** Returns whether it is of no use to try again. */
   async handOver() {
     let state = await this.change(() => {});
-    if (state.counted) this.showPressed();
+    if (state.counted) this.showPressed(!state.refused);
     let hasMoved = true;
-    while (state.p + state.n + state.tokens.length > 0) {
+    while (hasUnsent(state)) {
       if (!hasMoved) return false;
       const body = JSON.stringify(viewOf(state));
       const response = await request(this.address, { method: 'POST', body });
@@ -289,14 +331,18 @@ class Client {
         // A token from before the counter became a public tally would block all later presses.
         await this.change((latest) => {
           latest.tokens = latest.tokens.filter((token) => Number(token.amount.p) <= most);
+          latest.refused = true;
         });
+        this.showPressed(false);
         return true;
       }
       const answer = await response.json();
       if (state.tokens.length > 0) feed.refresh();
       state = await this.change((latest) => {
         hasMoved = merge(latest, answer);
+        latest.refused = false;
       });
+      if (state.counted) this.showPressed(true);
     }
     return true;
   }
@@ -598,6 +644,17 @@ class Display {
       Client.of(this.name).send();
     }
     this.root.replaceChildren(...(this.button ? [this.button] : content));
+    this.reportSharedName();
+  }
+
+  /** Views and likes need a counter each, which only `path` gives them. */
+  reportSharedName() {
+    const others = [...feed.displays].filter((other) => other !== this && other.name === this.name);
+    const mixes = (/** @type {Display} */ views, /** @type {Display} */ likes) =>
+      isOn(views.element, 'visit') && Boolean(likes.button) && isUnique(likes.element);
+    if (others.some((other) => mixes(this, other) || mixes(other, this))) {
+      report(`views and likes share the counter \`${this.name}\`; give them a \`path\`, or a \`name\` each`);
+    }
   }
 
   /** @param {Reading} reading */
@@ -714,6 +771,10 @@ if (!customElements.get('seesaw-counter')) {
     [...TEXTS, ...FLAGS].forEach(reflect);
     customElements.define('seesaw-counter', Counter);
     watchAddress();
+    if (isPreview()) {
+      console.warn(`seesaw-counter: this page is a local preview, so it counts nothing at ${atServer('.')}`);
+    }
+    Client.sendPending();
   } else {
     report(`no \`src\` or \`data-server\` of a <script> has the server’s URL. ${NAME_THE_SERVER}`);
   }

@@ -25,6 +25,22 @@ const POST: &str = r#"<!doctype html><link rel="icon" href="data:,">
     <seesaw-counter visit>Views:</seesaw-counter>
     <seesaw-counter button once>Like</seesaw-counter>"#;
 
+/// A post with its views and its likes, and with the likes of the post `/tea`.
+const LIKES: &str = r#"<!doctype html><link rel="icon" href="data:,">
+    <script src="SERVERembed.js" defer></script>
+    <seesaw-counter visit></seesaw-counter>
+    <seesaw-counter button once>Like</seesaw-counter>
+    <seesaw-counter name="page-/tea.likes"></seesaw-counter>"#;
+
+const CONSOLE_TO_TITLE: &str =
+    "console.error = console.warn = (text) => { document.title += text; };";
+
+/// Leads the requests for a public name to the test's server, and opens no socket.
+const PUBLIC_SERVER: &str = "<script>CONSOLE
+    const send = fetch;
+    window.fetch = (address, options) => send(`${address}`.replace('https://public.invalid/', 'SERVER'), options);
+    window.WebSocket = class {};</script>";
+
 /// Makes the page that of a crawler or a hidden one, if its query says so.
 const NOBODY: &str = "if (location.search === '?robot')
         Object.defineProperty(navigator, 'userAgent', { value: 'Mozilla/5.0 (compatible; Googlebot/2.1)' });
@@ -125,11 +141,124 @@ fn a_blog_counts_the_readers_of_a_path_without_a_websocket() -> Result<()> {
 
         browser.open(&format!("{blog}茶?utm_source=x")).await?;
         wait_for_counts(ana, ["", "2", "1"]).await?;
-        until("the button to be pressed", async || {
-            Ok(Poll::ready_if(browser.script(PRESSED, Vec::new()).await?, "it is not"))
-        })
-        .await
+        wait_for_button(ana, true).await
     })
+}
+
+#[test]
+fn a_like_is_counted_by_the_next_page_if_the_reader_leaves_at_once() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let blog = serve(LIKES.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+        ana.browser().open(&format!("{blog}tea")).await?;
+        wait_for_counts(ana, ["1", "0", "0"]).await?;
+
+        ana.browser()
+            .script::<()>("window.fetch = () => new Promise(() => {});", Vec::new())
+            .await?;
+        ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+        wait_for_button(ana, true).await?;
+        ana.browser().open(&format!("{blog}coffee")).await?;
+
+        wait_for_counts(ana, ["1", "0", "1"]).await
+    })
+}
+
+#[test]
+fn a_refused_like_is_not_shown_as_pressed_and_counts_once_there_is_space() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let options =
+            ["--public-tallies=page-*", "--max-counters=2", "--counter-secret=0123456789abcdef"];
+        let server =
+            testbed.start_server(&[&[store][..], &options.map(String::from)].concat()).await?;
+        let blog = serve(LIKES.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+        let browser = ana.browser();
+        browser.ignore_console("409");
+        browser.ignore_console("favicon");
+        browser.open(&format!("{blog}tea")).await?;
+        wait_for_counts(ana, ["1", "0", "0"]).await?;
+
+        browser.script::<()>(CONSOLE_TO_TITLE, Vec::new()).await?;
+        browser.script::<()>(PRESS_BOTH, Vec::new()).await?;
+        wait_for_console(ana, "--max-counters").await?;
+        wait_for_button(ana, false).await?;
+
+        let retire = "return fetch('counter?name=page-/tea', { method: 'DELETE',
+            headers: { Authorization: 'Bearer 0123456789abcdef' } }).then(() => {});";
+        browser.open(&format!("{}healthz", server.address())).await?;
+        browser.script::<()>(retire, Vec::new()).await?;
+        browser.add_preload_script(NOBODY).await?;
+        browser.open(&format!("{blog}tea/?robot")).await?;
+        wait_for_counts(ana, ["0", "1", "1"]).await?;
+        wait_for_button(ana, true).await
+    })
+}
+
+#[test]
+fn two_sites_with_their_own_paths_count_views_and_likes_apart() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let page = LIKES.replace("SERVER", server.address());
+        let at_shop = page
+            .replace(" visit", " visit path=/shop/tea/")
+            .replace(" once", " once path=/shop/tea/");
+        let [ana] = &testbed.players(["Ana"]).await?;
+
+        for (page, counts) in [(at_shop, ["1", "1", "0"]), (page, ["1", "1", "1"])] {
+            ana.browser().open(&format!("{}tea/", serve(page).await?)).await?;
+            wait_for_counts(ana, ["1", "0", "0"]).await?;
+            ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+            wait_for_counts(ana, counts).await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_preview_at_localhost_shows_the_counts_of_a_public_server_and_adds_none() -> Result<()> {
+    run_test(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let disguised = LIKES.replace(
+            "<script",
+            &format!("{PUBLIC_SERVER}<script data-server=https://public.invalid"),
+        );
+        let disguised = disguised.replace("CONSOLE", CONSOLE_TO_TITLE);
+        let preview = serve(disguised.replace("SERVER", server.address())).await?;
+        let local = serve(LIKES.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+
+        for _ in 0..3 {
+            ana.browser().open(&format!("{preview}tea")).await?;
+            wait_for_console(ana, "local preview").await?;
+            ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+            wait_for_counts(ana, ["0", "0", "0"]).await?;
+        }
+
+        ana.browser().open(&format!("{local}tea")).await?;
+        wait_for_counts(ana, ["1", "0", "0"]).await
+    })
+}
+
+async fn wait_for_button(visitor: &Player, expected: bool) -> Result<()> {
+    until(format!("the button to be pressed: {expected}"), async || {
+        let is_pressed: bool = visitor.browser().script(PRESSED, Vec::new()).await?;
+        Ok(Poll::ready_if(is_pressed == expected, is_pressed.to_string()))
+    })
+    .await
+}
+
+async fn wait_for_console(visitor: &Player, text: &str) -> Result<()> {
+    until(format!("`{text}` in the console"), async || {
+        let said: String = visitor.browser().script("return document.title", Vec::new()).await?;
+        Ok(Poll::ready_if(said.contains(text), said))
+    })
+    .await
 }
 
 /// Serves a page at all paths of another origin. Returns the address of its root.
