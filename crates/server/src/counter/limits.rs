@@ -13,9 +13,11 @@ pub(super) const MAX_PAGE: usize = 1_000;
 /// The longest table that the owner imports, in bytes: 250,000 rows of 128 bytes.
 pub(super) const TABLE_BYTES: usize = 32_000_000;
 
-/// The maximum number of cells that are read from a row; further cells are ignored. Each cell takes about 60 bytes, and
-/// spreadsheets have at most 16,384 columns.
-pub(super) const ROW_CELLS: usize = 1_000_000;
+/// The longest row of a table, in bytes. While a row is split, it can take sixteen times as much memory.
+pub(super) const ROW_BYTES: usize = 1_000_000;
+
+/// The maximum number of cells in a row, not counting empty cells at its end. No spreadsheet has more columns.
+pub(super) const ROW_CELLS: usize = 16_384;
 
 /// The largest value that the owner sets. Spreadsheets keep 15 digits.
 pub(super) const LARGEST_VALUE: i64 = 999_999_999_999_999;

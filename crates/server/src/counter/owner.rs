@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::header;
 use axum::middleware::{self, Next};
@@ -17,7 +17,7 @@ use world_counter::{Correction, CounterName, Refusal};
 use super::change::{for_each_parameter, read_value};
 use super::counting::Counting;
 use super::importer::Importer;
-use super::limits::TABLE_BYTES;
+use super::limits::{BODY_BYTES, TABLE_BYTES};
 use super::problem::Problem;
 use super::table;
 use super::value::value_json;
@@ -62,7 +62,8 @@ async fn set(
     body: Body,
 ) -> Result<Response, Problem> {
     let name = name_in(path, query.as_deref())?;
-    let value = read_value(&name, query.as_deref(), &read_body(body, Vec::new()).await?)?;
+    let value =
+        read_value(&name, query.as_deref(), &read_body(body, Vec::new(), BODY_BYTES).await?)?;
     correct_one(&counting, &name, Correction::Set(value)).await
 }
 
@@ -89,7 +90,7 @@ async fn import(
     body: Body,
 ) -> Result<Response, Problem> {
     let turn = importer.turn().await;
-    let bytes = read_body(body, Vec::with_capacity(TABLE_BUFFER_BYTES)).await?;
+    let bytes = read_body(body, Vec::with_capacity(TABLE_BUFFER_BYTES), TABLE_BYTES).await?;
     let options = table::Options::read(&query.unwrap_or_default())?;
     let server = counting.clone();
     let is_dry_run = options.is_dry_run;
@@ -133,12 +134,15 @@ async fn correct_one(
 }
 
 /// Reads the body into an empty buffer. Collecting its pieces first, as `to_bytes` does, would take twice the memory.
-async fn read_body(body: Body, mut bytes: Vec<u8>) -> Result<Vec<u8>, Problem> {
+async fn read_body(body: Body, mut bytes: Vec<u8>, max_bytes: usize) -> Result<Vec<u8>, Problem> {
+    if body.size_hint().lower() > max_bytes as u64 {
+        return Err(Problem::TooLong(max_bytes));
+    }
     let mut pieces = body.into_data_stream();
     let read = async {
         while let Some(piece) = pieces.next().await {
-            let piece = piece.ok().filter(|piece| bytes.len() + piece.len() <= TABLE_BYTES);
-            bytes.extend_from_slice(&piece.ok_or(Problem::TooLong(TABLE_BYTES))?);
+            let piece = piece.ok().filter(|piece| bytes.len() + piece.len() <= max_bytes);
+            bytes.extend_from_slice(&piece.ok_or(Problem::TooLong(max_bytes))?);
         }
         Ok(bytes)
     };

@@ -16,6 +16,9 @@ const RETRY: Duration = Duration::from_secs(1);
 /// How many characters of an unknown parameter's name an error quotes.
 const QUOTED_CHARACTERS: usize = 40;
 
+/// The longest cause of a refused table, in bytes. A cause may quote a whole row.
+const CAUSE_BYTES: usize = 1_000;
+
 /// Why a request fails. The error messages are written for the client's developer.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Problem {
@@ -88,6 +91,16 @@ pub(crate) enum Problem {
 impl Problem {
     pub(super) fn parameter(given: &str, known: &'static str) -> Self {
         Self::Parameter { given: given.chars().take(QUOTED_CHARACTERS).collect(), known }
+    }
+
+    /// A long cause loses its middle, because it begins with the fault and ends with the advice.
+    pub(super) fn row(line: u32, mut cause: String) -> Self {
+        if cause.len() > CAUSE_BYTES {
+            let from = cause.floor_char_boundary(CAUSE_BYTES / 2);
+            let to = cause.floor_char_boundary(cause.len() - CAUSE_BYTES / 2);
+            cause.replace_range(from..to, " … ");
+        }
+        Self::Row { line, cause }
     }
 
     pub(super) fn unknown(name: &str) -> Self {

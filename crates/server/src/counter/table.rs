@@ -22,6 +22,7 @@ use self::page::{Keep, Page, shortened};
 use self::remarks::Wording;
 use self::report::Report;
 use self::rows::{Row, delimiter, rows};
+use super::limits::{ROW_BYTES, ROW_CELLS};
 use super::problem::Problem;
 use crate::system::text_file;
 
@@ -49,7 +50,14 @@ pub(super) fn read(
     let mut import = Import { keep, allowed, seen: SeenRows::default(), report: Report::default() };
     for row in rows(&text, delimiter) {
         let line = row.line;
-        let at_line = |cause| Problem::Row { line, cause };
+        let at_line = |cause| Problem::row(line, cause);
+        if row.is_too_long {
+            return Err(at_line(format!(
+                "the row is longer than {} MB, or has more than {ROW_CELLS} cells; a table is CSV with a row on each \
+                 line, and with all quotes closed",
+                ROW_BYTES / 1_000_000
+            )));
+        }
         match layout.take(&row).map_err(at_line)? {
             Kind::Skipped(reason) => import.report.skip(line, reason),
             Kind::First(columns) => {
@@ -68,7 +76,7 @@ pub(super) fn read(
 
 /// Ends each line with `\n`. Also drops the byte order marks that remain where several exports were concatenated.
 fn with_plain_lines(text: &str) -> String {
-    let mut plain = String::with_capacity(text.len());
+    let mut plain = String::with_capacity(text.len() + 1);
     for line in text.lines().flat_map(|line| line.split('\r')) {
         plain.extend(line.split('\u{feff}'));
         plain.push('\n');
@@ -243,11 +251,37 @@ mod tests {
     }
 
     #[test]
-    fn a_row_of_any_width_is_read_and_only_its_first_cells_are_kept() {
-        let max = crate::counter::limits::ROW_CELLS;
-        let table = format!("Page,Views{0}\n/a,10{0}", ",".repeat(max) + "x");
-        assert_eq!(values(&report("", table.as_bytes()).unwrap()), "page-/a Set(10); ");
-        assert!(rows(&table, b',').all(|row| row.cells.len() == max));
+    fn the_widest_row_of_a_spreadsheet_and_a_long_cell_are_read() {
+        for rest in [
+            ",\"1,0\"".repeat(ROW_CELLS - 2),
+            ",".repeat(100_000),
+            format!(",{}", "茶".repeat(300_000)),
+        ] {
+            let table = format!("Page,Views{rest}\n/a,10{rest}\n\n\n/b,7{rest}\n\n");
+            assert_eq!(read(table.as_bytes()).as_deref(), Ok("page-/a Set(10); page-/b Set(7); "));
+        }
+    }
+
+    #[test]
+    fn a_row_beyond_a_limit_is_refused_and_never_ends_the_table_in_silence() {
+        for row in [
+            "\"1,234\",".repeat(100_000),
+            ",".repeat(ROW_BYTES + 1),
+            "\n".repeat(2 * ROW_BYTES),
+            "茶".repeat(ROW_BYTES),
+            format!("x{}", "茶".repeat(ROW_BYTES)),
+            format!("/b,1,\"{}", "x\n".repeat(ROW_BYTES)),
+        ] {
+            let error = read(format!("/a,1\n{row}\n/c,1").as_bytes()).unwrap_err();
+            assert!(error.contains("longer than 1 MB"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_is_short_and_keeps_its_advice() {
+        let error = read(format!("/a{}", ",1".repeat(10_000)).as_bytes()).unwrap_err();
+        assert!(error.len() < 1_100, "{}", error.len());
+        assert!(error.contains("choose with `?count_column=`"), "{error}");
     }
 
     #[test]

@@ -1,8 +1,10 @@
 //! Splits a text into rows and cells.
 
+use std::io::Read;
+
 use csv::{ReaderBuilder, StringRecord};
 
-use crate::counter::limits::ROW_CELLS;
+use crate::counter::limits::{ROW_BYTES, ROW_CELLS};
 
 /// The candidate cell delimiters. On a tie the later one wins, because a comma may be part of a number.
 const DELIMITERS: [u8; 4] = *b",|;\t";
@@ -20,6 +22,8 @@ pub(super) struct Row<'a> {
     pub(super) follows_gap: bool,
     /// Whether an unclosed quote has swallowed further cells or lines.
     pub(super) has_open_quote: bool,
+    /// Whether the row exceeds [`ROW_BYTES`] or [`ROW_CELLS`]. It is then cut, and no further row is read.
+    pub(super) is_too_long: bool,
     text: &'a str,
     delimiter: char,
 }
@@ -65,39 +69,59 @@ pub(super) fn delimiter(text: &str) -> u8 {
 pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
     let mut builder = ReaderBuilder::new();
     builder.has_headers(false).flexible(true).delimiter(delimiter);
-    let mut reader = builder.from_reader(text.as_bytes());
+    let mut reader = builder.from_reader(text.as_bytes().take(0));
     let mut record = StringRecord::new();
     let delimiter = char::from(delimiter);
     let mut is_gap = false;
+    let mut is_too_long = false;
     let all = std::iter::from_fn(move || {
+        let offset = |byte| usize::try_from(byte).expect("the text is in memory");
         let start = reader.position().clone();
-        if !reader.read_record(&mut record).expect("a `str` has no error of I/O or encoding") {
+        if is_too_long || offset(start.byte()) == text.len() {
             return None;
         }
-        let offset = |byte| usize::try_from(byte).expect("the text is in memory");
-        let text = &text[offset(start.byte())..offset(reader.position().byte())];
+        // The reader would otherwise split the whole row before its length is known. The limit may cut a character.
+        reader.get_mut().set_limit(ROW_BYTES as u64 + 1);
+        let is_cut = reader.read_record(&mut record).is_err();
+        let end = text.floor_char_boundary(offset(reader.position().byte()));
+        let text = &text[offset(start.byte())..end];
         let empty_lines = text.bytes().take_while(|byte| *byte == b'\n').count();
         let empty_at_end = record.iter().rev().take_while(|cell| cell.trim().is_empty()).count();
-        let cells = record.iter().take(ROW_CELLS.min(record.len() - empty_at_end));
+        let width = record.len() - empty_at_end;
+        is_too_long = is_cut || text.len() > ROW_BYTES || width > ROW_CELLS;
         let line = start.line() + empty_lines as u64;
-        // The `csv` crate accepts unbalanced quotes. So check that each cell with a delimiter or a line break appears
-        // properly quoted in the raw text.
-        let is_quoted = |cell: &str| text.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
-        let is_open = |cell: &str| {
-            cell.contains([delimiter, '\n'])
-                && !is_quoted(cell.trim_end_matches(' '))
-                && !is_quoted(cell)
-        };
         let row = Row {
             line: line.try_into().expect("a table has fewer lines than bytes"),
-            cells: cells.map(|cell| cell.trim().to_owned()).collect(),
+            cells: record
+                .iter()
+                .take(width.min(ROW_CELLS))
+                .map(|cell| cell.trim().to_owned())
+                .collect(),
             follows_gap: is_gap || empty_lines > 0,
-            has_open_quote: record.iter().any(is_open),
+            has_open_quote: has_open_quote(&record, text, delimiter),
+            is_too_long,
             text: text.trim_matches('\n'),
             delimiter,
         };
         is_gap = row.cells.is_empty() || row.has_hash();
         Some(row)
     });
-    all.filter(|row| !row.cells.is_empty())
+    all.filter(|row| row.is_too_long || !row.cells.is_empty())
+}
+
+/// The `csv` crate accepts unbalanced quotes. So this checks that each cell with a delimiter or a line break appears
+/// properly quoted in the row's `text`. Each search begins where the last one ended.
+fn has_open_quote(record: &StringRecord, mut text: &str, delimiter: char) -> bool {
+    for cell in record.iter().filter(|cell| cell.contains([delimiter, '\n'])) {
+        // Spaces at the cell's end may be inside or outside its quotes.
+        let opening = format!("\"{}", cell.trim_end_matches(' ').replace('"', "\"\""));
+        let after_closing = |(at, _): (usize, &str)| {
+            text[at + opening.len()..].trim_start_matches(' ').strip_prefix('"')
+        };
+        match text.match_indices(&opening).find_map(after_closing) {
+            Some(rest) => text = rest,
+            None => return true,
+        }
+    }
+    false
 }
