@@ -27,7 +27,8 @@ use crate::signalling::address;
 /// The numbers of counters. Redis is compared with the last.
 const PAGES: [usize; 2] = [10_000, 100_000];
 
-const OPTIONS: [&str; 2] = ["--counters=world,page-*", "--address-counters=1000000"];
+const OPTIONS: [&str; 3] =
+    ["--counters=world,page-*", "--public-list", "--address-counters=1000000"];
 
 /// How many connections count at the same time.
 const CONNECTIONS: usize = 64;

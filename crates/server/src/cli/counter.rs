@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use clap::Args;
-use clap::builder::{OsStringValueParser, TypedValueParser};
+use clap::builder::{BoolishValueParser, OsStringValueParser, TypedValueParser};
 use world_counter::limits::{ALL_COUNTERS, USUAL_COUNTERS};
 use world_counter::{CounterName, NamePattern, OnDemand};
 
@@ -36,7 +36,12 @@ pub(super) struct CounterOptions {
     #[arg(long, value_name = "NAME", value_delimiter = ',', env = "SEESAW_PUBLIC_TALLIES")]
     public_tallies: Vec<Names>,
 
-    /// The secret with which the owner sets, retires and imports counters; other users of this machine
+    /// Let anybody list the counters that are made on demand, and so learn the path of each page that was viewed
+    /// [default: only requests with the secret]
+    #[arg(long, env = "SEESAW_PUBLIC_LIST", value_parser = BoolishValueParser::new())]
+    public_list: bool,
+
+    /// The secret with which the owner lists, sets, retires and imports counters; other users of this machine
     /// can see it here, so prefer the variable or the file
     #[arg(long, value_name = "SECRET", env = "SEESAW_COUNTER_SECRET", hide_env_values = true)]
     counter_secret: Option<Secret>,
@@ -75,7 +80,9 @@ impl CounterOptions {
 
     pub(super) fn access(&self) -> CounterAccess {
         let secret = self.counter_secret.clone().or_else(|| self.counter_secret_file.clone());
-        CounterAccess { tallies: self.public_tallies.clone(), secret }
+        // Without patterns, the list has only the names that the operator has chosen.
+        let is_list_public = self.public_list || self.split().1.is_empty();
+        CounterAccess { tallies: self.public_tallies.clone(), secret, is_list_public }
     }
 
     /// A warning if these options have an effect that the operator may not expect.

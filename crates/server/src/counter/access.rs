@@ -18,6 +18,8 @@ const SECRET_CHARACTERS: usize = 16;
 pub struct CounterAccess {
     pub(crate) tallies: Vec<Names>,
     pub(crate) secret: Option<Secret>,
+    /// Whether anybody may list all counters. The name of a counter made on demand can be the path of a private page.
+    pub(crate) is_list_public: bool,
 }
 
 impl CounterAccess {
@@ -37,6 +39,10 @@ impl CounterAccess {
             }
             _ => Err(Problem::NotOwner),
         }
+    }
+
+    pub(super) fn may_list_all(&self, headers: &HeaderMap) -> bool {
+        self.is_list_public || self.check_owner(headers).is_ok()
     }
 
     /// Refuses anything but adding one to a public tally, unless the request has the owner's secret.

@@ -86,12 +86,20 @@ impl Counting {
     /// Parses a counter's name, and checks that the configuration allows it.
     pub(crate) fn name(&self, text: &str) -> Result<CounterName, Problem> {
         let name = CounterName::from_text(text).map_err(|_| Problem::unknown(text))?;
-        if self.counter.node().allows(&name) { Ok(name) } else { Err(Problem::unknown(text)) }
+        let is_allowed = self.is_configured(&name) || self.counter.node().allows(&name);
+        if is_allowed { Ok(name) } else { Err(Problem::unknown(text)) }
+    }
+
+    /// Whether the counter exists from the start. Asking the node would contend with the worker for the node's lock.
+    fn is_configured(&self, name: &CounterName) -> bool {
+        self.counter.names().contains(name)
     }
 
     /// If `name` is a new counter, charges its creation to the hourly limit of `source`.
     pub(super) fn admit_name(&self, source: Source, name: &CounterName) -> Result<(), Problem> {
-        if !self.counter.node().is_new(name).map_err(Problem::Refused)? {
+        if self.is_configured(name)
+            || !self.counter.node().is_new(name).map_err(Problem::Refused)?
+        {
             return Ok(());
         }
         let taken = self.new_names.lock().unwrap_or_else(PoisonError::into_inner).take(source);

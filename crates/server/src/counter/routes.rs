@@ -1,9 +1,10 @@
 //! The counter over HTTP, as `openapi.json` describes it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::{Body, Bytes, to_bytes};
+use axum::body::{Body, Bytes, HttpBody, to_bytes};
 use axum::extract::{FromRequestParts, RawPathParams, RawQuery, Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
@@ -47,6 +48,9 @@ const EMBED_HEADERS: [(HeaderName, &str); 3] = [
 /// stays in `Followers` for up to a second after its last subscriber leaves.
 const FOLLOW_PRESSES: u64 = 25;
 
+/// The member of a list that tells why the list lacks counters.
+const PARTIAL_LIST: &str = r#","note":"counters made on demand are listed only with the owner's secret, or with `--public-list`""#;
+
 /// What the handlers share. It is in one `Arc`, because each layer of the router clones it for each request.
 struct CounterState {
     counting: Counting,
@@ -59,6 +63,10 @@ struct CounterState {
 
 impl CounterState {
     async fn read_body(&self, body: Body) -> Result<Bytes, Problem> {
+        // Most increments have no body, and need no timer.
+        if body.is_end_stream() {
+            return Ok(Bytes::new());
+        }
         let body = timeout(self.body_timeout, to_bytes(body, BODY_BYTES)).await;
         body.map_err(|_| Problem::Slow)?.map_err(|_| Problem::TooLong(BODY_BYTES))
     }
@@ -190,23 +198,29 @@ async fn list(
     State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
     RawQuery(query): RawQuery,
+    headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let counting = &state.counting;
     let read =
         |name: &String| counting.name(name).map(|it| (it.clone(), counting.counter.value(&it)));
     let mut refused = Vec::new();
+    let mut note = "";
     let (values, next) = match Selection::read(query.as_deref())? {
         Selection::Names(names) => (names.iter().map(read).collect::<Result<Vec<_>, _>>()?, None),
         Selection::Each(names) => {
             let known = |name| read(name).map_err(|problem| refused.push(problem.json())).ok();
             (names.iter().filter_map(known).collect(), None)
         }
-        Selection::Page { prefix, after, limit } => {
+        Selection::Page { prefix, after, limit } if counting.access.may_list_all(&headers) => {
             let node = counting.counter.node();
-            let mut all = node.values(&prefix, &after).map(|(name, value)| (name.clone(), value));
-            let page: Vec<_> = all.by_ref().take(limit).collect();
-            let next = all.next().and(page.last()).map(|(name, _)| name.clone());
-            (page, next)
+            page(node.values(&prefix, &after), limit)
+        }
+        Selection::Page { prefix, after, limit } => {
+            note = PARTIAL_LIST;
+            let is_selected =
+                |name: &&CounterName| name.as_str().starts_with(&prefix) && name.as_str() > &*after;
+            let names: BTreeSet<_> = counting.counter.names().iter().filter(is_selected).collect();
+            page(names.into_iter().map(|name| (name, counting.counter.value(name))), limit)
         }
     };
     // Writing a value takes about as long as counting a press.
@@ -217,8 +231,20 @@ async fn list(
     } else {
         format!(r#","refused":[{}]"#, refused.join(","))
     };
-    let body = format!(r#"{{"counters":[{}],"next":{}{refused}}}"#, values.join(","), json!(next));
+    let body =
+        format!(r#"{{"counters":[{}],"next":{}{refused}{note}}}"#, values.join(","), json!(next));
     Ok((JSON, body).into_response())
+}
+
+/// The first `limit` counters, and the name after which the list goes on.
+fn page<'a>(
+    mut all: impl Iterator<Item = (&'a CounterName, Value)>,
+    limit: usize,
+) -> (Vec<(CounterName, Value)>, Option<CounterName>) {
+    let page: Vec<_> =
+        all.by_ref().take(limit).map(|(name, value)| (name.clone(), value)).collect();
+    let next = all.next().and(page.last()).map(|(name, _)| name.clone());
+    (page, next)
 }
 
 async fn follow_one(

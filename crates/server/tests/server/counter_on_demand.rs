@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use clap::Parser;
 use serde_json::{Value, json};
-use server::{Config, FORWARDED_FOR, NatsConfig, TrustedProxies};
+use server::{Cli, Config, FORWARDED_FOR, NatsConfig, TrustedProxies};
 use world_counter::OnDemand;
 
 use crate::counter::{self, json, post};
@@ -14,7 +15,8 @@ use crate::support::{Client, TestServer, within};
 /// `world`, `visits` and `page-*`.
 fn config(folder: &Path) -> Config {
     let on_demand = OnDemand { patterns: vec!["page-*".parse().expect("a pattern")], max: 1_000 };
-    Config { on_demand, ..counter::config(folder) }
+    let counter_access = Config::from(&Cli::parse_from(["server", "--public-list"])).counter_access;
+    Config { on_demand, counter_access, ..counter::config(folder) }
 }
 
 async fn count(server: &TestServer, name: &str, amount: u64) {

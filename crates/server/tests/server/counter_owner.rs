@@ -47,7 +47,7 @@ impl Blog {
     }
 
     async fn list(&self) -> Value {
-        let list = json(&self.ask("GET /counters?prefix=page-", &[], "").await);
+        let list = json(&self.ask("GET /counters?prefix=page-", OWNER, "").await);
         let pair = |it: &Value| Some((it["name"].as_str()?.to_owned(), it["value"].clone()));
         list["counters"].as_array().expect("a list").iter().filter_map(pair).collect()
     }
@@ -86,6 +86,25 @@ async fn a_public_tally_only_grows_by_one_on_every_route_unless_the_owner_asks()
 }
 
 #[tokio::test]
+async fn the_path_of_a_viewed_draft_is_listed_only_for_the_owner() {
+    let blog = Blog::start().await;
+    let draft = "page-/preview/7c1e9b04-layoffs";
+    assert_eq!(blog.ask(&format!("POST /increment?name={draft}"), &[], "").await.status, 200);
+
+    let guess = &[("Authorization", "Bearer 0123456789abcdeg")][..];
+    for headers in [&[], guess] {
+        for query in ["", "prefix=page-", "prefix=page-/preview/7", "after=page-&limit=1"] {
+            let list = blog.ask(&format!("GET /counters?{query}"), headers, "").await;
+            assert!(!list.text().contains("layoffs"), "{query}: {}", list.text());
+            assert!(list.text().contains("--public-list"), "{query}: {}", list.text());
+        }
+    }
+    assert_eq!(json(&blog.ask("GET /counters", &[], "").await)["counters"][0]["name"], "world");
+    assert_eq!(json(&blog.ask(&format!("GET /counter?name={draft}"), &[], "").await)["value"], "1");
+    assert_eq!(blog.list().await, json!({ draft: "1" }));
+}
+
+#[tokio::test]
 async fn the_owner_imports_sets_and_retires_counters() {
     let blog = Blog::start().await;
     let table = "Path;Views\r\n/茶/;1.200\r\n/茶?a=b;34\r\npage-junk;5\r\npage-old;6\r\n";
@@ -99,6 +118,7 @@ async fn the_owner_imports_sets_and_retires_counters() {
         ("DELETE /counters/page-junk?reason=spam", "", 200),
         ("DELETE /counters/other", "", 404),
         ("PUT /counters/page-a", "", 400),
+        ("PUT /counters/page-a", &"0".repeat(5_000), 413),
         ("PUT /counters/page-a?value=1", "2", 400),
         ("PUT /counters/page-a", "7\n", 200),
         ("PUT /counters/page-%22a%22,%2Fb", r#"{"value":-8}"#, 200),
@@ -173,7 +193,7 @@ async fn a_dry_run_accounts_for_each_row_as_the_import_does_and_changes_nothing(
 
 /// The server has space for few counters, so that a debug build reaches its limit within seconds.
 #[tokio::test]
-async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
+async fn a_table_of_too_many_counters_or_one_long_row_is_refused_within_a_cap_on_memory() {
     if Command::new("prlimit").arg("--version").output().await.is_err() {
         return harness::skip::because("there is no prlimit");
     }
@@ -193,6 +213,14 @@ async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
     let too_many = format!("page,views\n{rows}");
     for target in ["/counters?dry_run", "/counters"] {
         assert_eq!(import(target, &too_many).await.status, 409, "{target}");
+    }
+    let json = format!("[{}]", r#"{"path":"/a","views":1},"#.repeat(1_250_000));
+    for one_row in
+        [",".repeat(17_000_000), json, "/a,1\n".to_owned() + &"\"\n\",,,,,,".repeat(500_000)]
+    {
+        let answer = import("/counters", &one_row).await;
+        assert_eq!(answer.status, 400);
+        assert!(answer.text().contains("longer than 1 MB"), "{}", answer.text());
     }
     // Each parameter gets a note of its own, so the answer is far longer than the table.
     let row =

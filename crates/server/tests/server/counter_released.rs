@@ -118,7 +118,7 @@ async fn released_free_names_and_corrections_open_from_the_store_and_from_its_ex
     });
     for path in [copied, imported] {
         let store = format!("--store={}", path.display());
-        let (_process, address) = start_with(&[&store, "--public-tallies=page-*"]).await;
+        let (_process, address) = start_with(&[&store, "--public-tallies=page-*", "--public-list"]).await;
         let repeated = "/counters/page-%2F%E8%8C%B6%E3%81%AE%E6%9C%AC/increment";
         let key = [("Idempotency-Key", "fixture-3")];
         assert_eq!(request(address, "POST", repeated, &key).await.status, 200);

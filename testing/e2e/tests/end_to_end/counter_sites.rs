@@ -218,7 +218,9 @@ impl Site {
         path: &str,
     ) -> Result<Self> {
         let store = format!("--store={}", testbed.path(store).display());
-        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let server = testbed
+            .start_server(&[store, "--public-tallies=page-*".into(), "--public-list".into()])
+            .await?;
         let server = server.address().to_owned();
         let page = format!(r#"<!doctype html><link rel="icon" href="data:,">{page}"#);
         let page = page.replace("SERVER", &server).replace("ORIGIN", server.trim_end_matches('/'));
