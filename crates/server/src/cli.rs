@@ -10,7 +10,6 @@ mod kept;
 mod nats;
 pub(crate) mod rooms;
 mod signalling;
-mod unexpanded;
 mod words;
 
 use std::error::Error;
@@ -50,9 +49,6 @@ use crate::system::sandbox;
 /// but not their paths.
 const SECRET_FILES: [&str; 4] =
     ["counter_secret_file", "nats_creds", "nats_nkey", "turn_secret_file"];
-
-/// The options that name where the server stores data.
-const STORES: [&str; 3] = ["keep_rooms", "state", "store"];
 
 /// Why a value is rejected. An [`io::Error`] means that the value may work later, so a service retries its start.
 type ValueError = Box<dyn Error + Send + Sync>;
@@ -254,9 +250,12 @@ impl Cli {
         }
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
-        words.warnings.extend(unexpanded::warnings(command, &matches));
-        let stores = STORES.into_iter().flat_map(paths);
-        words.warnings.extend(stores.filter_map(|store| sandbox::warning_if_temporary(&store)));
+        // With NATS, no rooms are stored in the file.
+        let rooms = paths("keep_rooms").filter(|_| cli.nats.config().is_none());
+        for store in paths("store").chain(paths("state")).chain(rooms) {
+            sandbox::check_lasting(&store)
+                .map_err(|cause| command.clone().error(ErrorKind::InvalidValue, cause))?;
+        }
         Ok((cli, words.warnings))
     }
 }

@@ -94,4 +94,5 @@ pub use site::allowance::{PageAllowance, PageAllowanceError};
 pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;
+pub use system::unexpanded::Unexpanded;
 pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};

@@ -1,5 +1,5 @@
-//! Reads the system's clock and the files that options name, recognises a container or a systemd service, and raises
-//! the limit of open files.
+//! Reads the system's clock and the files that options name, writes files safely, recognises a container or a systemd
+//! service, and raises the limit of open files.
 
 pub(crate) mod clock;
 pub(crate) mod container;
@@ -8,3 +8,4 @@ pub(crate) mod permission;
 pub(crate) mod sandbox;
 pub(crate) mod systemd;
 pub(crate) mod text_file;
+pub(crate) mod unexpanded;

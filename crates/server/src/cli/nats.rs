@@ -4,13 +4,11 @@ use std::fmt;
 
 use async_nats::ServerAddr;
 use clap::{ArgGroup, Args};
-use tokio_rustls::rustls::pki_types::CertificateDer;
 
 use super::ValueError;
 use crate::nats::client::NatsConfig;
-use crate::nats::login::{NatsLogin, NatsSecret, without_login};
+use crate::nats::login::{Authorities, NatsLogin, NatsSecret, without_login};
 use crate::tls::CertificateError;
-use crate::tls::pem_file;
 
 /// NATS.
 #[derive(Args, Clone, Debug)]
@@ -31,7 +29,7 @@ pub(super) struct NatsOptions {
 
     /// The token for NATS; other users of this machine can see it here, so prefer the variable
     #[arg(long, value_name = "SECRET", env = "SEESAW_NATS_TOKEN", hide_env_values = true,
-          value_parser = |token: &str| Ok::<_, String>(NatsSecret::token(token)))]
+          value_parser = token)]
     nats_token: Option<NatsSecret>,
 
     /// A credentials file for NATS, with a user's JWT and seed
@@ -59,9 +57,6 @@ impl fmt::Debug for Server {
     }
 }
 
-#[derive(Clone, Debug)]
-struct Authorities(Vec<CertificateDer<'static>>);
-
 impl NatsOptions {
     pub(super) fn config(&self) -> Option<NatsConfig> {
         let servers: Vec<_> = self.nats.iter().map(|server| server.0.clone()).collect();
@@ -74,8 +69,7 @@ impl NatsOptions {
     pub(super) fn login(&self) -> NatsLogin {
         let mut secret =
             [&self.nats_token, &self.nats_creds, &self.nats_nkey].into_iter().flatten();
-        let authorities = self.nats_ca.clone().map(|all| all.0).unwrap_or_default();
-        NatsLogin { secret: secret.next().cloned(), authorities }
+        NatsLogin { secret: secret.next().cloned(), authorities: self.nats_ca.clone() }
     }
 
     /// A warning if these options have an effect that the operator may not expect.
@@ -96,19 +90,28 @@ impl NatsOptions {
 }
 
 /// Parses the address of a NATS server. No error quotes it, because it may have a password.
-fn server(text: &str) -> Result<Server, &'static str> {
+fn server(text: &str) -> Result<Server, ValueError> {
     const INVALID: &str = "it is not nats://HOST:PORT or tls://HOST:PORT; in a user, password or \
                            token, write / ? # , @ as %2F %3F %23 %2C %40";
     let server: ServerAddr = text.parse().map_err(|_| INVALID)?;
     if server.is_websocket() {
-        return Err("NATS over a WebSocket is not supported; use nats:// or tls://");
+        return Err("NATS over a WebSocket is not supported; use nats:// or tls://".into());
     }
     // A slash in a password can make the user look like the host.
     let url = server.clone().into_inner();
     if server.host().is_empty() || url[url::Position::BeforePath..].contains('@') {
-        return Err(INVALID);
+        return Err(INVALID.into());
+    }
+    if let Some(secret) = NatsSecret::of(&server) {
+        secret.check_expanded()?;
     }
     Ok(Server(server))
+}
+
+fn token(text: &str) -> Result<NatsSecret, ValueError> {
+    let secret = NatsSecret::token(text);
+    secret.check_expanded()?;
+    Ok(secret)
 }
 
 /// Parses a realm name. Only a few characters are allowed, because others have a meaning in NATS subjects.
@@ -129,5 +132,5 @@ fn authorities(file: &str) -> Result<Authorities, ValueError> {
             _ => cause.into(),
         }
     };
-    pem_file::certificates(file.as_ref()).map(Authorities).map_err(explain)
+    Authorities::read(file.as_ref()).map_err(explain)
 }

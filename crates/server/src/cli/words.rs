@@ -231,7 +231,7 @@ fn is_switch(option: &Arg) -> bool {
 }
 
 /// Whether the option's value name in the help, such as `FILE`, is one of `kinds`.
-pub(super) fn takes(option: &Arg, kinds: &[&str]) -> bool {
+fn takes(option: &Arg, kinds: &[&str]) -> bool {
     option.get_value_names().unwrap_or_default().iter().any(|name| kinds.contains(&name.as_str()))
 }
 

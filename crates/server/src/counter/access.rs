@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 use world_counter::{CounterName, NamePattern, Value};
 
 use super::problem::Problem;
+use crate::system::unexpanded;
 
 /// The minimum length of the secret. An address can try a thousand guesses a second, so a single word is too weak.
 const SECRET_CHARACTERS: usize = 16;
@@ -103,6 +104,7 @@ impl FromStr for Secret {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.trim();
+        unexpanded::check(text).map_err(|error| error.to_string())?;
         if text.len() < SECRET_CHARACTERS || !text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
             return Err(format!(
                 "the secret is not one line of at least {SECRET_CHARACTERS} ASCII characters; \

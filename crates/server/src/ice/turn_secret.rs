@@ -7,6 +7,7 @@ use std::str::FromStr;
 use thiserror::Error;
 
 use crate::system::text_file;
+use crate::system::unexpanded::{self, Unexpanded};
 
 /// The secret of TURN servers, coturn's `static-auth-secret`. It does not show in debug output.
 #[derive(Clone, PartialEq, Eq)]
@@ -25,6 +26,9 @@ pub enum TurnSecretError {
     /// The text is the whole line from coturn's configuration, not only the value.
     #[error("the secret begins with `static-auth-secret=`; give only what follows")]
     Setting,
+    /// Anybody could guess it.
+    #[error(transparent)]
+    Unexpanded(#[from] Unexpanded),
     /// The file can't be read as text.
     #[error("can't read the file: {0}")]
     File(#[from] std::io::Error),
@@ -42,7 +46,10 @@ impl FromStr for TurnSecret {
                 Err(TurnSecretError::Invisible)
             }
             secret if secret.starts_with("static-auth-secret=") => Err(TurnSecretError::Setting),
-            secret => Ok(Self(secret.to_owned())),
+            secret => {
+                unexpanded::check(secret)?;
+                Ok(Self(secret.to_owned()))
+            }
         }
     }
 }

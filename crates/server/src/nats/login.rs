@@ -1,16 +1,19 @@
 //! How this node authenticates to NATS, and which certificates of NATS it trusts. Nothing here shows a secret in debug
 //! output or in an error.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::{fmt, io};
 
 use async_nats::{ConnectOptions, ServerAddr};
 use percent_encoding::percent_decode_str;
 use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use crate::system::text_file;
+use crate::system::unexpanded::{self, Unexpanded};
+use crate::tls::{CertificateError, pem_file};
 
 /// The length of the seed of an nkey, which begins with `SU` if it is a user's.
 const SEED_CHARACTERS: usize = 58;
@@ -22,7 +25,44 @@ pub struct NatsLogin {
     /// This node's credentials. They override any credentials in the servers' URLs.
     pub secret: Option<NatsSecret>,
     /// Root certificates for verifying NATS, which replace the system's. If there are any, TLS is required.
-    pub authorities: Vec<CertificateDer<'static>>,
+    pub(crate) authorities: Option<Authorities>,
+}
+
+/// The content of `--nats-ca`.
+#[derive(Clone, Debug)]
+pub(crate) enum Authorities {
+    /// A file that the NATS client reads for each connection, and so follows when it changes.
+    File(PathBuf),
+    /// What was read from a pipe, or from a file that an editor has saved in a form that the client can't read.
+    Fixed(RootCertStore),
+}
+
+impl Authorities {
+    pub(crate) fn read(path: &Path) -> Result<Self, CertificateError> {
+        let certificates = pem_file::certificates(path)?;
+        let mut roots = RootCertStore::empty();
+        let (_, unusable) = roots.add_parsable_certificates(certificates.iter().cloned());
+        let as_the_client_reads =
+            || CertificateDer::pem_file_iter(path)?.collect::<Result<Vec<_>, _>>();
+        let is_plain = path.is_file()
+            && unusable == 0
+            && as_the_client_reads().is_ok_and(|read| read == certificates);
+        Ok(if is_plain { Self::File(path.to_owned()) } else { Self::Fixed(roots) })
+    }
+
+    fn apply(&self, options: ConnectOptions) -> ConnectOptions {
+        match self {
+            Self::File(path) => options.add_root_certificates(path.clone()),
+            Self::Fixed(roots) => {
+                let config = ClientConfig::builder_with_provider(ring::default_provider().into())
+                    .with_safe_default_protocol_versions()
+                    .expect("the provider has them")
+                    .with_root_certificates(roots.clone())
+                    .with_no_client_auth();
+                options.tls_client_config(config)
+            }
+        }
+    }
 }
 
 /// A token, a password, an nkey, or the credentials of a user.
@@ -86,6 +126,14 @@ impl NatsSecret {
         Ok(Self(Kind::Credentials(credentials)))
     }
 
+    /// Fails if anybody could guess this token or password.
+    pub(crate) fn check_expanded(&self) -> Result<(), Unexpanded> {
+        match &self.0 {
+            Kind::Token(text) | Kind::Password { password: text, .. } => unexpanded::check(text),
+            Kind::Seed(_) | Kind::Credentials(_) => Ok(()),
+        }
+    }
+
     /// The credentials in a server's URL, if any: a user with a password, or a token alone.
     pub(crate) fn of(server: &ServerAddr) -> Option<Self> {
         let decoded = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
@@ -113,8 +161,8 @@ impl NatsLogin {
             scheme => scheme == "wss",
         };
         let mut options = options.require_tls(servers.iter().any(is_secure));
-        if !self.authorities.is_empty() {
-            options = options.require_tls(true).tls_client_config(self.tls());
+        if let Some(authorities) = &self.authorities {
+            options = authorities.apply(options.require_tls(true));
         }
         match secret.map(|secret| secret.0) {
             None => options,
@@ -125,16 +173,6 @@ impl NatsLogin {
                 options.credentials(&text).expect("they were checked when they were read")
             }
         }
-    }
-
-    fn tls(&self) -> ClientConfig {
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(self.authorities.iter().cloned());
-        ClientConfig::builder_with_provider(ring::default_provider().into())
-            .with_safe_default_protocol_versions()
-            .expect("the provider has them")
-            .with_root_certificates(roots)
-            .with_no_client_auth()
     }
 }
 

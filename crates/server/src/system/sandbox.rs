@@ -38,13 +38,14 @@ pub(crate) fn explain(error: io::Error, path: &Path, access: Access) -> io::Erro
     }
 }
 
-/// A warning if a service stores data at `path`, and systemd will delete that data.
-pub(crate) fn warning_if_temporary(path: &Path) -> Option<String> {
-    let state = state_directory()?;
-    if !is_temporary(&resolve(path)) {
-        return None;
+/// Fails with the remedy if a service would store data at `path`, and systemd would delete that data.
+pub(crate) fn check_lasting(path: &Path) -> Result<(), String> {
+    let Some(state) = state_directory() else { return Ok(()) };
+    let resolved = resolve(path);
+    if !is_temporary(&resolved) || resolved.starts_with(resolve(&state)) {
+        return Ok(());
     }
-    Some(format!(
+    Err(format!(
         "the unit's `PrivateTmp=` deletes {} whenever the service stops; choose a path in {}",
         path.display(),
         state.display()
@@ -126,7 +127,7 @@ fn is_temporary(path: &Path) -> bool {
 }
 
 /// Follows the symbolic links in a path. Unlike `canonicalize`, this works if the target is hidden or missing.
-fn resolve(path: &Path) -> PathBuf {
+pub(crate) fn resolve(path: &Path) -> PathBuf {
     let follow_one = |path: &PathBuf| {
         path.ancestors().find_map(|link| {
             let target = link.parent()?.join(link.components().as_path().read_link().ok()?);

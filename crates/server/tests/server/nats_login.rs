@@ -4,11 +4,12 @@ use std::net::Ipv4Addr;
 
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 
 use crate::domain::acceptor;
-use crate::program::{log, start_with};
-use crate::support::within;
+use crate::nodes::{NATS, start_nats};
+use crate::program::{log, log_until, piped, program, start_with, started};
+use crate::support::{find, free_address, within};
 
 /// The seed of a user whose private key is 32 zeros, and its public key.
 const SEED: &str = "SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAEQ";
@@ -96,4 +97,91 @@ async fn the_cause_of_a_failed_handshake_is_logged_once() {
         let log = log(child).await;
         assert_eq!(log.matches(cause).count(), 1, "{log}");
     }
+}
+
+/// Writes a new certificate for `name` to `STEM.crt` and `STEM.key`. Returns the options with which NATS serves it.
+fn issue(name: &str, stem: &std::path::Path) -> Vec<String> {
+    let made = rcgen::generate_simple_self_signed([name.to_owned()]).expect("a certificate");
+    let [crt, key] = ["crt", "key"].map(|ending| stem.with_extension(ending));
+    std::fs::write(&crt, made.cert.pem()).expect("the folder is writable");
+    std::fs::write(&key, made.signing_key.serialize_pem()).expect("the folder is writable");
+    vec![
+        "--tls".into(),
+        format!("--tlscert={}", crt.display()),
+        format!("--tlskey={}", key.display()),
+    ]
+}
+
+#[tokio::test]
+async fn a_changed_authority_is_used_and_an_unreadable_root_of_the_system_is_not() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let stem = folder.path().join("nats");
+    let Some(mut nats) = start_nats(NATS, &issue("127.0.0.1", &stem)) else { return };
+    let url = format!("--nats=tls://{}", nats.address);
+    let mut command = program(&["--port=0", &url, "--nats-ca=nats.crt"]);
+    command.current_dir(&folder).env("SSL_CERT_FILE", "missing");
+    let (mut node, _) = started(command).await;
+    log_until(&mut node, "connected to NATS").await;
+
+    nats.process.kill().expect("it runs");
+    issue("127.0.0.1", &stem);
+    nats.restart().expect("it starts");
+
+    log_until(&mut node, "connected to NATS").await;
+}
+
+#[tokio::test]
+async fn an_authority_is_read_as_windows_saves_it() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let stem = folder.path().join("nats");
+    let Some(nats) = start_nats(NATS, &issue("127.0.0.1", &stem)) else { return };
+    let text = std::fs::read_to_string(stem.with_extension("crt")).expect("it exists");
+    let wide: Vec<_> =
+        format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    std::fs::write(&stem, wide).expect("the folder is writable");
+
+    let options =
+        [format!("--nats=tls://{}", nats.address), format!("--nats-ca={}", stem.display())];
+    let (mut node, _) = start_with(&[&options[0], &options[1]]).await;
+
+    log_until(&mut node, "connected to NATS").await;
+}
+
+/// The client checks a certificate against the host in each address, so an announced IP address is of no use.
+#[tokio::test]
+async fn a_node_with_one_name_of_a_cluster_fails_over_to_an_advertised_name() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let stem = folder.path().join("nats");
+    let tls = issue("localhost", &stem);
+    let route = free_address();
+    let other = free_address();
+    let cluster = |own| {
+        vec![
+            "--cluster_name=c".to_owned(),
+            format!("--cluster=nats://{own}"),
+            format!("--routes=nats://{route}"),
+        ]
+    };
+    let Some(first) = start_nats(NATS, &[tls.clone(), cluster(route)].concat()) else { return };
+    let advertised = vec![
+        format!("--port={}", other.port()),
+        format!("--client_advertise=localhost:{}", other.port()),
+    ];
+    let (nats, _) = find(NATS, "--version").expect("it has just started");
+    let mut second = piped(&nats, &["--addr=127.0.0.1"]);
+    let second = second.args([tls, cluster(free_address()), advertised].concat());
+    let _second = second.spawn().expect("it starts");
+    let is_announced = async || {
+        let stream = TcpStream::connect(first.address).await.expect("it listens");
+        let greeting = BufReader::new(stream).lines().next_line().await;
+        greeting.expect("it is text").expect("NATS greets").contains("localhost:")
+    };
+    within(async { while !is_announced().await {} }).await;
+    let url = format!("--nats=tls://localhost:{}", first.address.port());
+    let (mut node, _) = start_with(&[&url, &format!("--nats-ca={}.crt", stem.display())]).await;
+    log_until(&mut node, "connected to NATS").await;
+
+    first.process.kill().expect("it runs");
+
+    log_until(&mut node, "connected to NATS").await;
 }

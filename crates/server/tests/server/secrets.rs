@@ -1,4 +1,4 @@
-//! No example becomes a secret without a warning, and the program prints no secret.
+//! No example becomes a secret by accident, and the program prints no secret.
 
 use std::fs;
 
@@ -6,19 +6,17 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::CommandFactory;
 use server::Cli;
+use tempfile::TempDir;
 use tokio::process::Command;
 
 use crate::nodes::NATS;
-use crate::program::{log_until, program, started};
+use crate::program::{program, started};
 use crate::support::{find, within};
 
-const WARNING: &str = "no shell has expanded";
-
-/// Starts a server for each way to pass this secret, and returns each variable with the log of that start.
-async fn logs_with(secret: &str) -> Vec<(&'static str, String)> {
-    let folder = tempfile::tempdir().expect("a temporary folder");
+/// A command for each way to pass this secret, with the variable that it uses.
+fn commands_with(secret: &str, folder: &TempDir) -> Vec<(&'static str, Command)> {
     fs::write(folder.path().join("file"), secret).expect("the folder is writable");
-    let mut logs = Vec::new();
+    let mut commands = Vec::new();
     for (variable, value) in [
         ("SEESAW_COUNTER_SECRET", secret),
         ("SEESAW_COUNTER_SECRET_FILE", "file"),
@@ -28,37 +26,43 @@ async fn logs_with(secret: &str) -> Vec<(&'static str, String)> {
         ("SEESAW_NATS", &format!("nats://ana:{secret}@127.0.0.1:0")),
     ] {
         let mut command = program(&["--port=0", "--listen=127.0.0.1"]);
-        command.env(variable, value).current_dir(&folder);
+        command.env(variable, value).current_dir(folder);
         if variable.contains("TURN") {
             command.arg("--turn=turn:127.0.0.1");
         }
-        let (mut child, _) = started(command).await;
-        logs.push((variable, log_until(&mut child, "open files").await));
+        commands.push((variable, command));
     }
-    logs
+    commands
 }
 
 #[tokio::test]
-async fn an_unexpanded_command_gets_a_warning_without_its_text() {
+async fn an_unexpanded_command_stops_the_start_without_its_text() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
     for secret in [
         "$(openssl rand -hex 16)",
         "\"$(openssl rand -hex 16)\"",
         "`openssl rand -hex 16`",
         "${output_of_openssl}",
+        "$output_of_openssl",
     ] {
-        for (variable, log) in logs_with(secret).await {
-            assert_eq!(log.matches(WARNING).count(), 1, "{variable}={secret}: {log}");
-            assert!(log.contains(&format!("({variable})")), "{log}");
-            assert!(!log.contains("openssl"), "{log}");
+        for (variable, mut command) in commands_with(secret, &folder) {
+            let output = within(command.output()).await.expect("the program starts");
+
+            let message = String::from_utf8(output.stderr).expect("the message is text");
+            assert_eq!(output.status.code(), Some(2), "{variable}={secret}");
+            assert!(message.contains("no shell has expanded"), "{variable}={secret}: {message}");
+            assert!(message.contains(variable), "{message}");
+            assert!(!message.contains("openssl"), "{message}");
         }
     }
 }
 
 #[tokio::test]
-async fn an_ordinary_secret_gets_no_warning() {
-    for secret in ["8e03978e40d543e8", "correct horse (battery) staple", "x$(9!k)Q`7*v`$2mZ${w"] {
-        for (variable, log) in logs_with(secret).await {
-            assert!(!log.contains(WARNING), "{variable}={secret}: {log}");
+async fn an_ordinary_secret_is_accepted() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    for secret in ["$e03978e40d543e8", "correct horse (battery) staple", "x$(9!k)Q`7*v`$2mZ${w"] {
+        for (_, command) in commands_with(secret, &folder) {
+            started(command).await;
         }
     }
 }
@@ -201,17 +205,15 @@ async fn a_missing_file_of_a_private_key_is_named() {
 }
 
 #[tokio::test]
-async fn a_file_whose_name_looks_like_a_secret_is_used_without_a_warning() {
+async fn a_file_whose_name_looks_like_a_secret_is_used() {
     for name in ["a".repeat(64), "${NAME}".to_owned()] {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let options = ["--port=0", "--self-signed", "--tls-cert=certificate", "--tls-key", &name];
         let mut command = program(&options);
         command.current_dir(&folder);
 
-        let (mut child, _) = started(command).await;
+        started(command).await;
 
-        let log = log_until(&mut child, "open files").await;
-        assert!(!log.contains(WARNING), "{log}");
         assert!(folder.path().join(name).exists());
     }
 }

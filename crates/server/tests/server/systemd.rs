@@ -198,15 +198,27 @@ async fn only_the_journal_gets_priorities_in_place_of_times() {
 }
 
 #[tokio::test]
-async fn a_hidden_site_is_not_said_to_lack_its_page_and_a_temporary_store_is_in_the_log() {
+async fn a_hidden_site_is_not_said_to_lack_its_page() {
     let manager = Manager::new();
     let folder = tempfile::tempdir_in("/tmp").expect("a temporary folder");
     let folder = folder.path().display();
 
-    let options = format!("--dist={folder}/hidden --store={folder}/counter");
+    let options = format!("--dist={folder}/hidden");
     let (mut child, _) = started(manager.service(&options)).await;
 
     let log = log_until(&mut child, "no page to serve").await;
     assert!(log.contains("(os error 2); the unit hides /tmp"), "{log}");
-    assert!(log.contains(&format!("deletes {folder}/counter")), "{log}");
+}
+
+#[tokio::test]
+async fn a_store_in_the_private_tmp_stops_the_start_of_a_service_only() {
+    let folder = tempfile::tempdir_in("/tmp").expect("a temporary folder");
+    let store = folder.path().join("store");
+    for option in ["--store", "--keep-rooms", "--state"] {
+        let status = Manager::new().fail(&format!("{option}={}", store.display())).await;
+
+        assert!(status.contains("choose a path in /var/lib/seesaw"), "{option}: {status}");
+        assert!(!store.exists(), "{option}");
+    }
+    started(program(&["--port=0", &format!("--store={}", store.display())])).await;
 }
