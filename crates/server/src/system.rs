@@ -9,3 +9,4 @@ pub(crate) mod sandbox;
 pub(crate) mod systemd;
 pub(crate) mod text_file;
 pub(crate) mod unexpanded;
+pub(crate) mod whole_file;

@@ -2,8 +2,8 @@
 //! `<state>/acme/<authority>/account.key` and `<domain>.pem` beside it. Each authority has its own folder, so a
 //! certificate of a test authority is not served after the change to a real one.
 
-use std::fs::{self, DirBuilder, OpenOptions};
-use std::io::{self, Write};
+use std::fs::{self, DirBuilder};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
@@ -11,6 +11,7 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 use super::{AcmeConfig, AcmeError};
 use crate::system::sandbox::{self, Access};
+use crate::system::whole_file;
 
 /// The folder below `state` with the keys of all authorities.
 pub(crate) fn key_folder(state: &Path) -> PathBuf {
@@ -37,7 +38,9 @@ impl Store {
         std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
         builder.recursive(true).create(&folder).map_err(unusable(&folder))?;
         let probe = folder.join("writable");
-        replace(&probe, b"").and_then(|()| fs::remove_file(probe)).map_err(unusable(&folder))?;
+        whole_file::write(&probe, b"")
+            .and_then(|()| fs::remove_file(probe))
+            .map_err(unusable(&folder))?;
         let certificate = folder.join(format!("{}.pem", config.domain));
         Ok(Self { account: folder.join("account.key"), certificate })
     }
@@ -48,7 +51,7 @@ impl Store {
             Some(pem) => pem,
             None => {
                 let pem = rcgen::KeyPair::generate()?.serialize_pem().into_bytes();
-                replace(&self.account, &pem).map_err(unusable(&self.account))?;
+                whole_file::write(&self.account, &pem).map_err(unusable(&self.account))?;
                 pem
             }
         };
@@ -63,7 +66,7 @@ impl Store {
     }
 
     pub(super) fn keep_certificate(&self, pem: &[u8]) -> Result<(), AcmeError> {
-        replace(&self.certificate, pem).map_err(unusable(&self.certificate))
+        whole_file::write(&self.certificate, pem).map_err(unusable(&self.certificate))
     }
 }
 
@@ -79,16 +82,4 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, AcmeError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         read => read.map(Some).map_err(unusable(path)),
     }
-}
-
-/// Writes a file that only its owner may read. After a crash it has the old contents or the new ones.
-fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let new = path.with_added_extension("new");
-    let mut options = OpenOptions::new();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.write(true).create(true).truncate(true).open(&new)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    fs::rename(new, path)
 }

@@ -5,6 +5,7 @@
 //! lines before it.
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
@@ -16,10 +17,11 @@ use sha2::{Digest, Sha256};
 use world_counter::store::{LOG_BYTES, Pair, StoreError};
 use world_counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, stored_counters};
 
-use super::store::{self, UnusableStore};
+use super::store::{self, UnusableStore, store_paths};
 use super::worker::random_incarnation;
 use crate::system::clock::Clock;
 use crate::system::text_file;
+use crate::system::whole_file::{self, Readers, Unfinished};
 
 /// The first line of a backup, before its version.
 const HEADING: &str = "seesaw counter ";
@@ -27,11 +29,20 @@ const HEADING: &str = "seesaw counter ";
 /// The version of the format.
 const VERSION: u32 = 1;
 
+/// How much of an input is read before its heading is checked.
+const FIRST_BYTES: u64 = 4_096;
+
 /// The commands for the store.
 #[derive(Clone, Debug, Subcommand)]
 pub(crate) enum CounterCommand {
-    /// Write a backup to standard output; the server may run meanwhile
-    Export(StoreOption),
+    /// Write a backup; the server may run meanwhile
+    Export {
+        #[command(flatten)]
+        store: StoreOption,
+        /// The file, which only you can read; an earlier backup is replaced once the new one is whole [default:
+        /// standard output]
+        backup: Option<PathBuf>,
+    },
     /// Make a new store from a backup on standard input
     Import(StoreOption),
     /// Print what the store has counted, after a check of the whole file
@@ -67,47 +78,37 @@ pub(crate) enum BackupError {
     )]
     Newer(u32),
     /// The store already exists. An import never overwrites a file.
-    #[error("{} exists already: import into a new file", .0.display())]
+    #[error("{} exists already: import into a new file, or move that file away", .0.display())]
     NotNew(PathBuf),
-    /// Standard input or output failed.
+    /// The file that an export would replace is not a backup.
+    #[error("{} exists and is not a backup of the counter; name another file", .0.display())]
+    Foreign(PathBuf),
+    /// The backup that an export would replace has far more counts than the store.
+    #[error(
+        "the store lacks most of the counts in {}, so that backup stays; if the store was lost, import the backup, \
+         and otherwise move the backup away", .0.display()
+    )]
+    Shrunk(PathBuf),
+    /// An export would replace a backup with what is left of a damaged store.
+    #[error("the backup {} stays; to save what is left of the store, export to a new file", .0.display())]
+    Partial(PathBuf, #[source] Box<UnusableStore>),
+    /// The backup can't be read or written.
     #[error("can't read or write the backup")]
     Io(#[from] io::Error),
 }
 
 impl CounterCommand {
     /// Carries the command out.
-    pub(crate) fn run(
-        &self,
-        mut input: impl Read,
-        output: &mut impl Write,
-    ) -> Result<(), BackupError> {
-        let (Self::Export(option) | Self::Import(option) | Self::Verify(option)) = self;
-        if let Some(doubt) = store::doubt(&option.store) {
-            eprintln!("{doubt}");
-        }
+    pub(crate) fn run(&self, input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
         match self {
-            Self::Export(StoreOption { store }) => {
-                let pairs = match read(store) {
-                    Err(UnusableStore { source: StoreError::DamagedLog(pairs), .. }) => {
-                        eprintln!("the store's log is damaged; what was counted later is missing");
-                        pairs
-                    }
-                    Err(UnusableStore { source: StoreError::LostLog(pairs), .. }) => {
-                        eprintln!(
-                            "the store's log is lost; the counts of its last seconds are missing"
-                        );
-                        pairs
-                    }
-                    other => other?,
-                };
-                // Refuse to write a backup that could not be imported.
-                stored_counters(&pairs)?;
-                output.write_all(encode(&pairs).as_bytes())?;
+            Self::Export { store: StoreOption { store }, backup } => {
+                match backup.as_deref().filter(|backup| *backup != "-") {
+                    Some(backup) => export_to_file(store, backup)?,
+                    None => output.write_all(export(&salvage(store)?)?.as_bytes())?,
+                }
             }
             Self::Import(StoreOption { store }) => {
-                let mut bytes = Vec::new();
-                input.read_to_end(&mut bytes)?;
-                import(store, decode(&bytes)?)?;
+                import(store, read_backup(input)?)?;
                 output.write_all(report(read(store)?)?.as_bytes())?;
             }
             Self::Verify(StoreOption { store }) => {
@@ -115,6 +116,81 @@ impl CounterCommand {
             }
         }
         Ok(output.flush()?)
+    }
+}
+
+/// Encodes a backup, unless it could not be imported.
+fn export(pairs: &[Pair]) -> Result<String, RestoreError> {
+    stored_counters(pairs)?;
+    Ok(encode(pairs))
+}
+
+/// Writes a backup to a file. An existing file is replaced only if that loses no good backup.
+fn export_to_file(store: &Path, backup: &Path) -> Result<(), BackupError> {
+    let pairs = match earlier_backup(backup)? {
+        None => salvage(store)?,
+        Some(earlier) => {
+            let keep = |error| BackupError::Partial(backup.to_owned(), Box::new(error));
+            let pairs = read(store).map_err(|error| match error.source {
+                StoreError::DamagedLog(_) | StoreError::LostLog(_) => keep(error),
+                _ => error.into(),
+            })?;
+            if lacks_most_counts(pairs.clone(), earlier)? {
+                return Err(BackupError::Shrunk(backup.to_owned()));
+            }
+            pairs
+        }
+    };
+    Ok(whole_file::write(backup, export(&pairs)?.as_bytes())?)
+}
+
+/// The rows of the backup at `path`. `None` if there is no file, or only an empty or damaged backup.
+fn earlier_backup(path: &Path) -> Result<Option<Vec<Pair>>, BackupError> {
+    let Ok(file) = path.metadata() else { return Ok(None) };
+    if !file.is_file() {
+        return Err(BackupError::Foreign(path.to_owned()));
+    }
+    if file.len() == 0 {
+        return Ok(None);
+    }
+    match read_backup(File::open(path)?) {
+        Err(BackupError::NoBackup) => Ok(None),
+        Err(BackupError::NoHeading) => Err(BackupError::Foreign(path.to_owned())),
+        read => read.map(Some),
+    }
+}
+
+/// Whether `pairs` lack more than half of the increments and decrements in `earlier`. Both only grow in a store, even
+/// when the owner lowers or retires a counter.
+fn lacks_most_counts(pairs: Vec<Pair>, earlier: Vec<Pair>) -> Result<bool, RestoreError> {
+    let presses = |node: &Node, name| {
+        let value = node.value(name).unwrap_or_default();
+        u128::from(value.p) + u128::from(value.n)
+    };
+    let names = stored_counters(&earlier)?;
+    let earlier = restore(earlier)?;
+    let present = restore(pairs)?;
+    let mut all = 0;
+    let mut lacking = 0;
+    for name in &names {
+        all += presses(&earlier, name);
+        lacking += presses(&earlier, name).saturating_sub(presses(&present, name));
+    }
+    Ok(2 * lacking > all)
+}
+
+/// Like [`read`], but returns what is left if the store's log is damaged or lost, and says so.
+fn salvage(store: &Path) -> Result<Vec<Pair>, UnusableStore> {
+    match read(store) {
+        Err(UnusableStore { source: StoreError::DamagedLog(pairs), .. }) => {
+            eprintln!("the store's log is damaged; what was counted later is missing");
+            Ok(pairs)
+        }
+        Err(UnusableStore { source: StoreError::LostLog(pairs), .. }) => {
+            eprintln!("the store's log is lost; the counts of its last seconds are missing");
+            Ok(pairs)
+        }
+        read => read,
     }
 }
 
@@ -130,12 +206,18 @@ fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
 /// Creates a store from the rows of a backup. The node gets a new incarnation, because the original node may still be
 /// running, and other nodes may know counts that it made after the backup.
 fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
-    if path.exists() {
-        return Err(BackupError::NotNew(path.to_owned()));
+    if let Some(taken) = store_paths(path).into_iter().find(|file| file.exists()) {
+        return Err(BackupError::NotNew(taken));
     }
     let rows = renewed(pairs)?;
-    let (mut store, _) = store::open(path, LOG_BYTES)?;
-    Ok(store.commit(rows).map_err(UnusableStore::at(path))?)
+    let unusable = |error: io::Error| UnusableStore::at(path)(error.into());
+    let unfinished = Unfinished::begin(path, Readers::Usual).map_err(unusable)?;
+    let (mut store, _) = store::open(unfinished.path(), LOG_BYTES)?;
+    store.commit(rows).map_err(UnusableStore::at(path))?;
+    // Only the database gets the name, so it must not need its log.
+    store.rest().map_err(UnusableStore::at(path))?;
+    drop(store);
+    Ok(unfinished.finish().map_err(unusable)?)
 }
 
 /// Returns the rows, followed by the writes that give their node a new incarnation.
@@ -188,17 +270,35 @@ fn encode(pairs: &[Pair]) -> String {
     text + &hash + "\n"
 }
 
+/// Reads a backup. Any other input is refused after its first bytes, however long it is.
+fn read_backup(mut input: impl Read) -> Result<Vec<Pair>, BackupError> {
+    let mut bytes = Vec::new();
+    input.by_ref().take(FIRST_BYTES).read_to_end(&mut bytes)?;
+    let beginning = text_file::decode(&bytes).ok_or(BackupError::NoHeading)?;
+    check_heading(lines(&beginning).next())?;
+    input.read_to_end(&mut bytes)?;
+    decode(&bytes)
+}
+
+/// The trimmed lines that are not empty.
+fn lines(text: &str) -> impl DoubleEndedIterator<Item = &str> {
+    text.split(['\r', '\n']).map(str::trim).filter(|line| !line.is_empty())
+}
+
+fn check_heading(line: Option<&str>) -> Result<(), BackupError> {
+    match line.and_then(|heading| heading.strip_prefix(HEADING)?.parse().ok()) {
+        Some(VERSION) => Ok(()),
+        Some(found) if found > VERSION => Err(BackupError::Newer(found)),
+        _ => Err(BackupError::NoHeading),
+    }
+}
+
 /// Parses a backup into rows. The hash is checked against the re-encoded rows, so changes to line endings, text
 /// encoding and white space in transit do no harm.
 fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
-    let text = text_file::decode(bytes).ok_or(BackupError::NoHeading)?;
-    let mut lines = text.split(['\r', '\n']).map(str::trim).filter(|line| !line.is_empty());
-    let version = lines.next().and_then(|heading| heading.strip_prefix(HEADING)?.parse().ok());
-    match version {
-        Some(VERSION) => {}
-        Some(found) if found > VERSION => return Err(BackupError::Newer(found)),
-        _ => return Err(BackupError::NoHeading),
-    }
+    let text = text_file::decode(bytes).ok_or(BackupError::NoBackup)?;
+    let mut lines = lines(&text);
+    check_heading(lines.next())?;
     let hash = lines.next_back().ok_or(BackupError::NoBackup)?;
     let row = |line: &str| {
         let (key, value) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
@@ -261,8 +361,13 @@ mod tests {
     #[test]
     fn a_backup_is_read_in_every_form_in_which_it_is_saved() {
         for (form, bytes) in text_file::saved_forms(&encode(&pairs())) {
-            assert_eq!(decode(&bytes).ok(), Some(pairs()), "{form}");
+            assert_eq!(read_backup(&bytes[..]).ok(), Some(pairs()), "{form}");
         }
+    }
+
+    #[test]
+    fn an_endless_input_is_refused_after_its_first_bytes() {
+        assert!(matches!(read_backup(io::repeat(b',')), Err(BackupError::NoHeading)));
     }
 
     #[test]

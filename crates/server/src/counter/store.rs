@@ -1,6 +1,6 @@
 //! The store of the counter's node on the server's disk.
 
-use std::fs::{File, OpenOptions, remove_file, rename};
+use std::fs::{File, Metadata, OpenOptions, remove_file, rename};
 use std::io;
 use std::iter::successors;
 use std::path::{Path, PathBuf};
@@ -8,12 +8,20 @@ use std::path::{Path, PathBuf};
 use redb::backends::FileBackend;
 use tracing::warn;
 use uuid::Uuid;
-use world_counter::store::{Files, Pair, Part, Snapshot, Store, StoreError};
+use world_counter::store::{
+    Files, LOG_BYTES, Pair, Part, Snapshot, Store, StoreError, has_log_length, may_lack_log,
+    snapshot,
+};
 
 use crate::system::sandbox::{self, Access};
+use crate::system::whole_file;
 
 /// The maximum number of symbolic links that are followed, as on Linux.
 const LINKS: usize = 40;
+
+/// The log size for a node with many counters. The log holds all commits between two checkpoints. If it filled up
+/// sooner, the database would rewrite all of its pages several times a second.
+pub(super) const LARGE_LOG_BYTES: usize = 8 * LOG_BYTES;
 
 /// The warning about a damaged last record, of which nobody can know whether it was acknowledged.
 pub(super) const IGNORED_RECORD: &str = "the store's log ends with a damaged record, whose counts are ignored; if a \
@@ -49,31 +57,14 @@ impl UnusableStore {
 /// Opens the store at `path`, which is created if there is none. Returns its rows too.
 pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair>), UnusableStore> {
     let files = StoreFiles::at(path);
-    let has_bytes = |path: &Path| path.metadata().is_ok_and(|file| file.len() > 0);
-    if has_bytes(&files.log) && !has_bytes(&files.database) {
-        warn!(
-            store = %path.display(),
-            "the store is missing or empty beside its log, so this node counts from zero; to get its counts \
-             back, stop it and `counter import` a backup"
-        );
-    }
-    if let Some(doubt) = doubt(path) {
-        warn!(store = %path.display(), "{doubt}");
-    }
+    files.claim_log().map_err(UnusableStore::at(path))?;
+    files.check_old_store().map_err(UnusableStore::at(path))?;
     let opened = Store::open(files, Uuid::new_v4().as_u128(), log_bytes);
     let (store, pairs) = opened.map_err(UnusableStore::at(path))?;
     if store.has_ignored_record() {
         warn!(store = %path.display(), "{IGNORED_RECORD}");
     }
     Ok((store, pairs))
-}
-
-/// A warning if the store is usable but may have lost its last counts.
-pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
-    world_counter::store::may_lack_log(&StoreFiles::at(path)).then_some(
-        "the store was not closed, and its log (its name with `.log`) is missing or empty, so its last \
-         counts may be missing; other nodes or a backup may have them",
-    )
 }
 
 /// The free bytes on the disk of a store, or zero if they are not known.
@@ -90,7 +81,8 @@ pub(super) fn free_space(_: &Path) -> u64 {
 
 /// Reads an existing store, which a server may have open.
 pub(crate) fn read(path: &Path) -> Result<Snapshot, UnusableStore> {
-    world_counter::store::snapshot(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
+    let files = StoreFiles::at(path);
+    files.check_old_store().and_then(|()| snapshot(&files)).map_err(UnusableStore::at(path))
 }
 
 /// All files that the store at `path` may have.
@@ -121,10 +113,44 @@ impl StoreFiles {
         Self { log: log.expect("there are two"), database }
     }
 
+    /// Fails unless the store may overwrite the file with the name of its log.
+    fn claim_log(&self) -> Result<(), StoreError> {
+        let Ok(log) = self.log.metadata() else { return Ok(()) };
+        let database = self.database.metadata().ok();
+        if is_own_output(&log) {
+            return Err(StoreError::ForeignLog);
+        }
+        if log.len() == 0 {
+            // A store makes its log only after its database.
+            if database.is_none() {
+                return Err(StoreError::ForeignLog);
+            }
+            // A full disk or log rotation leaves an empty log. But a program such as `tee` may be about to write to
+            // this file, so the store takes a new one. Where the folder is read-only, the file was made for the store.
+            let _ = remove_file(&self.log);
+            return Ok(());
+        }
+        if ![LOG_BYTES, LARGE_LOG_BYTES].into_iter().any(|bytes| has_log_length(log.len(), bytes)) {
+            return Err(StoreError::ForeignLog);
+        }
+        if database.is_none_or(|database| database.len() == 0) {
+            return Err(StoreError::LostDatabase);
+        }
+        Ok(())
+    }
+
+    /// Fails if a store of version 0.1.0 has lost its log, which such a store can't tell by itself.
+    fn check_old_store(&self) -> Result<(), StoreError> {
+        if may_lack_log(self) {
+            return Err(StoreError::LostLog(snapshot(self)?.pairs));
+        }
+        Ok(())
+    }
+
     fn path(&self, part: Part) -> PathBuf {
         match part {
             Part::Database => self.database.clone(),
-            Part::NewDatabase => with_ending(&self.database, ".new"),
+            Part::NewDatabase => with_ending(&self.database, ".unfinished"),
             Part::Log => self.log.clone(),
         }
     }
@@ -168,17 +194,27 @@ impl Files for StoreFiles {
         rename(self.path(Part::NewDatabase), self.path(Part::Database))
     }
 
-    #[cfg(unix)]
     fn sync_names(&self) -> io::Result<()> {
-        let folder = self.database.parent().filter(|folder| !folder.as_os_str().is_empty());
-        File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+        whole_file::sync_name(&self.database)
     }
+}
 
-    /// Does nothing, because only Unix lets a program open a folder to sync it.
-    #[cfg(not(unix))]
-    fn sync_names(&self) -> io::Result<()> {
-        Ok(())
-    }
+/// Whether the standard output or the standard error of this process goes to `file`.
+#[cfg(unix)]
+fn is_own_output(file: &Metadata) -> bool {
+    use std::os::fd::{AsFd, BorrowedFd};
+    use std::os::unix::fs::MetadataExt;
+    let goes_there = |output: BorrowedFd<'_>| {
+        let output = output.try_clone_to_owned().and_then(|it| File::from(it).metadata());
+        output.is_ok_and(|output| output.dev() == file.dev() && output.ino() == file.ino())
+    };
+    goes_there(io::stdout().as_fd()) || goes_there(io::stderr().as_fd())
+}
+
+/// Only Unix tells which file an output goes to.
+#[cfg(not(unix))]
+fn is_own_output(_: &Metadata) -> bool {
+    false
 }
 
 fn backend(file: File) -> io::Result<FileBackend> {
@@ -187,8 +223,6 @@ fn backend(file: File) -> io::Result<FileBackend> {
 
 #[cfg(test)]
 mod tests {
-    use world_counter::store::LOG_BYTES;
-
     use super::*;
 
     #[test]

@@ -24,7 +24,7 @@ use super::checkpoints::{Checkpoints, Due};
 use super::counting::LARGEST_AMOUNT;
 use super::handle::{Job, Reply, Status, Work, WorldCounter};
 use super::retries::Pause;
-use super::store::{self, DiskStore};
+use super::store::{self, DiskStore, LARGE_LOG_BYTES};
 use super::{CounterConfig, CounterError};
 use crate::http::health::Readiness;
 use crate::system::clock::Clock;
@@ -41,10 +41,6 @@ const STATUS_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How often `Followers::sweep` runs.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
-
-/// The log size for a node with many counters. The log holds all commits between two checkpoints. If it filled up
-/// sooner, the database would rewrite all of its pages several times a second.
-const LARGE_LOG_BYTES: usize = 8 * LOG_BYTES;
 
 /// The node with all that it needs to run.
 pub(crate) struct Worker {

@@ -162,6 +162,7 @@ async fn crashes_a_lost_bus_and_a_lost_disk_change_no_count() {
 
     nodes[2].kill().await;
     std::fs::remove_file(store(2)).expect("it exists");
+    std::fs::remove_file(store(2).with_extension("log")).expect("a crash leaves it");
     nodes[2].restart().await;
     until_equal(&nodes, counted).await;
     let others = async || {
@@ -220,7 +221,7 @@ async fn a_running_server_is_backed_up_and_restored_as_another_node() {
 }
 
 /// Writes a store as a crash leaves it: its database has a count of 1, and its log 20 more.
-fn crashed(path: &Path) {
+pub(crate) fn crashed(path: &Path) {
     let disk = Disk::default();
     let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
     let count = |count| (b"\x01world\0".to_vec(), Some(vec![count, 0]));
@@ -298,6 +299,27 @@ async fn a_damaged_last_record_is_not_ignored_in_silence() {
             assert_eq!(said.matches("damaged record").count(), warnings, "{damage:?}: {said}");
         }
     }
+}
+
+#[tokio::test]
+async fn a_flipped_mark_before_the_last_record_stops_the_start_and_zeros_over_both_do_not() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let store = folder.path().join("store");
+    let option = format!("--store={}", store.display());
+    crashed(&store);
+    let mut log = std::fs::read(store.with_extension("log")).expect("a crash leaves it");
+    // The records of this store are equally long: a length, a hash, and a body that ends with the mark.
+    let record = 4 + 32 + usize::from(log[0]);
+
+    log[19 * record - 1] ^= 1;
+    std::fs::write(store.with_extension("log"), &log).expect("it is writable");
+    let refused = within(program(&["--port=0", &option]).output()).await.expect("it starts");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("log is damaged"), "{refused:?}");
+
+    log[18 * record..20 * record].fill(0);
+    std::fs::write(store.with_extension("log"), &log).expect("it is writable");
+    let (_process, address) = start_at(0, &[&option]).await;
+    assert_eq!(value(address).await, 19);
 }
 
 #[tokio::test]

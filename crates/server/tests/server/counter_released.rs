@@ -10,8 +10,8 @@ use tempfile::TempDir;
 
 use crate::counter::{config, json, post};
 use crate::counter_faults::command;
-use crate::program::{log, start_with};
-use crate::support::{TestServer, request};
+use crate::program::{program, start_with};
+use crate::support::{TestServer, request, within};
 
 /// The stores, with P and N of `world` and of `visits`.
 const STORES: [(&str, [u64; 4]); 2] =
@@ -94,10 +94,10 @@ async fn a_released_store_that_was_killed_is_not_read_without_its_log_in_silence
     fs::remove_file(folder.path().join("counter.log")).expect("it exists");
     let path = folder.path().join("counter");
     let (_, output) = command(["counter", "export"], &path, "").await;
-    let (process, _) = start_with(&[&format!("--store={}", path.display())]).await;
-    for said in [output, log(process).await] {
-        assert!(said.contains("its last counts may be missing"), "{said}");
-    }
+    let server = program(&["--port=0", &format!("--store={}", path.display())]).output();
+    let refused = within(server).await.expect("the program starts");
+    assert!(output.contains("the store's log is lost"), "{output}");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("`counter export` this store"));
 }
 
 #[tokio::test]
@@ -118,7 +118,8 @@ async fn released_free_names_and_corrections_open_from_the_store_and_from_its_ex
     });
     for path in [copied, imported] {
         let store = format!("--store={}", path.display());
-        let (_process, address) = start_with(&[&store, "--public-tallies=page-*", "--public-list"]).await;
+        let (_process, address) =
+            start_with(&[&store, "--public-tallies=page-*", "--public-list"]).await;
         let repeated = "/counters/page-%2F%E8%8C%B6%E3%81%AE%E6%9C%AC/increment";
         let key = [("Idempotency-Key", "fixture-3")];
         assert_eq!(request(address, "POST", repeated, &key).await.status, 200);

@@ -3,7 +3,7 @@
 mod backup;
 mod contract;
 mod faults;
-mod file;
+pub(crate) mod file;
 mod jetstream;
 mod ledger;
 #[cfg(unix)]

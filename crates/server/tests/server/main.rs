@@ -6,6 +6,8 @@ mod counter;
 mod counter_api;
 mod counter_connections;
 mod counter_faults;
+#[cfg(unix)]
+mod counter_files;
 mod counter_on_demand;
 mod counter_owner;
 mod counter_released;

@@ -15,10 +15,10 @@ use crate::support::{request, within};
 const RELEASED: &[u8] = include_bytes!("../../released/rooms/store");
 
 /// A folder for the store `rooms`.
-pub(super) struct Folder(TempDir);
+pub(crate) struct Folder(TempDir);
 
 impl Folder {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self(tempfile::tempdir().expect("a temporary folder"))
     }
 
@@ -27,18 +27,18 @@ impl Folder {
         Node::start(&[&[&*store], options].concat()).await
     }
 
-    pub(super) fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
     /// Runs the program in the folder to its end. Returns its output, or its error.
-    pub(super) async fn run(&self, words: &str) -> Result<String, String> {
+    pub(crate) async fn run(&self, words: &str) -> Result<String, String> {
         self.finish(program(&words.split(' ').collect::<Vec<_>>())).await
     }
 
     /// As [`run`](Self::run), for a script that finds the program on its `PATH`.
     #[cfg(unix)]
-    pub(super) async fn shell(
+    pub(crate) async fn shell(
         &self,
         script: &str,
         variables: impl IntoIterator<Item = (&str, String)>,

@@ -1,0 +1,137 @@
+//! The counter's commands and its start destroy no file, and leave no half-made store.
+
+use std::fs;
+
+use tokio::process::Child;
+
+use crate::counter_faults::crashed;
+use crate::kept::file::Folder;
+use crate::program::{program, signal, started};
+use crate::support::{request, within};
+
+const NIGHTLY: &str = "counter export --store=store backup";
+
+/// Starts a server on `store`, and counts.
+async fn count(folder: &Folder, amount: u64) -> Child {
+    let mut command = program(&["--port=0", "--listen=127.0.0.1", "--store=store"]);
+    command.current_dir(folder.path(""));
+    let (server, address) = started(command).await;
+    let path = format!("/increment?amount={amount}");
+    assert_eq!(request(address, "POST", &path, &[]).await.status, 200);
+    server
+}
+
+async fn stop(mut server: Child) {
+    signal(&server, "-TERM").await;
+    within(server.wait()).await.expect("it can be waited for");
+}
+
+/// Runs the program, and checks that it fails with `cause` and leaves the file `kept` as it is.
+async fn refuses(folder: &Folder, words: &str, cause: &str, kept: &str) {
+    let before = fs::read(folder.path(kept)).expect(kept);
+    let error = folder.run(words).await.expect_err(words);
+    assert!(error.contains(cause), "{words}: {error}");
+    assert!(fs::read(folder.path(kept)).expect(kept) == before, "{words}");
+}
+
+#[tokio::test]
+async fn a_nightly_export_replaces_its_backup_or_what_a_failed_export_has_left() {
+    let folder = Folder::new();
+    for (night, leftover) in (1..).zip([None, None, Some(""), Some("seesaw counter 1\nAA")]) {
+        stop(count(&folder, 10).await).await;
+        if let Some(text) = leftover {
+            fs::write(folder.path("backup"), text).expect("it is writable");
+        }
+
+        folder.run(NIGHTLY).await.expect("the store is whole");
+
+        let import = format!("seesaw-server counter import --store={night} < backup");
+        let report = folder.shell(&import, []).await.expect("the backup is whole");
+        assert!(report.starts_with(&format!("world: {night}0 ")), "{report}");
+    }
+}
+
+#[tokio::test]
+async fn an_export_of_a_damaged_or_wiped_store_keeps_the_last_backup() {
+    let folder = Folder::new();
+    crashed(&folder.path("store"));
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    refuses(&folder, "counter export --store=store store", "not a backup", "store").await;
+
+    fs::remove_file(folder.path("store.log")).expect("a crash leaves it");
+    refuses(&folder, NIGHTLY, "export to a new file", "backup").await;
+    folder.run("counter export --store=store rest").await.expect("it replaces nothing");
+
+    fs::write(folder.path("store"), "junk").expect("it is writable");
+    refuses(&folder, NIGHTLY, "damaged", "backup").await;
+
+    fs::remove_file(folder.path("store")).expect("it exists");
+    let _server = count(&folder, 2).await;
+    refuses(&folder, NIGHTLY, "lacks most of the counts", "backup").await;
+}
+
+#[tokio::test]
+async fn a_stopped_import_leaves_no_store_and_can_be_repeated() {
+    let folder = Folder::new();
+    crashed(&folder.path("store"));
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    let import = "seesaw-server counter import --store=new < backup";
+
+    // The signal for an exceeded limit kills the program when its database or its log grows.
+    for blocks in [1, 100, 1_000] {
+        let stopped = format!("ulimit -c 0; ulimit -f {blocks}; {import}");
+        folder.shell(&stopped, []).await.expect_err("the store is larger");
+        assert!(!folder.path("new").exists(), "{blocks}");
+    }
+
+    let report = folder.shell(import, []).await.expect("nothing is in the way");
+    assert!(report.starts_with("world: 21 "), "{report}");
+}
+
+#[tokio::test]
+async fn somebodys_file_with_the_name_of_the_log_stops_the_start() {
+    let folder = Folder::new();
+    for has_store in [false, true] {
+        fs::write(folder.path("store.log"), "GET /\n").expect("it is writable");
+        refuses(&folder, "--port=0 --store=store", "something else", "store.log").await;
+
+        for redirection in ["> store.log", "> store.log 2>&1; cat store.log >&2; false"] {
+            let script = format!("seesaw-server --port=0 --store=store {redirection}");
+            let error = folder.shell(&script, []).await.expect_err(&script);
+            assert!(error.contains("this program's output"), "{error}");
+        }
+        assert_eq!(folder.path("store").exists(), has_store);
+
+        fs::remove_file(folder.path("store.log")).expect("it exists");
+        stop(count(&folder, 1).await).await;
+    }
+}
+
+#[tokio::test]
+async fn a_log_without_its_store_stops_the_start_until_the_store_is_back() {
+    let folder = Folder::new();
+    crashed(&folder.path("store"));
+    folder.run(NIGHTLY).await.expect("the store is whole");
+    fs::rename(folder.path("store"), folder.path("away")).expect("it exists");
+
+    refuses(&folder, "--port=0 --store=store", "put the store back", "store.log").await;
+    let import = folder.shell("seesaw-server counter import --store=store < backup", []).await;
+    assert!(import.is_err_and(|error| error.contains("store.log exists")));
+
+    fs::rename(folder.path("away"), folder.path("store")).expect("it exists");
+    stop(count(&folder, 1).await).await;
+    let report = folder.run("counter verify --store=store").await.expect("it is whole");
+    assert!(report.starts_with("world: 22 "), "{report}");
+}
+
+#[tokio::test]
+async fn a_log_that_was_emptied_at_rest_and_a_file_named_new_are_no_obstacle() {
+    let folder = Folder::new();
+    fs::write(folder.path("store.new"), "a draft").expect("it is writable");
+    stop(count(&folder, 1).await).await;
+    fs::write(folder.path("store.log"), "").expect("it is writable");
+
+    stop(count(&folder, 1).await).await;
+
+    assert_eq!(fs::read(folder.path("store.new")).expect("it stays"), b"a draft");
+}
