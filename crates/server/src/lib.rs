@@ -95,4 +95,4 @@ pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;
 pub use system::unexpanded::Unexpanded;
-pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};
+pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault, Unfit};

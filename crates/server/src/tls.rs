@@ -5,13 +5,14 @@
 
 pub(crate) mod pem_file;
 pub(crate) mod renewal;
+mod successor;
 pub(crate) mod validity;
 
 use std::io;
 use std::net::IpAddr;
 use std::path::Path;
 use std::sync::{Arc, PoisonError, RwLock};
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -24,11 +25,14 @@ use tokio_rustls::rustls::server::{ClientHello, ResolvesServerCert};
 use tokio_rustls::rustls::sign::CertifiedKey;
 use tokio_rustls::rustls::{self, ServerConfig};
 use tokio_rustls::server::TlsStream;
+use tracing::warn;
 
 use self::pem_file::load;
 pub use self::pem_file::{CertificateError, CertificateFiles, PemFault};
+pub use self::successor::Unfit;
 use self::validity::ValidityWatch;
 use crate::system::sandbox::{self, Access};
+use crate::system::whole_file;
 
 /// How long a client may take for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -134,7 +138,7 @@ impl Tls {
     /// current certificate stays in use.
     pub(crate) fn reload(&self) -> Result<bool, CertificateError> {
         let Some(files) = self.files() else { return Ok(false) };
-        self.set_loaded_certificate(load(files)?);
+        self.set_loaded_certificate(load(files)?)?;
         Ok(true)
     }
 
@@ -146,10 +150,23 @@ impl Tls {
         }
     }
 
-    /// Serves a certificate from the files, and warns if it is outside its dates.
-    fn set_loaded_certificate(&self, loaded: CertifiedKey) {
+    /// Serves a certificate from the files, unless clients would refuse it and accept the present one.
+    fn set_loaded_certificate(&self, loaded: CertifiedKey) -> Result<(), CertificateError> {
+        let served =
+            self.certificate.current.read().unwrap_or_else(PoisonError::into_inner).clone();
+        if let Some(served) = served {
+            successor::check(&served.cert[0], &loaded.cert[0], SystemTime::now())?;
+            // A root may have signed the new certificate itself, so a shorter chain is no reason to refuse it.
+            if served.cert.len() > 1 && loaded.cert.len() == 1 {
+                warn!(
+                    "the new certificate has no intermediate certificate, so many clients may refuse it; give \
+                     `--tls-cert` the full chain, such as certbot's `fullchain.pem`"
+                );
+            }
+        }
         self.certificate.validity.watch(&loaded.cert[0]);
         self.set_certificate(loaded);
+        Ok(())
     }
 
     /// Whether new connections get this certificate, with the same intermediate certificates.
@@ -203,7 +220,7 @@ fn self_sign(addresses: &[IpAddr]) -> Result<(String, String), rcgen::Error> {
     params.distinguished_name.push(rcgen::DnType::CommonName, "Seesaw");
     // Safari refuses certificates that are valid for more than 825 days, or that do not name this purpose.
     params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth];
-    let now = std::time::SystemTime::now();
+    let now = SystemTime::now();
     // A phone's clock may be behind.
     params.not_before = (now - Duration::from_secs(86_400)).into();
     params.not_after = (now + Duration::from_secs(800 * 86_400)).into();
@@ -213,13 +230,7 @@ fn self_sign(addresses: &[IpAddr]) -> Result<(String, String), rcgen::Error> {
 
 /// Writes a file that only its owner may read.
 fn write(path: &Path, text: &str) -> Result<(), CertificateError> {
-    let mut options = std::fs::OpenOptions::new();
-    options.write(true).create(true).truncate(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let written =
-        options.open(path).and_then(|mut file| io::Write::write_all(&mut file, text.as_bytes()));
-    written.map_err(|error| CertificateError::Write {
+    whole_file::write(path, text.as_bytes()).map_err(|error| CertificateError::Write {
         path: path.to_owned(),
         source: sandbox::explain(error, path, Access::Write),
     })

@@ -10,6 +10,7 @@ use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::sign::CertifiedKey;
 
+use super::successor::Unfit;
 use crate::system::text_file;
 
 /// The length of the shortest private key, which is one for Ed25519, in Base64.
@@ -54,6 +55,9 @@ pub enum CertificateError {
     /// The certificate is invalid, or the key is not the certificate's.
     #[error("the key does not match the certificate, or the certificate is invalid")]
     Unusable(#[from] rustls::Error),
+    /// A new certificate is worse than the one that is served.
+    #[error("clients would refuse the new certificate")]
+    Unfit(#[from] Unfit),
     /// The server can't make a certificate.
     #[error("can't make a certificate")]
     Signing(#[from] rcgen::Error),

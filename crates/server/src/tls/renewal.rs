@@ -72,11 +72,14 @@ impl RenewalWatch {
             Ok(certificate) => certificate,
             Err(error) => return self.handle_failure(&error),
         };
-        self.failure = None;
         if self.tls.serves(&certificate) {
+            self.failure = None;
             return None;
         }
-        self.tls.set_loaded_certificate(certificate);
+        if let Err(error) = self.tls.set_loaded_certificate(certificate) {
+            return self.handle_failure(&error);
+        }
+        self.failure = None;
         Some(News::Renewed)
     }
 
@@ -138,6 +141,22 @@ mod tests {
             assert_eq!(read(&mut watch), None);
             assert!(!watch.tls.serves(&old));
         }
+    }
+
+    #[test]
+    fn an_expired_certificate_does_not_replace_the_valid_one() {
+        let (mut watch, _folder) = watch();
+        let valid = load(&watch.files).unwrap();
+        let key = rcgen::KeyPair::generate().unwrap();
+        let mut params = rcgen::CertificateParams::new(["localhost".to_owned()]).unwrap();
+        params.not_after = rcgen::date_time_ymd(2020, 1, 1);
+
+        fs::write(&watch.files.certificate, params.self_signed(&key).unwrap().pem()).unwrap();
+        fs::write(&watch.files.key, key.serialize_pem()).unwrap();
+
+        assert!(is_failure(read(&mut watch), "expired on Wed, 01 Jan 2020"));
+        assert_eq!(read(&mut watch), None);
+        assert!(watch.tls.serves(&valid));
     }
 
     #[test]

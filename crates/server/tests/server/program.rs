@@ -275,7 +275,7 @@ async fn a_comment_behind_a_variable_is_in_the_log_and_stays_in_the_value() {
 
 #[cfg(unix)]
 #[tokio::test]
-async fn a_certificate_outside_its_dates_is_in_the_log_once() {
+async fn a_certificate_outside_its_dates_is_in_the_log_and_replaces_no_valid_one() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let file = folder.path().join("both.pem");
     let issue = |from, until| {
@@ -293,11 +293,41 @@ async fn a_certificate_outside_its_dates_is_in_the_log_once() {
     log_until(&mut child, "expired on Wed, 01 Jan 2020").await;
     assert!(crate::security::get_over_tls(address, "/healthz", &file).await.is_err());
 
-    for (from, until, warnings) in [(2020, 3000, 0), (2999, 3000, 1), (2020, 2021, 1)] {
+    for (from, until, outcome) in [
+        (2020, 3000, "is reloaded"),
+        (2999, 3000, "not valid until"),
+        (2020, 2021, "expired on Fri, 01 Jan 2021"),
+    ] {
         issue(from, until);
         signal(&child, "-HUP").await;
+        let log = log_until(&mut child, outcome).await;
+        assert_eq!(log.contains("stays as it was"), outcome != "is reloaded", "{log}");
+        assert!(!log.contains("`--tls-cert`"), "{log}");
+    }
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_renewal_that_has_lost_its_intermediate_certificate_gets_a_warning() {
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    let issue = |has_intermediate: bool| {
+        let [own, other] = ["localhost", "authority"]
+            .map(|name| rcgen::generate_simple_self_signed([name.to_owned()]).expect("a name"));
+        let intermediate = if has_intermediate { other.cert.pem() } else { String::new() };
+        let pem = own.cert.pem() + &intermediate + &own.signing_key.serialize_pem();
+        std::fs::write(&file, pem).expect("the file is writable");
+    };
+    let path = file.path().to_str().expect("text");
+    issue(true);
+    let (mut child, address) = start_with(&["--tls-cert", path, "--tls-key", path]).await;
+    // The server answers only once it handles signals.
+    assert_eq!(request(address, "GET", "/", &[]).await.status, 400);
+
+    for (has_intermediate, is_warned) in [(true, false), (false, true), (false, false)] {
+        issue(has_intermediate);
+        signal(&child, "-HUP").await;
         let log = log_until(&mut child, "is reloaded").await;
-        assert_eq!(log.matches("`--tls-cert`").count(), warnings, "{log}");
+        assert_eq!(log.contains("fullchain.pem"), is_warned, "{log}");
     }
 }
 
