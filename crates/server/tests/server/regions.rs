@@ -12,9 +12,11 @@ use tokio::sync::watch;
 
 use crate::counter::json;
 use crate::deploy::deploy;
-use crate::nodes::{NATS, introduce, start_nats, until_ready};
+use crate::nodes::{introduce, newest_nats, start_nats, until_ready, version_of};
 use crate::program::{log_until, start_with};
 use crate::support::{Client, free_address, request, within};
+
+const SYNC: &str = "sync_interval: always";
 
 /// A NATS server, and a node with a counter.
 struct Region {
@@ -26,7 +28,7 @@ struct Region {
 impl Region {
     async fn start(file: &Path, configuration: &str) -> Option<Self> {
         fs::write(file, configuration).expect("the folder is writable");
-        let nats = start_nats(NATS, &[format!("--config={}", file.display())])?;
+        let nats = start_nats(newest_nats(), &[format!("--config={}", file.display())])?;
         let (node, address) = start_with(&[
             "--listen=127.0.0.1",
             &format!("--nats=nats://{}", nats.address),
@@ -57,8 +59,11 @@ pub(crate) fn configurations(folder: &Path, hub: SocketAddr, to_hub: SocketAddr)
     fs::write(folder.join("hub.crt"), made.cert.pem()).expect("the folder is writable");
     fs::write(folder.join("hub.key"), made.signing_key.serialize_pem()).expect("as before");
     let folder = folder.to_string_lossy().replace('\\', "/");
+    // NATS 2.9 refuses a setting that it does not know.
+    let sync = if version_of(newest_nats()) < vec![2, 10] { "" } else { SYNC };
     ["nats/hub.conf", "nats/leaf.conf"].map(|file| {
         deploy(file)
+            .replace(SYNC, sync)
             .replace("$CHANGE-ME", "\"s3cret\"")
             .replace("CHANGE-ME", "s3cret")
             .replace("0.0.0.0:7422", &hub.to_string())
@@ -66,6 +71,22 @@ pub(crate) fn configurations(folder: &Path, hub: SocketAddr, to_hub: SocketAddr)
             .replace("/etc/nats", &folder)
             .replace("/var/lib/nats", &folder)
     })
+}
+
+#[tokio::test]
+async fn the_hub_syncs_each_change() {
+    if version_of(newest_nats()) < vec![2, 10] {
+        return harness::skip::because("there is no nats-server 2.10 or newer on PATH");
+    }
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let [leaves, monitor] = [(); 2].map(|()| free_address());
+    let [hub, _] = configurations(folder.path(), leaves, leaves);
+    let file = folder.path().join("hub.conf");
+
+    let _hub = Region::start(&file, &format!("{hub}http: '{monitor}'")).await;
+
+    let state = json(&request(monitor, "GET", "/jsz", &[]).await);
+    assert_eq!(state["config"]["sync_always"], true, "{state}");
 }
 
 /// A connection to `far`. While it is cut, bytes wait, as they do when packets are lost and TCP repeats them.

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use super::jetstream::create_stream;
 use super::{Node, contract, piece};
-use crate::nodes::{NATS, start_nats};
+use crate::nodes::{newest_nats, start_nats};
 use crate::program::program;
 use crate::regions::configurations;
 use crate::support::free_address;
@@ -19,7 +19,7 @@ fn start(change: impl Fn(String, &TempDir) -> String) -> Option<(Nats, Nats, Tem
     let start = |name, text| {
         let file = folder.path().join(name);
         std::fs::write(&file, text).expect("it is writable");
-        start_nats(NATS, &[format!("--config={}", file.display())])
+        start_nats(newest_nats(), &[format!("--config={}", file.display())])
     };
     let [hub, leaf] = configurations(folder.path(), leaf_address, leaf_address);
     Some((start("hub.conf", hub)?, start("leaf.conf", change(leaf, &folder))?, folder))
