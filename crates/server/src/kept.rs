@@ -6,6 +6,7 @@
 //! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a backup.
 
 mod error;
+mod eviction;
 mod file;
 mod growth;
 mod index;
@@ -65,18 +66,19 @@ enum Place {
 }
 
 impl Opened {
-    /// Opens the file, unless the server is a node with `nats`.
+    /// Opens the file. A node with `nats` moves the rooms of the file to the stream instead.
     pub(crate) fn new(
         KeptRooms { file, replicas, limits }: KeptRooms,
         nats: Option<NatsConfig>,
         login: NatsLogin,
     ) -> Result<Self, RoomsError> {
         let Some(nats) = nats else {
+            file::note::check_for_server(&file)?;
             return Ok(Self { place: Place::File(file::FileStore::open(file)?), limits });
         };
-        file::note::leave(&file);
         let shape = Shape { replicas, bytes: limits.store_bytes };
         let settings = Settings { nats, login, shape };
+        transfer::move_to_stream(&file, &settings)?;
         Ok(Self { place: Place::JetStream(Box::new(settings)), limits })
     }
 

@@ -16,16 +16,16 @@ use crate::kept::{KeptRooms, Limits, Shape};
 #[command(next_help_heading = "Kept rooms")]
 pub(super) struct KeptOptions {
     /// Keep the encrypted rooms of pages that ask for it, in this file, which is created if there is none; with
-    /// `--nats` the rooms are in JetStream, and an existing file is marked as unused [default: no room is kept, and
+    /// `--nats` the rooms are in JetStream, and those of an existing file move there [default: no room is kept, and
     /// none with an empty name]
     #[arg(long, value_name = "FILE", env = "SEESAW_KEEP_ROOMS",
           value_parser = OsStringValueParser::new().map(PathBuf::from))]
     keep_rooms: Option<PathBuf>,
 
-    /// For how many days a room is kept after a page has last opened it; only the time during which a server runs
-    /// counts
-    #[arg(long, value_name = "DAYS", default_value_t = 180, value_parser = days, env = "SEESAW_KEEP_DAYS")]
-    keep_days: u32,
+    /// Delete a room when no page has opened it for this many days; only the time during which a server runs counts
+    /// [default: only a full store deletes rooms, the oldest first, and none that was opened in the last 180 days]
+    #[arg(long, value_name = "DAYS", value_parser = days, env = "SEESAW_KEEP_DAYS")]
+    keep_days: Option<u32>,
 
     /// The size of one kept room; the default is also the most
     #[arg(long, value_name = "SIZE", default_value = "12MiB", value_parser = room_size,
@@ -74,7 +74,7 @@ impl KeptOptions {
             store_bytes: self.size.max_kept_size,
             address_rooms: self.address_rooms,
             address_bytes: self.address_growth,
-            lifetime: Duration::from_hours(24) * self.keep_days,
+            lifetime: self.keep_days.map(|days| Duration::from_hours(24) * days),
         };
         Some(KeptRooms { file, replicas: self.size.shape().replicas, limits })
     }

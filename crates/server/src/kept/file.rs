@@ -23,6 +23,7 @@ pub(super) use self::worker::start;
 use super::error::RoomsError;
 use super::index::{FORMAT, Room, UnreadableIndex};
 use crate::system::sandbox::{self, Access};
+use crate::system::whole_file::{Readers, Unfinished};
 
 /// The size of redb's cache. The system caches the file too.
 const CACHE_BYTES: usize = 16 << 20;
@@ -60,6 +61,11 @@ enum Fault {
         "`--replace` replaces only an earlier backup, and this is a server's store, damaged, or something else"
     )]
     NoBackup,
+    #[error(
+        "the store lacks {lacking} of the {all} rooms of the earlier backup, so that backup stays; if the store was \
+         lost, run `rooms restore`, and otherwise move the earlier backup away"
+    )]
+    Shrunk { lacking: u64, all: u64 },
     #[error("a server has started with the file while it was read; run the command again")]
     Started,
     #[error(
@@ -67,6 +73,11 @@ enum Fault {
          file, remove {}", .0.display()
     )]
     Unused(PathBuf),
+    #[error(
+        "its rooms have moved to JetStream, and may have changed there; give `--nats`, or bring them back with `rooms \
+         back-up --nats` and `rooms restore`, or remove {} to serve the file as it is", .0.display()
+    )]
+    Outdated(PathBuf),
     #[error(transparent)]
     Index(#[from] UnreadableIndex),
     // Not `transparent`, so that `main` can find a permission error in the chain of causes.
@@ -156,10 +167,7 @@ impl FileStore {
         let mut store = Self { path, database: None, is_checked: false };
         match store.database().map(drop) {
             Err(fault) if !fault.is_lack_of_space() => Err(fault.at(&store.path)),
-            _ => {
-                note::remove(&store.path);
-                Ok(store)
-            }
+            _ => Ok(store),
         }
     }
 
@@ -173,9 +181,14 @@ impl FileStore {
     fn database(&mut self) -> Result<&Database, Fault> {
         let database = match self.database.take() {
             Some(database) => database,
-            None => match self.path.metadata().map_or(0, |file| file.len()) {
-                0 => create(&self.path)?,
-                bytes => {
+            None => match self.path.metadata().map(|file| file.len()) {
+                Err(_) => {
+                    let database = create(&self.path)?;
+                    self.is_checked = true;
+                    database
+                }
+                Ok(0) => fill_empty(&self.path)?,
+                Ok(bytes) => {
                     let checks = !self.is_checked && bytes <= QUICKLY_CHECKED_BYTES;
                     let database = open_existing(&self.path, checks)?;
                     self.is_checked |= checks;
@@ -223,7 +236,16 @@ fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {
     Ok(database)
 }
 
+/// Creates a store. redb can't open a database whose creation was interrupted, so the file gets its name last.
 fn create(path: &Path) -> Result<Database, Fault> {
+    let unfinished = Unfinished::begin(path, Readers::Usual)?;
+    fill_empty(unfinished.path())?.close()?;
+    unfinished.finish()?;
+    open_existing(path, false)
+}
+
+/// Makes a store of an empty file. An operator may have made that file, in a folder where the server can make none.
+fn fill_empty(path: &Path) -> Result<Database, Fault> {
     let database = builder().create(path).map_err(Fault::of).or_else(|fault| {
         if fault.is_lack_of_space() {
             // Truncate the file, because a partial header would look like another program's file.
@@ -232,14 +254,5 @@ fn create(path: &Path) -> Result<Database, Fault> {
         Err(fault)
     })?;
     tables::initialize(&database)?;
-    sync_name(path)?;
     Ok(database)
-}
-
-/// Makes a new file's entry in its folder durable. Only Unix lets a program open a folder.
-fn sync_name(path: &Path) -> io::Result<()> {
-    match path.canonicalize()?.parent() {
-        Some(folder) if cfg!(unix) => std::fs::File::open(folder)?.sync_all(),
-        _ => Ok(()),
-    }
 }

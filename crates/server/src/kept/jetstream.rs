@@ -6,6 +6,7 @@
 //! pieces is removed afterwards, and [`sweep`] removes what a crash leaves behind.
 
 mod archive;
+mod evict;
 mod exchange;
 mod fault;
 mod reader;
@@ -78,7 +79,12 @@ pub(super) fn start(
         let Some(stream) = settings.connect().await else { return };
         let node = Arc::new(Node::new(stream, rules, statistics));
         let watch = Watch::new(&node, settings.shape);
-        tokio::join!(watch.run(), node.accept(jobs, &tracker), sweep::repeat(&node));
+        tokio::join!(
+            watch.run(),
+            node.accept(jobs, &tracker),
+            sweep::repeat(&node),
+            evict::repeat(&node)
+        );
     }));
     sender
 }
@@ -113,6 +119,11 @@ impl Node {
 
     fn turn(&self, room: &RoomKey) -> &Mutex<()> {
         &self.turns[usize::from(u16::from_be_bytes([room[0], room[1]])) % self.turns.len()]
+    }
+
+    /// By how many bytes the rooms may grow if the stream holds `bytes`.
+    fn space(&self, bytes: u64) -> u64 {
+        self.rules.space(bytes).min(self.stream.capacity().saturating_sub(bytes))
     }
 
     fn now(&self) -> Time {

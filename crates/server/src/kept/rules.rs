@@ -1,12 +1,14 @@
 //! Decides what a request does to a room, and what its response holds. Both stores follow these rules.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use seesaw_protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use sha2::{Digest, Sha256};
 
+use super::eviction::Eviction;
 use super::growth::DailyGrowth;
 use super::index::{Entry, Index, RoomKey};
 use super::memory::Reservation;
@@ -16,6 +18,9 @@ use crate::net::hourly_quota::HourlyQuota;
 /// A read renews a room only if the last renewal is at least this old. To make up for that, a room lives this much
 /// longer than its lifetime, so that it never expires early.
 const RENEWAL: Duration = Duration::from_hours(24);
+
+/// Without a lifetime, a room that nobody has opened for this long may have to make space for other rooms.
+const IDLE: Duration = Duration::from_hours(180 * 24);
 
 /// The operator's limits.
 #[derive(Clone, Copy, Debug)]
@@ -28,8 +33,8 @@ pub(crate) struct Limits {
     pub(crate) address_rooms: usize,
     /// By how many bytes one address may make the store grow in a day.
     pub(crate) address_bytes: u64,
-    /// How long a room is kept after a page has last opened it.
-    pub(crate) lifetime: Duration,
+    /// How long a room is kept after a page has last opened it; `None` for as long as the store has space.
+    pub(crate) lifetime: Option<Duration>,
 }
 
 /// A request on its way through a store. A store may plan a request more than once.
@@ -146,6 +151,8 @@ pub(super) struct Rules {
     limits: Limits,
     new_rooms: Mutex<HourlyQuota>,
     growth: Mutex<DailyGrowth>,
+    /// The largest growth that has found no space since the last eviction began.
+    refused_bytes: AtomicU64,
 }
 
 impl Rules {
@@ -154,6 +161,7 @@ impl Rules {
             limits,
             new_rooms: Mutex::new(HourlyQuota::new(limits.address_rooms)),
             growth: Mutex::new(DailyGrowth::new(limits.address_bytes)),
+            refused_bytes: AtomicU64::new(0),
         }
     }
 
@@ -162,9 +170,36 @@ impl Rules {
         self.limits.store_bytes.saturating_sub(charged)
     }
 
+    /// Whether a room is deleted even if the store has space.
     pub(super) fn is_expired(&self, room: &Index, now: Time) -> bool {
-        let [min_age, _] = now.since(room.renewed);
-        min_age > self.limits.lifetime + RENEWAL
+        match self.limits.lifetime {
+            Some(lifetime) => is_unopened_for(lifetime, room, now),
+            // A stream keeps the index of a room whose last piece was deleted.
+            None => !room.exists() && is_idle(room, now),
+        }
+    }
+
+    /// Whether idle rooms must make space in a store that may grow by `free` bytes.
+    pub(super) fn needs_eviction(&self, free: u64) -> bool {
+        self.limits.lifetime.is_none() && free < self.wanted_bytes()
+    }
+
+    /// Begins to choose rooms for eviction. None are chosen unless the store [needs it](Self::needs_eviction).
+    pub(super) fn begin_eviction(&self, free: u64) -> Eviction {
+        // Free more than is wanted, so that the next change does not start another search.
+        let goal =
+            if self.needs_eviction(free) { self.wanted_bytes() + self.headroom() } else { 0 };
+        self.refused_bytes.store(0, Ordering::Relaxed);
+        Eviction::new(free, goal)
+    }
+
+    fn wanted_bytes(&self) -> u64 {
+        self.headroom().max(self.refused_bytes.load(Ordering::Relaxed))
+    }
+
+    /// A store counts as full when it has less space than this, so that there is space before a page is refused.
+    fn headroom(&self) -> u64 {
+        self.limits.room_bytes.min(self.limits.store_bytes / 16)
     }
 
     /// Plans a request to a room whose current index is `before`. Fails if there is no memory for the response.
@@ -220,6 +255,9 @@ impl Rules {
             Space::ReadOnly => !request.wants_change(),
         };
         if !fits {
+            if grown <= self.limits.store_bytes {
+                self.refused_bytes.fetch_max(grown, Ordering::Relaxed);
+            }
             return Err(Refusal::StoreFull);
         }
         self.growth().give_back(source, std::mem::take(&mut request.taken_bytes));
@@ -239,6 +277,16 @@ impl Rules {
     }
 }
 
+/// Whether a room may be evicted.
+pub(super) fn is_idle(room: &Index, now: Time) -> bool {
+    is_unopened_for(IDLE, room, now)
+}
+
+fn is_unopened_for(time: Duration, room: &Index, now: Time) -> bool {
+    let [min_age, _] = now.since(room.renewed);
+    min_age > time + RENEWAL
+}
+
 #[cfg(test)]
 pub(super) mod tests {
     use std::net::IpAddr;
@@ -252,7 +300,7 @@ pub(super) mod tests {
         store_bytes: 1 << 30,
         address_rooms: 1_000,
         address_bytes: 1 << 30,
-        lifetime: Duration::from_secs(10 * DAY_S),
+        lifetime: Some(Duration::from_secs(10 * DAY_S)),
     };
     const PLENTY: Space = Space::Bytes(u64::MAX);
 
@@ -300,6 +348,28 @@ pub(super) mod tests {
         let rules = Rules::new(LIMITS);
         assert!(!rules.is_expired(&room([(1, 5)]), at(DAY_S - 1 + 10 * DAY_S)));
         assert!(rules.is_expired(&room([(1, 5)]), at(11 * DAY_S + 1)));
+    }
+
+    #[test]
+    fn without_a_lifetime_no_room_expires_and_only_a_full_store_evicts() {
+        let rules = Rules::new(Limits { lifetime: None, ..LIMITS });
+        assert!(!rules.is_expired(&room([(1, 5)]), at(10_000 * DAY_S)));
+        assert!(rules.is_expired(&Index::default(), at(10_000 * DAY_S)), "it holds nothing");
+        assert!(!rules.needs_eviction(LIMITS.room_bytes));
+        assert!(rules.needs_eviction(LIMITS.room_bytes - 1));
+        assert!(!Rules::new(LIMITS).needs_eviction(0), "a lifetime is a promise");
+    }
+
+    #[test]
+    fn a_refused_piece_that_exceeds_the_headroom_of_a_small_store_starts_an_eviction() {
+        let rules = Rules::new(Limits { lifetime: None, store_bytes: 16_000, ..LIMITS });
+        for (length, is_needed) in [(20_000, false), (9_000, true)] {
+            let mut request = request(1, Some((1, length)), &[]);
+            rules.plan(&mut request, &Index::default(), Space::Bytes(5_000), at(0)).unwrap();
+            assert_eq!(rules.needs_eviction(5_000), is_needed, "{length}");
+        }
+        assert!(rules.begin_eviction(5_000).is_needed_at(9_000));
+        assert!(!rules.needs_eviction(5_000));
     }
 
     #[test]

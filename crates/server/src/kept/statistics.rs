@@ -107,7 +107,8 @@ impl Statistics {
             let so_far = self.expired.inc_by(rooms) + rooms;
             info!(
                 rooms,
-                so_far, "rooms are deleted, because nobody has opened them for `--keep-days`"
+                so_far,
+                "rooms are deleted that nobody has opened for `--keep-days`, or for 180 days in a full store"
             );
         }
     }

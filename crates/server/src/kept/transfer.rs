@@ -1,9 +1,12 @@
 //! Copies rooms from either store into a backup, and from a backup into either store. The store is the stream if
 //! there are settings for it, and otherwise the file.
 
+use std::panic::resume_unwind;
 use std::path::Path;
+use std::thread;
 
 use anstream::eprintln;
+use tracing::info;
 
 use super::error::RoomsError;
 use super::file::{Backup, FileStore, Snapshot, note};
@@ -39,7 +42,7 @@ pub(crate) fn back_up(
         let store = Archive::open(settings, false)?;
         copy(store.rooms(), store.bytes, add)?
     } else {
-        note::check_absent(file)?;
+        note::check_for_backup(file)?;
         let store = Snapshot::open(file)?;
         copy(store.rooms()?, store.bytes, add)?
     };
@@ -62,12 +65,45 @@ pub(crate) fn restore(
     if let Some(settings) = stream {
         let store = Archive::open(settings, true)?;
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
-        Ok(format!("rooms restored to the stream {}: {rooms}", store.name()))
-    } else {
-        let mut store = FileStore::open(file.to_owned())?;
-        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
-        Ok(format!("rooms restored to {}: {rooms}", file.display()))
+        return Ok(format!("rooms restored to the stream {}: {rooms}", store.name()));
     }
+    let rooms = if file.exists() {
+        let mut store = FileStore::open(file.to_owned())?;
+        copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?
+    } else {
+        let store = Backup::begin_store(file)?;
+        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
+        store.finish()?;
+        rooms
+    };
+    note::remove(file)?;
+    Ok(format!("rooms restored to {}: {rooms}", file.display()))
+}
+
+/// Adds the rooms of a node's `file` to the stream, unless there is no such file or they have moved already.
+pub(super) fn move_to_stream(file: &Path, settings: &Settings) -> Result<(), RoomsError> {
+    let has_content = file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
+    if !has_content || note::says_moved(file) {
+        return Ok(());
+    }
+    let copy_rooms = || {
+        // This fails while another server still changes the rooms.
+        drop(FileStore::open(file.to_owned())?);
+        let old = Snapshot::open(file)?;
+        let new = Archive::open(settings, true)?;
+        copy(old.rooms()?, old.bytes, |rooms| new.add(rooms))
+    };
+    // The archive has a runtime of its own, which can't run on a thread of the server's runtime.
+    let copied = thread::scope(|scope| scope.spawn(copy_rooms).join());
+    let rooms = copied.unwrap_or_else(|panic| resume_unwind(panic)).map_err(|cause| {
+        let what = format!(
+            "the rooms of {} must move to JetStream first (to start without them, move that file away)",
+            file.display()
+        );
+        RoomsError::new(what, cause)
+    })?;
+    info!(rooms, file = %file.display(), "the rooms have moved from the file to JetStream");
+    note::leave(file)
 }
 
 /// Passes the rooms in batches to `add`, which returns how many of them it has omitted. Returns the total number of

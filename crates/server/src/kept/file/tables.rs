@@ -9,8 +9,9 @@ use redb::{
 use seesaw_protocol::kept::{Piece, PieceId, Refusal, Response};
 
 use super::Fault;
+use crate::kept::eviction::Eviction;
 use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
-use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space};
+use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space, is_idle};
 use crate::kept::time::{TICK, Time, system_s};
 
 /// The numbers under [`FORMAT_KEY`], [`BYTES_KEY`] and [`SERVED_KEY`].
@@ -93,6 +94,23 @@ pub(super) fn add_rooms(database: &Database, rooms: &[Room]) -> Result<u64, Faul
 /// The total size of all rooms, as it counts towards the store's limit.
 pub(super) fn stored_bytes(transaction: &ReadTransaction) -> Result<u64, Fault> {
     Ok(transaction.open_table(NUMBERS)?.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value()))
+}
+
+/// How many rooms of `earlier` are not in `present`, and how many rooms `earlier` has.
+pub(super) fn count_lacking(
+    present: &ReadTransaction,
+    earlier: &ReadTransaction,
+) -> Result<(u64, u64), Fault> {
+    let present = present.open_table(ROOMS)?;
+    let earlier = earlier.open_table(ROOMS)?;
+    let mut lacking = 0;
+    for row in earlier.iter()? {
+        let (key, _) = row?;
+        if present.get(key.value())?.is_none() {
+            lacking += 1;
+        }
+    }
+    Ok((lacking, earlier.len()?))
 }
 
 pub(super) fn read_rooms(
@@ -198,14 +216,19 @@ impl<'a> Tables<'a> {
         Ok(Ok(plan.into_response(pieces)))
     }
 
-    /// Checks the next few rooms from `start`, and deletes the expired ones. Returns the number of deleted rooms, and
-    /// the `start` for the next call, which is `None` when no rooms are left.
+    /// Checks the next few rooms from `start`, and deletes the expired ones. The last step also deletes the rooms that
+    /// all steps have chosen in `eviction`. Returns the number of deleted rooms, and the `start` for the next call,
+    /// which is `None` when no rooms are left.
     pub(super) fn sweep(
         &mut self,
         start: Bound<RoomKey>,
+        eviction: &mut Eviction,
         rules: &Rules,
         system_s: u64,
     ) -> Result<(u64, Option<Bound<RoomKey>>), Fault> {
+        if start == Bound::Unbounded {
+            *eviction = rules.begin_eviction(rules.space(self.bytes));
+        }
         let mut expired = Vec::new();
         let mut next = None;
         for row in self.rooms.range((start, Bound::Unbounded))?.take(SWEPT_ROOMS) {
@@ -215,12 +238,31 @@ impl<'a> Tables<'a> {
             next = Some(Bound::Excluded(room));
             if rules.is_expired(&index, self.now(system_s)) {
                 expired.push((room, index));
+            } else if is_idle(&index, self.now(system_s)) {
+                eviction.offer(room, &index);
             }
         }
         for (room, index) in &expired {
             self.replace(*room, index, &RoomUpdate::between(index, Index::default()))?;
         }
-        Ok((expired.len() as u64, next))
+        let evicted = if next.is_none() { self.evict(eviction, rules, system_s)? } else { 0 };
+        Ok((expired.len() as u64 + evicted, next))
+    }
+
+    /// Deletes the chosen rooms that are still idle, until there is space. Returns their number.
+    fn evict(&mut self, eviction: &Eviction, rules: &Rules, system_s: u64) -> Result<u64, Fault> {
+        let mut evicted = 0;
+        for room in eviction.rooms() {
+            if !eviction.is_needed_at(rules.space(self.bytes)) {
+                break;
+            }
+            let index = self.index(room)?;
+            if index.exists() && is_idle(&index, self.now(system_s)) {
+                self.replace(room, &index, &RoomUpdate::between(&index, Index::default()))?;
+                evicted += 1;
+            }
+        }
+        Ok(evicted)
     }
 
     const fn now(&self, system_s: u64) -> Time {
@@ -267,12 +309,27 @@ mod tests {
     use redb::backends::InMemoryBackend;
 
     use super::*;
+    use crate::kept::rules::Limits;
     use crate::kept::rules::tests::{DAY_S, LIMITS, request};
 
     fn database() -> Database {
         let database = Database::builder().create_with_backend(InMemoryBackend::new()).unwrap();
         initialize(&database).unwrap();
         database
+    }
+
+    /// Takes all steps of a search, and returns the number of deleted rooms.
+    fn sweep_all(database: &Database, rules: &Rules, now_s: u64) -> u64 {
+        let mut eviction = Eviction::default();
+        let mut next = Some(Bound::Unbounded);
+        let mut deleted = 0;
+        while let Some(start) = next {
+            let (step, _) =
+                transact(database, |it| it.sweep(start, &mut eviction, rules, now_s)).unwrap();
+            deleted += step.0;
+            next = step.1;
+        }
+        deleted
     }
 
     #[test]
@@ -286,16 +343,7 @@ mod tests {
             };
             transact(&database, all).unwrap()
         };
-        let sweep = |now_s| {
-            let mut next = Some(Bound::Unbounded);
-            let mut expired = 0;
-            while let Some(start) = next {
-                let (step, _) = transact(&database, |it| it.sweep(start, &rules, now_s)).unwrap();
-                expired += step.0;
-                next = step.1;
-            }
-            expired
-        };
+        let sweep = |now_s| sweep_all(&database, &rules, now_s);
         serve((0..200).map(|room| request(room, Some((1, 5)), &[])).collect(), 0);
         assert_eq!(sweep(365 * DAY_S), 0, "the system's clock alone deletes nothing");
         let run_until = |days| {
@@ -313,6 +361,38 @@ mod tests {
         assert_eq!(sweep(run_until(24)), 1);
         assert_eq!(serve(Vec::new(), 0).1, Totals { rooms: 0, bytes: 0 });
         assert!(database.begin_read().unwrap().open_table(PIECES).unwrap().is_empty().unwrap());
+    }
+
+    #[test]
+    fn by_default_idle_rooms_go_only_from_a_full_store_and_the_oldest_first() {
+        let database = database();
+        // A room counts as 1,000 bytes, and so does the headroom.
+        let rules = Rules::new(Limits { lifetime: None, store_bytes: 16_000, ..LIMITS });
+        let serve = |day: u64, mut request: RoomRequest| {
+            let serve = |tables: &mut Tables<'_>| {
+                tables.served_s = day * DAY_S;
+                tables.numbers.insert(SERVED_KEY, tables.served_s)?;
+                tables.is_changed = true;
+                tables.serve(&mut request, &rules, Space::Bytes(u64::MAX), day * DAY_S)
+            };
+            transact(&database, serve).unwrap().0.unwrap()
+        };
+        let add = |day, room| serve(day, request(room, Some((1, 680)), &[]));
+        for room in 0..14 {
+            add(room.into(), room);
+        }
+        add(170, 14);
+        add(170, 15);
+        assert_eq!(sweep_all(&database, &rules, 170 * DAY_S), 0, "no room is idle");
+
+        serve(900, request(15, None, &[1]));
+        serve(900, request(0, None, &[]));
+        assert_eq!(sweep_all(&database, &rules, 900 * DAY_S), 0, "there is space");
+
+        add(900, 16);
+        assert_eq!(sweep_all(&database, &rules, 900 * DAY_S), 2);
+        let is_gone = |room: &u8| serve(900, request(*room, None, &[])).pieces.is_empty();
+        assert_eq!((0..15).filter(is_gone).collect::<Vec<_>>(), [1, 2]);
     }
 
     #[test]

@@ -1,12 +1,11 @@
 //! The thread that owns the file. It serves all waiting requests in one transaction, so they share one commit, and
 //! answers them when that commit is durable.
 
-use std::iter;
 use std::ops::Bound;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{iter, mem, thread};
 
 use redb::Database;
 use seesaw_protocol::kept::{Refusal, Response};
@@ -16,6 +15,7 @@ use tracing::{error, info};
 use super::disk::Disk;
 use super::tables::{Tables, transact, used_bytes};
 use super::{Fault, FileStore, catch_damage};
+use crate::kept::eviction::Eviction;
 use crate::kept::index::RoomKey;
 use crate::kept::rules::{Rules, Space};
 use crate::kept::time::{TICK, system_s};
@@ -42,7 +42,8 @@ pub(in crate::kept) fn start(
 ) -> SyncSender<Job> {
     let (sender, jobs) = sync_channel(WAITING_REQUESTS);
     statistics.set_ready(store.database.is_some() && store.is_checked);
-    let sweep = Sweep { due: Instant::now(), start: Bound::Unbounded };
+    let sweep =
+        Sweep { due: Instant::now(), start: Bound::Unbounded, eviction: Eviction::default() };
     let disk = Disk::new(store.path.clone());
     let worker =
         Worker { store, disk, rules, statistics, sweep, ticked: Instant::now(), trouble: None };
@@ -69,6 +70,8 @@ struct Worker {
 struct Sweep {
     due: Instant,
     start: Bound<RoomKey>,
+    /// The choice of the present search, or of the last one.
+    eviction: Eviction,
 }
 
 struct Trouble {
@@ -93,7 +96,7 @@ impl Worker {
         }
         self.look_at_disk(0);
         loop {
-            if Instant::now() >= self.sweep.due {
+            if Instant::now() >= self.sweep.due || self.should_evict_now() {
                 self.sweep();
             }
             if self.ticked.elapsed() >= TICK {
@@ -148,6 +151,14 @@ impl Worker {
         self.statistics.set_full(self.disk.is_full());
     }
 
+    /// Whether the store is full and a search may help. After a search that found too little, the next one can wait.
+    fn should_evict_now(&self) -> bool {
+        let free = self.rules.space(self.statistics.bytes.get());
+        self.store.database.is_some()
+            && self.sweep.eviction.is_enough()
+            && self.rules.needs_eviction(free)
+    }
+
     fn lacks_space(&self) -> bool {
         self.trouble.as_ref().is_some_and(|trouble| trouble.is_lack_of_space)
     }
@@ -187,7 +198,9 @@ impl Worker {
     fn sweep(&mut self) {
         let start = self.sweep.start;
         let system_s = system_s();
-        let step = self.transact(|tables, rules| tables.sweep(start, rules, system_s));
+        let mut eviction = mem::take(&mut self.sweep.eviction);
+        let step =
+            self.transact(|tables, rules| tables.sweep(start, &mut eviction, rules, system_s));
         let (pause, start) = match step {
             Some((expired, next)) => {
                 self.statistics.count_expired(expired);
@@ -195,7 +208,7 @@ impl Worker {
             }
             None => (10 * PAUSE, start),
         };
-        self.sweep = Sweep { due: Instant::now() + pause, start };
+        self.sweep = Sweep { due: Instant::now() + pause, start, eviction };
     }
 
     /// Runs `work` in a transaction. Returns `None` after a fault.

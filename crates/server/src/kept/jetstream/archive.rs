@@ -42,7 +42,9 @@ impl Archive {
                 return Err(Fault::Disconnected);
             }
             let info = if creates {
-                setup::open_or_create(&stream, settings.shape).await?
+                let info = setup::open_or_create(&stream, settings.shape).await?;
+                setup::check_durability(&stream, &info.config)?;
+                info
             } else {
                 setup::open(&stream).await?
             };

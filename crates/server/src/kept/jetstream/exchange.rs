@@ -35,9 +35,7 @@ impl<'a> Exchange<'a> {
         let room = self.request.room;
         let _turn =
             if self.request.wants_change() { Some(node.turn(&room).lock().await) } else { None };
-        let bytes = node.statistics.bytes.get();
-        let in_stream = node.stream.capacity().saturating_sub(bytes);
-        let mut space = Space::Bytes(node.rules.space(bytes).min(in_stream));
+        let mut space = Space::Bytes(node.space(node.statistics.bytes.get()));
         for _ in 0..ATTEMPTS {
             match self.attempt(space).await {
                 Ok(Some(answer)) => return Ok(answer),

@@ -38,6 +38,18 @@ pub(super) enum Fault {
         "the stream can't be set up for {0} NATS servers (see `--keep-replicas` and `--max-kept-size`): {1}"
     )]
     Setup(usize, jetstream::Error),
+    #[error(
+        "a cluster of NATS {0} loses confirmed changes when one of its servers fails; upgrade to nats-server 2.10.27 \
+         or newer, or give `--keep-replicas 1`"
+    )]
+    OldCluster(String),
+    #[error(
+        "the stream would lose rooms: it needs storage in files, retention by limits, and no `max_age`; change that \
+         with `nats stream edit`, or back the rooms up, delete the stream and restore them"
+    )]
+    Forgetful,
+    #[error("the stream would discard rooms at its limits; set its `discard` to `new`: {0}")]
+    Discarding(jetstream::Error),
     #[error("JetStream has no space: {0}")]
     Full(PublishError),
     #[error("JetStream has not confirmed a change; its disk may be full, so see the log of NATS")]

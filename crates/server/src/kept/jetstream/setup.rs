@@ -126,32 +126,16 @@ pub(super) async fn has_listeners(
     Ok(answers.take(count).take_until(sleep(within)).count().await == count)
 }
 
-/// Whether the stream is in a cluster whose copies can drift apart after a refused message or a change of leader.
-pub(super) fn is_in_old_cluster(stream: &Stream, config: &Config) -> bool {
-    config.num_replicas > 1 && !stream.client.is_server_compatible(2, 10, 27)
-}
-
-/// Warnings for the operator about settings and versions of NATS that can lose rooms or limit their space.
-pub(super) fn warnings(stream: &Stream, config: &Config, shape: Shape) -> Vec<&'static str> {
+/// Fails if the stream's settings or the version of NATS can lose confirmed changes.
+pub(super) fn check_durability(stream: &Stream, config: &Config) -> Result<(), Fault> {
+    // The copies of an older cluster can drift apart after a refused message or a change of leader.
+    if config.num_replicas > 1 && !stream.client.is_server_compatible(2, 10, 27) {
+        return Err(Fault::OldCluster(stream.client.server_info().version));
+    }
     let forgets = !config.max_age.is_zero()
         || config.storage != StorageType::File
         || config.retention != RetentionPolicy::Limits;
-    let all = [
-        (
-            is_in_old_cluster(stream, config),
-            "a cluster of this version of NATS can lose confirmed changes of rooms when one of its servers fails; \
-             upgrade to nats-server 2.10.27 or newer",
-        ),
-        (
-            forgets,
-            "the stream can lose rooms: it needs storage in files, retention by limits, and no `max_age`",
-        ),
-        (
-            stream.capacity() < shape.bytes && config.max_bytes > 0,
-            "rooms can fill seven eighths of the stream's `max_bytes`, which is less than `--max-kept-size`",
-        ),
-    ];
-    all.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
+    if forgets { Err(Fault::Forgetful) } else { Ok(()) }
 }
 
 /// The stream's description, which names its format.

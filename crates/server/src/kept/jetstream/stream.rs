@@ -175,6 +175,7 @@ impl Stream {
         let mut message = PublishMessage::build().payload(index.encode().into());
         // A NATS 2.9 cluster checks a nonzero expected sequence only before it replicates a message, so it could accept
         // two concurrent replacements of one index. Giving both the same id makes it drop the second as a duplicate.
+        // A node can't see the version of a cluster behind a leaf node.
         if sequence > 0 {
             message = message.message_id(format!("{}-{sequence}", hex::encode(room)));
         }

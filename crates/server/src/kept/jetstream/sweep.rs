@@ -91,25 +91,23 @@ impl<'a> Sweeper<'a> {
                 reader.repair(&left).await?;
             }
         } else if version.sequence > 0 && self.node.rules.is_expired(&version.index, now) {
-            self.delete(&room, version).await?;
+            delete(self.node, &room, version).await?;
         }
         Ok(&chunks - &listed)
     }
+}
 
-    async fn delete(
-        &self,
-        room: &RoomKey,
-        Version { index, sequence, .. }: Version,
-    ) -> Result<(), Fault> {
-        let Node { stream, statistics, .. } = self.node;
-        // Emptying the room is a change like any other, so it fails if a page opens the room meanwhile.
-        if let Some(emptied) = stream.replace_index(room, sequence, &Index::default()).await? {
-            statistics.count_expired(index.exists().into());
-            for entry in &index.pieces {
-                stream.remove_piece(room, entry).await?;
-            }
-            stream.remove(emptied).await?;
+/// Deletes a room, unless it has changed since `version` was read.
+pub(super) async fn delete(node: &Node, room: &RoomKey, version: Version) -> Result<(), Fault> {
+    let Node { stream, statistics, .. } = node;
+    let Version { index, sequence, .. } = version;
+    // Emptying the room is a change like any other, so it fails if a page opens the room meanwhile.
+    if let Some(emptied) = stream.replace_index(room, sequence, &Index::default()).await? {
+        statistics.count_expired(index.exists().into());
+        for entry in &index.pieces {
+            stream.remove_piece(room, entry).await?;
         }
-        Ok(())
+        stream.remove(emptied).await?;
     }
+    Ok(())
 }

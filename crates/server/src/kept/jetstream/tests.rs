@@ -6,12 +6,13 @@ use tokio::time::Instant;
 use super::*;
 use crate::http::health::Readiness;
 use crate::kept::index::{Entry, Index};
+use crate::kept::rules::Limits;
 use crate::kept::rules::tests::{DAY_S, LIMITS, at};
 use crate::kept::time::TICK;
 
 const SHAPE: Shape = Shape { replicas: None, bytes: LIMITS.store_bytes };
 
-async fn with_node(test: impl AsyncFnOnce(&Node)) {
+async fn with_node(limits: Limits, test: impl AsyncFnOnce(&Node)) {
     let folder = tempfile::tempdir().unwrap();
     let options = ["--jetstream".to_owned(), format!("--store_dir={}", folder.path().display())];
     let nats = match Nats::start("nats-server", &options) {
@@ -22,14 +23,14 @@ async fn with_node(test: impl AsyncFnOnce(&Node)) {
     };
     let client = async_nats::connect(nats.address.to_string()).await.unwrap();
     let statistics = Arc::new(Statistics::new(0, false, Readiness::default()));
-    let node = Node::new(Stream::new(client, "test").await, Rules::new(LIMITS), statistics);
+    let node = Node::new(Stream::new(client, "test").await, Rules::new(limits), statistics);
     setup::open_or_create(&node.stream, SHAPE).await.unwrap();
     test(&node).await;
 }
 
 #[tokio::test]
 async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_the_date() {
-    with_node(async |node| {
+    with_node(LIMITS, async |node| {
         let room = [200; 32];
         let [listed, unlisted] = [1, 2].map(|upload| Entry { id: [0; 16], bytes: 1, upload });
         for entry in [listed, unlisted] {
@@ -53,7 +54,7 @@ async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_th
 
 #[tokio::test]
 async fn the_streams_clock_runs_no_faster_with_more_nodes_or_after_a_jump() {
-    with_node(async |node| {
+    with_node(LIMITS, async |node| {
         let mut watches = [(); 3].map(|()| Watch::new(node, SHAPE));
         let start = Instant::now();
         for (passed, ticks) in [(0, 0), (0, 0), (1, 1), (1, 1), (2, 2), (50_000, 3)] {
@@ -62,6 +63,37 @@ async fn the_streams_clock_runs_no_faster_with_more_nodes_or_after_a_jump() {
             }
             assert_eq!(node.stream.served().await.unwrap().seconds, ticks * TICK.as_secs());
         }
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn by_default_idle_rooms_go_only_from_a_full_stream_and_the_oldest_first() {
+    let limits = Limits { lifetime: None, store_bytes: 100_000, ..LIMITS };
+    with_node(limits, async |node| {
+        let add = async |room: u8, day: u64| {
+            let entry = Entry { id: [0; 16], bytes: 19_000, upload: 1 };
+            node.stream.upload(&[room; 32], &entry, &[7; 19_000]).await.unwrap();
+            let index = Index { renewed: at(day * DAY_S), pieces: vec![entry] };
+            node.stream.replace_index(&[room; 32], 0, &index).await.unwrap();
+        };
+        let left_on = async |day: u64| {
+            sweep::Sweeper::new(node).sweep(at(day * DAY_S)).await.unwrap();
+            evict::evict(node, at(day * DAY_S)).await.unwrap();
+            let mut left = Vec::new();
+            for room in 0..5 {
+                left.extend(node.stream.list(room).await.unwrap().keys().map(|key| key[0]));
+            }
+            left
+        };
+        for (room, day) in [(0, 3), (1, 4), (2, 1), (3, 2)] {
+            add(room, day).await;
+        }
+        assert_eq!(left_on(900).await, [0, 1, 2, 3], "there is space");
+
+        add(4, 100).await;
+        assert_eq!(left_on(100).await, [0, 1, 2, 3, 4], "no room is idle");
+        assert_eq!(left_on(900).await, [0, 1, 3, 4]);
     })
     .await;
 }

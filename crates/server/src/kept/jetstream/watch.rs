@@ -23,25 +23,14 @@ pub(super) struct Watch<'a> {
     /// The value of `--keep-replicas`, until it is applied. It is applied only once, so that nodes with different
     /// values do not keep overwriting each other's setting.
     unapplied_replicas: Option<usize>,
-    /// Whether an attempt to change the stream's discard policy has failed. It is not tried again.
-    is_policy_fixed: bool,
     has_rival: bool,
-    warned: Vec<&'static str>,
     /// The last value of the stream's clock, and when this node first saw that value.
     seen: Option<(Served, Instant)>,
 }
 
 impl<'a> Watch<'a> {
     pub(super) const fn new(node: &'a Node, shape: Shape) -> Self {
-        Self {
-            node,
-            shape,
-            unapplied_replicas: shape.replicas,
-            is_policy_fixed: false,
-            has_rival: false,
-            warned: Vec::new(),
-            seen: None,
-        }
+        Self { node, shape, unapplied_replicas: shape.replicas, has_rival: false, seen: None }
     }
 
     /// Checks the stream in an endless loop, and logs each new reason why it can't be used.
@@ -78,13 +67,17 @@ impl<'a> Watch<'a> {
             let replicas = config.num_replicas;
             let max_bytes = config.max_bytes;
             info!(stream = stream.name, replicas, max_bytes, "rooms are kept in JetStream");
+            if stream.capacity() < self.shape.bytes && max_bytes > 0 {
+                warn!(
+                    "rooms can fill seven eighths of the stream's `max_bytes`, which is less than `--max-kept-size`"
+                );
+            }
             // NATS may have come back with more space.
             statistics.set_full(false);
             statistics.set_ready(true);
         }
         let next = Instant::now() + INTERVAL;
-        self.has_rival = !setup::is_in_old_cluster(stream, &config)
-            && setup::has_listeners(stream, 2, INTERVAL).await?;
+        self.has_rival = setup::has_listeners(stream, 2, INTERVAL).await?;
         if self.has_rival {
             return Err(Fault::Rival);
         }
@@ -92,7 +85,7 @@ impl<'a> Watch<'a> {
         Ok(())
     }
 
-    /// Corrects the stream's replica count and discard policy, and warns of other unsuitable settings.
+    /// Corrects the stream's replica count and discard policy, and fails if it can still lose rooms.
     async fn adjust(&mut self, mut config: Config) -> Result<Config, Fault> {
         let stream = &self.node.stream;
         if let Some(replicas) = self.unapplied_replicas.filter(|it| *it != config.num_replicas) {
@@ -103,18 +96,13 @@ impl<'a> Watch<'a> {
             config.num_replicas = replicas;
         }
         self.unapplied_replicas = None;
-        if config.discard != DiscardPolicy::New
-            && !self.is_policy_fixed
-            && let Err(error) = setup::update(stream, "discard", "new".into()).await
-        {
-            self.is_policy_fixed = true;
-            warn!(%error, "the stream would discard rooms at its limits; set its `discard` to `new`");
+        setup::check_durability(stream, &config)?;
+        if config.discard != DiscardPolicy::New {
+            match setup::update(stream, "discard", "new".into()).await {
+                Err(Fault::Refused(error)) => return Err(Fault::Discarding(error)),
+                updated => updated?,
+            }
         }
-        let warnings = setup::warnings(stream, &config, self.shape);
-        for warning in warnings.iter().filter(|it| !self.warned.contains(it)) {
-            warn!(nats = stream.client.server_info().version, "{warning}");
-        }
-        self.warned = warnings;
         Ok(config)
     }
 

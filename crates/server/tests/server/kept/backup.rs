@@ -10,7 +10,9 @@ use seesaw_protocol::kept::{PIECES, Piece, ROUTE, Request};
 
 use super::file::Folder;
 use super::jetstream::Bus;
-use super::{Node, decoded, piece, post};
+use super::{Node, decoded, ids, piece, post};
+use crate::nodes::{NATS, start_nats};
+use crate::program::program;
 
 const FILE: &str = "--keep-rooms=rooms";
 
@@ -54,7 +56,7 @@ async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
         assert_eq!(node.put(room, pieces[2].clone(), &[]).await, None);
     }
     folder.succeeds(&format!("restore {nats} copy")).await;
-    assert!(node.read(1).await == [pieces[0].clone(), pieces[2].clone()]);
+    assert!(node.read(1).await == pieces, "the node has moved the newer piece of the file");
     folder.fails(&format!("back-up {FILE} stale"), "give this command `--nats`").await;
     let said = folder.succeeds(&format!("back-up {FILE} {nats} --replace copy")).await;
     assert_eq!(said, "rooms in copy: 2\n");
@@ -65,6 +67,107 @@ async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
     assert_eq!(single.read(1).await, pieces);
     assert_eq!(single.read(2).await, pieces[2..]);
     folder.succeeds(&format!("back-up {FILE} --replace copy")).await;
+}
+
+#[tokio::test]
+async fn adding_nats_moves_the_rooms_once_and_removing_it_serves_no_outdated_rooms() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let folder = Folder::new();
+    let nats = stream(&bus);
+    let single = folder.start(&[]).await;
+    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
+    let early = folder.run(&format!("--port=0 {FILE} {nats}")).await;
+    assert!(early.is_err_and(|error| error.contains("stop that server")));
+    single.kill().await;
+
+    let node = folder.start(&[&nats]).await;
+    assert_eq!(node.read(1).await, [piece(1, 5)]);
+    assert_eq!(node.put(1, piece(2, 5), &[1]).await, None);
+    node.kill().await;
+    assert_eq!(folder.start(&[&nats]).await.read(1).await, [piece(2, 5)]);
+
+    let alone = folder.run(&format!("--port=0 {FILE}")).await;
+    assert!(alone.is_err_and(|error| error.contains("have moved to JetStream")));
+    bus.nats.process.kill().expect("it runs");
+    Node::run(program(&[]), &[&format!("--keep-rooms={}", folder.path("rooms").display()), &nats])
+        .await;
+}
+
+#[tokio::test]
+async fn rooms_that_a_released_node_has_only_marked_as_unused_move_too() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let folder = Folder::new();
+    let single = folder.start(&[]).await;
+    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
+    single.kill().await;
+    let note = "with `--nats` the rooms are in JetStream, and this store is not used";
+    fs::write(folder.path("rooms.unused"), note).expect("it is writable");
+
+    let node = folder.start(&[&stream(&bus)]).await;
+
+    assert_eq!(node.read(1).await, [piece(1, 5)]);
+}
+
+#[tokio::test]
+async fn a_node_does_not_start_while_its_rooms_can_not_move() {
+    let Some(plain) = start_nats(NATS, &[]) else { return };
+    let folder = Folder::new();
+    let single = folder.start(&[]).await;
+    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
+    single.kill().await;
+
+    let refused = folder.run(&format!("--port=0 {FILE} --nats={}", plain.address)).await;
+
+    assert!(refused.is_err_and(|it| it.contains("must move") && it.contains("--jetstream")));
+    assert_eq!(folder.start(&[]).await.read(1).await, [piece(1, 5)]);
+}
+
+#[tokio::test]
+async fn a_nightly_backup_of_a_lost_store_keeps_the_earlier_backup() {
+    let folder = Folder::new();
+    let nightly = format!("back-up {FILE} --replace copy");
+    let node = folder.start(&[]).await;
+    for room in 0..6 {
+        assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
+    }
+    folder.succeeds(&nightly).await;
+    assert_eq!(
+        node.ask(5, &Request { delete: ids(&[1]), ..Request::default() }).await.refusal,
+        None
+    );
+    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 5\n");
+    let good = folder.read("copy");
+    node.kill().await;
+
+    fs::remove_file(folder.path("rooms")).expect("it exists");
+    let node = folder.start(&[]).await;
+    folder.fails(&nightly, "lacks 5 of the 5 rooms").await;
+    for room in [0, 10, 11, 12, 13, 14] {
+        assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
+    }
+    folder.fails(&nightly, "lacks 4 of the 5 rooms").await;
+    assert!(folder.read("copy") == good);
+
+    node.kill().await;
+    folder.succeeds(&format!("restore {FILE} copy")).await;
+    assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 10\n");
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_stopped_restore_or_first_start_leaves_no_store() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    assert_eq!(node.put(1, piece(1, 3_000_000), &[]).await, None);
+    folder.succeeds(&format!("back-up {FILE} copy")).await;
+
+    // The signal for an exceeded limit kills the program.
+    for (blocks, words) in [(4_000, "rooms restore copy"), (1, "--port=0")] {
+        let script =
+            format!("ulimit -c 0; ulimit -f {blocks}; seesaw-server {words} --keep-rooms=new");
+        folder.shell(&script, []).await.expect_err("the store is larger");
+        assert!(!folder.path("new").exists(), "{words}");
+    }
 }
 
 #[tokio::test]
@@ -191,7 +294,7 @@ mod slow {
         assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 1\n");
         bus.lose(".0").await;
         bus.node(&[]).await.until_logged("counts as gone").await;
-        assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 0\n");
+        assert_eq!(folder.succeeds(&format!("back-up {nats} new")).await, "rooms in new: 0\n");
         drop(bus);
         folder.fails(&nightly, "not connected").await;
     }

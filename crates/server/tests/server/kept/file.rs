@@ -4,6 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use futures_util::future::join_all;
+use redb::{ReadableTable, TableDefinition};
 use seesaw_protocol::kept::{PIECE_BYTES, Refusal};
 use tempfile::TempDir;
 use tokio::process::Command;
@@ -196,25 +197,44 @@ async fn the_released_store_opens_whole() {
     check_released_rooms(&folder.start(&["--keep-days=36500"]).await).await;
 }
 
+/// Dates the store's first room to 1970, and lets the store have been served for `served_days`.
+fn backdate_first_room(folder: &Folder, served_days: u64) -> Result<(), redb::Error> {
+    let database = redb::Database::open(folder.path("rooms"))?;
+    let transaction = database.begin_write()?;
+    let mut rooms = transaction.open_table(TableDefinition::<[u8; 32], &[u8]>::new("rooms"))?;
+    let first = rooms.first()?.map(|(key, index)| (key.value(), index.value().to_vec()));
+    let (key, index) = first.expect("there are rooms");
+    // The date follows the format, in five bytes.
+    rooms.insert(key, &*[&[1, 0], &index[6..]].concat())?;
+    drop(rooms);
+    let numbers = TableDefinition::<&str, u64>::new("seesaw kept rooms");
+    transaction.open_table(numbers)?.insert("served", served_days * 86_400)?;
+    Ok(transaction.commit()?)
+}
+
 #[tokio::test]
 async fn a_start_long_after_the_date_of_the_rooms_deletes_none() {
-    use redb::{ReadableTable, TableDefinition};
-
     let folder = Folder::new();
     fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
-    let backdate = || {
-        let database = redb::Database::open(folder.path("rooms"))?;
-        let transaction = database.begin_write()?;
-        let mut rooms = transaction.open_table(TableDefinition::<[u8; 32], &[u8]>::new("rooms"))?;
-        let first = rooms.first()?.map(|(key, index)| (key.value(), index.value().to_vec()));
-        let (key, index) = first.expect("there are rooms");
-        // The date follows the format, in five bytes.
-        rooms.insert(key, &*[&[1, 0], &index[6..]].concat())?;
-        drop(rooms);
-        Ok::<_, redb::Error>(transaction.commit()?)
-    };
-    backdate().expect("it is a store");
+    backdate_first_room(&folder, 0).expect("it is a store");
     check_released_rooms(&folder.start(&["--keep-days=1"]).await).await;
+}
+
+#[tokio::test]
+async fn a_forgotten_room_stays_until_its_space_is_needed() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    assert_eq!(node.put(1, piece(1, 16_000), &[]).await, None);
+    node.kill().await;
+    backdate_first_room(&folder, 900).expect("it is a store");
+    let node = folder.start(&["--max-kept-size=20kB"]).await;
+    assert_eq!(node.put(2, piece(1, 5), &[]).await, None);
+    assert_eq!(node.metric("seesaw_kept_rooms").await, 2);
+
+    within(async { while node.put(3, piece(1, 9_000), &[]).await.is_some() {} }).await;
+
+    assert_eq!(node.read(1).await, []);
+    assert_eq!(node.read(2).await, [piece(1, 5)]);
 }
 
 mod slow {

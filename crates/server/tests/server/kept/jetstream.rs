@@ -6,7 +6,7 @@ use seesaw_protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};
-use crate::nodes::{NATS, start_nats, version_of};
+use crate::nodes::{NATS, newest_nats, start_nats, version_of};
 use crate::program::program;
 use crate::support::{free_address, within};
 
@@ -172,6 +172,43 @@ async fn a_nats_without_jetstream_and_a_newer_stream_are_explained() {
 }
 
 #[tokio::test]
+async fn a_stream_that_forgets_confirms_nothing_until_that_is_changed() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let max_age = std::time::Duration::from_hours(24);
+    create_stream(&bus.nats, 1, Config { max_age, ..Config::default() }).await;
+    let nats = format!("--nats={}", bus.nats.address);
+    let mut node = Node::run(program(&[]), &[&nats, "--keep-rooms=nats"]).await;
+    node.until_logged("no `max_age`").await;
+    assert_eq!(node.put(1, piece(1, 1), &[]).await, Some(Refusal::Failed));
+
+    let config = Config { max_age: std::time::Duration::ZERO, ..bus.info().await.config };
+    bus.context().await.update_stream(config).await.expect("the stream exists");
+
+    node.until_ready().await;
+    assert_eq!(node.put(1, piece(1, 1), &[]).await, None);
+}
+
+#[tokio::test]
+async fn a_node_with_a_full_stream_makes_space_by_itself() {
+    let Some(bus) = Bus::start("", "") else { return };
+    create_stream(&bus.nats, 1, Config::default()).await;
+    // A room of 1970, with one piece of 16,000 bytes.
+    let room = format!("seesaw.kept.00.{}", "00".repeat(31));
+    let index = hex::decode(format!("010001{}807d09", "07".repeat(16))).expect("it is hexadecimal");
+    bus.publish(&format!("{room}.0000000000000009.0"), &[7; 16_000]).await;
+    bus.publish(&format!("{room}.index"), &index).await;
+    bus.publish("seesaw.kept.served", (200 * 86_400).to_string().as_bytes()).await;
+    let node = bus.node(&["--max-kept-size=20kB"]).await;
+    assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+    assert_eq!(node.metric("seesaw_kept_expired_total").await, 0);
+
+    within(async { while node.put(2, piece(1, 9_000), &[]).await.is_some() {} }).await;
+
+    assert_eq!(node.metric("seesaw_kept_expired_total").await, 1);
+    assert_eq!(node.read(1).await, [piece(1, 5)]);
+}
+
+#[tokio::test]
 async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
     let Some(bus) = Bus::start("", "") else { return };
     create_stream(&bus.nats, 1, Config::default()).await;
@@ -203,11 +240,29 @@ mod slow {
     }
 
     #[tokio::test]
+    async fn a_cluster_of_an_old_nats_confirms_nothing_unless_one_server_holds_the_rooms() {
+        if version_of(NATS) >= vec![2, 10, 27] {
+            // The remedy is in place on this machine.
+            return;
+        }
+        let Some([bus, _second, _third]) = Bus::cluster(NATS) else { return };
+        let nats = format!("--nats={}", bus.nats.address);
+        let mut node = Node::run(program(&[]), &[&nats, "--keep-rooms=nats"]).await;
+        node.until_logged("upgrade to nats-server").await;
+        assert_eq!(node.put(1, piece(1, 1), &[]).await, Some(Refusal::Failed));
+        assert_eq!(node.readiness().await, 503);
+
+        let node = bus.node(&["--keep-replicas=1"]).await;
+        assert_eq!(node.put(1, piece(1, 1), &[]).await, None);
+    }
+
+    #[tokio::test]
     async fn a_cluster_of_nats_holds_three_copies() {
-        let Some([first, second, _third]) = Bus::cluster(NATS) else { return };
-        let (mut a, b) = tokio::join!(first.node(&[]), second.node(&[]));
-        let is_warned = a.until_logged("rooms are kept").await.contains("upgrade to nats-server");
-        assert_eq!(is_warned, version_of(NATS) < vec![2, 10, 27]);
+        if version_of(newest_nats()) < vec![2, 10, 27] {
+            return harness::skip::because("there is no nats-server 2.10.27 or newer on PATH");
+        }
+        let Some([first, second, _third]) = Bus::cluster(newest_nats()) else { return };
+        let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
         assert_eq!(first.info().await.config.num_replicas, 3);
         contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
     }

@@ -5,7 +5,10 @@ use std::fs;
 use super::file::Folder;
 use super::jetstream::Bus;
 use super::{Node, piece};
+use crate::counter::json;
 use crate::deploy::compose_default;
+use crate::program::log;
+use crate::support::{request, within};
 
 const PAGE: &str = include_str!("../../../../../docs/OPERATING.md");
 
@@ -46,7 +49,7 @@ async fn the_commands_for_compose_find_the_stores_of_the_container() {
         let script = below(&machine, &format!("seesaw-server {arguments}"));
         machine.shell(&script, variables).await.expect(&command);
     }
-    assert!(machine.path("counter.txt").exists());
+    assert!(machine.path("backups/seesaw-counter").exists());
     assert!(machine.path("backups/seesaw-rooms").exists());
 }
 
@@ -64,12 +67,36 @@ async fn the_nightly_backup_of_a_file_fails_after_the_move_to_nats() {
     single.kill().await;
 
     let nightly = first("back-up --keep-rooms");
-    for command in [&nightly, &first("restore --nats")] {
-        machine.shell(command, []).await.expect(command);
-    }
+    machine.shell(&nightly, []).await.expect(&nightly);
     let node = start(first("seesaw-server --nats")).await;
     assert_eq!(node.read(1).await, [piece(1, 5)]);
     let error = machine.shell(&nightly, []).await.expect_err("the file is stale");
     assert!(error.contains("give this command `--nats`"), "{error}");
     machine.shell(&first("back-up --nats"), []).await.expect("it names the stream");
+}
+
+#[tokio::test]
+async fn nodes_work_with_exactly_the_subjects_that_the_page_allows() {
+    let (_, rest) = PAGE.split_once("If NATS restricts subjects").expect("the page says it");
+    let sentence = rest.split_once("`.").expect("it ends with a subject").0;
+    let subjects = sentence.split('`').skip(1).step_by(2);
+    let subjects = subjects.map(|it| format!("'{}'", it.replace("REALM", "seesaw")));
+    let subjects = subjects.collect::<Vec<_>>().join(", ");
+    let user =
+        format!("{{ user: u, permissions: {{ publish: [{subjects}], subscribe: [{subjects}] }} }}");
+    let login = format!("authorization {{ users: [{user}] }}\nno_auth_user: u");
+    let Some(bus) = Bus::start("", &login) else { return };
+    let folder = Folder::new();
+    let [a, b] = ["a", "b"].map(|name| format!("--store={}", folder.path(name).display()));
+    let a = bus.node(&[&a]).await;
+    let b = bus.node(&[&b]).await;
+
+    assert_eq!(a.put(1, piece(1, 5), &[]).await, None);
+    assert_eq!(request(a.address, "POST", "/increment", &[]).await.status, 200);
+
+    assert_eq!(b.put(1, piece(2, 5), &[1]).await, None);
+    let count = async || json(&request(b.address, "GET", "/counter", &[]).await)["value"].clone();
+    within(async { while count().await != "1" || b.metric("seesaw_nodes").await != 1 {} }).await;
+    folder.run(&format!("rooms back-up --nats={} copy", bus.nats.address)).await.expect("it may");
+    assert!(!log(a.process).await.contains("Violation"));
 }
