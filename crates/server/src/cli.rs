@@ -228,7 +228,6 @@ impl Cli {
         let mut words = Words::new(command, &arguments, &variables.into_iter().collect());
         let matches = without_variables(command.clone()).try_get_matches_from(&words.words);
         let matches = match matches {
-            Ok(matches) => matches,
             // Parse again with the original command, so that the help lists the environment variables.
             Err(help) if help.kind() == ErrorKind::DisplayHelp => {
                 return Err(command
@@ -237,8 +236,14 @@ impl Cli {
                     .err()
                     .unwrap_or(help));
             }
-            Err(error) => return Err(words.explain(error)),
+            Err(version) if version.kind() == ErrorKind::DisplayVersion => return Err(version),
+            matches => matches,
         };
+        // A comment may be why a value is invalid, so it is reported first.
+        words
+            .check_comments()
+            .map_err(|cause| command.clone().error(ErrorKind::InvalidValue, cause))?;
+        let matches = matches.map_err(|error| words.explain(error))?;
         let paths = |option| matches.get_raw(option).into_iter().flatten().map(PathBuf::from);
         let keys = paths("state").map(|state| key_folder(&state));
         let private_files = SECRET_FILES.into_iter().flat_map(paths).chain(keys).collect();
@@ -248,6 +253,9 @@ impl Cli {
             let cause = "`--frame-ancestors` (SEESAW_FRAME_ANCESTORS) has `none` beside a site";
             return Err(command.clone().error(ErrorKind::ArgumentConflict, cause));
         }
+        cli.nats
+            .check_logins()
+            .map_err(|cause| command.clone().error(ErrorKind::ArgumentConflict, cause))?;
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
         // With NATS, no rooms are stored in the file.
@@ -629,10 +637,43 @@ mod tests {
             let error = parse(&words.split(' ').collect::<Vec<_>>()).expect_err(words).to_string();
             assert!(!error.contains("s3cret"), "{error}");
         }
-        let words = ["--nats=tls://u:s3cret@a", "--nats-token", "-s3cret", "--turn-secret=s3cret"];
-        let (cli, warnings) = read(&words, &[]).expect("they are valid");
-        assert!(!format!("{cli:?} {:?}", Config::from(&cli)).contains("s3cret"));
-        assert!(warnings.concat().contains("several logins"), "{warnings:?}");
+        for words in [
+            ["--nats=tls://u:s3cret@a", "--turn-secret", "s3cret"],
+            ["--nats=a", "--nats-token", "-s3cret"],
+        ] {
+            let (cli, _) = read(&words, &[]).expect("they are valid");
+            assert!(!format!("{cli:?} {:?}", Config::from(&cli)).contains("s3cret"));
+        }
+    }
+
+    #[test]
+    fn the_servers_of_nats_share_one_login() {
+        for servers in ["nats://u:one@a,nats://u:one@b", "nats://u:one@a,b"] {
+            read(&["--nats", servers], &[]).expect(servers);
+        }
+        for words in [
+            ["--nats=nats://u:s3cret@a", "--nats=nats://u:other@b"],
+            ["--nats=nats://u:s3cret@a", "--nats-token=other"],
+        ] {
+            let error = read(&words, &[]).expect_err("the logins differ").to_string();
+            assert!(error.contains("several logins"), "{error}");
+            assert!(!error.contains("s3cret"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_comment_behind_a_variable_is_refused_and_a_password_with_a_hash_is_not() {
+        for (name, value) in [
+            ("SEESAW_COUNTER_SECRET", "# use s3cret from the vault"),
+            ("SEESAW_STORE", "counter # the likes"),
+            ("SEESAW_PORT", "80\t#public"),
+        ] {
+            let error = read(&[], &[(name, value)]).expect_err(name).to_string();
+            assert!(error.contains(&format!("{name} includes `#`")), "{error}");
+            assert!(!error.contains("s3cret"), "{error}");
+        }
+        read(&[], &[("SEESAW_COUNTER_SECRET", "#e03978e40d#543e8")]).expect("it is no comment");
+        read(&["--store=room #1"], &[("SEESAW_STORE", "room #1")]).expect("the option wins");
     }
 
     #[test]

@@ -74,18 +74,21 @@ impl NatsOptions {
 
     /// A warning if these options have an effect that the operator may not expect.
     pub(super) fn warning(&self) -> Option<&'static str> {
-        let given = self.login().secret;
-        if self.nats.is_empty() {
-            return given
-                .map(|_| "a login for NATS is given, but no `--nats`; this node stays alone");
-        }
+        let is_unused = self.nats.is_empty() && self.login().secret.is_some();
+        is_unused.then_some("a login for NATS is given, but no `--nats`; this node stays alone")
+    }
+
+    /// Fails if the logins differ. All servers get one login, so a wrong one would show only at a failover.
+    pub(super) fn check_logins(&self) -> Result<(), &'static str> {
         let in_addresses = self.nats.iter().filter_map(|server| NatsSecret::of(&server.0));
-        let mut logins = given.into_iter().chain(in_addresses);
-        let first = logins.next()?;
-        logins.any(|other| other != first).then_some(
-            "several logins for NATS are given; all servers get that of the option, or else that of \
-             the first address",
-        )
+        let logins: Vec<_> = self.login().secret.into_iter().chain(in_addresses).collect();
+        if logins.iter().any(|login| *login != logins[0]) {
+            return Err(
+                "several logins for NATS are given, but all servers get the same; keep one, in `--nats` \
+                 (SEESAW_NATS) or in an option of its own",
+            );
+        }
+        Ok(())
     }
 }
 

@@ -33,6 +33,8 @@ pub(super) struct Words {
     pub(super) words: Vec<OsString>,
     /// Warnings to log for the operator.
     pub(super) warnings: Vec<String>,
+    /// A variable whose value ends in a comment, and its option.
+    commented: Option<(String, String)>,
     /// The options that appear on the command line.
     given: BTreeSet<String>,
     /// Maps each option that was set by a variable to the name of that variable.
@@ -120,16 +122,22 @@ impl Words {
             let is_gap = |c: char| is_space(c) || Some(c) == option.get_value_delimiter();
             let is_empty = value.to_str().is_some_and(|text| text.chars().all(is_gap));
             if !is_empty && !is_service_link(name, value) {
-                if has_comment(value) {
-                    self.warnings.push(format!(
-                        "the value of {name} includes `#` and the text after it; if that is a comment, move it to a \
-                         line of its own"
-                    ));
+                if has_comment(value) && !is_existing_path(option, value) {
+                    self.commented = Some((name.to_owned(), long(option)));
                 }
                 self.variables.insert(long(option), name.to_owned());
                 return self.push(option, value);
             }
         }
+    }
+
+    /// Fails if a comment would become part of a value, such as a store's name or a secret.
+    pub(super) fn check_comments(&self) -> Result<(), String> {
+        let Some((name, option)) = &self.commented else { return Ok(()) };
+        Err(format!(
+            "the value of {name} includes `#` and the text after it; move that comment to a line of its own, or pass \
+             the value with `{option}` if it is no comment"
+        ))
     }
 
     /// Adds an option with its value.

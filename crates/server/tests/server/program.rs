@@ -257,20 +257,24 @@ async fn a_folder_without_the_game_is_in_the_log() {
 }
 
 #[tokio::test]
-async fn a_comment_behind_a_variable_is_in_the_log_and_stays_in_the_value() {
-    for (store, warnings) in
-        [("counter # the likes", 1), ("counter# the likes", 1), ("counter#2", 0)]
-    {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+async fn a_store_whose_name_has_a_comment_opens_but_is_never_made_from_a_variable() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let store = folder.path().join("counter # the likes");
+    let by_variable = || {
         let mut command = program(&["--port=0"]);
-        command.env("SEESAW_STORE", store).current_dir(&folder);
+        command.env("SEESAW_STORE", &store);
+        command
+    };
 
-        let (mut child, _) = started(command).await;
+    let refused = within(by_variable().output()).await.expect("the program starts");
+    assert_eq!(refused.status.code(), Some(2));
+    assert!(!store.exists());
 
-        let log = log_until(&mut child, "open files").await;
-        assert_eq!(log.matches("SEESAW_STORE includes `#`").count(), warnings, "{log}");
-        assert!(folder.path().join(store).exists());
-    }
+    let (mut maker, address) = start_with(&[&format!("--store={}", store.display())]).await;
+    assert_eq!(request(address, "POST", "/increment", &[]).await.status, 200);
+    maker.kill().await.expect("it runs");
+    let (_server, address) = started(by_variable()).await;
+    assert_eq!(crate::counter::json(&request(address, "GET", "/counter", &[]).await)["value"], "1");
 }
 
 #[cfg(unix)]
