@@ -131,6 +131,7 @@ fn log_answer(answer: Answer) {
         Answer::Heard => (Level::Info, "the host has the request, and has not decided"),
         Answer::Admitted(_) => (Level::Info, "admitted"),
         Answer::Refused => (Level::Warn, "the host said no"),
+        Answer::Closed => (Level::Warn, "the host lets nobody new in"),
         Answer::Unknown => (Level::Warn, "no game has this code, or its host does not reply"),
         Answer::TooManyGuesses => (Level::Warn, "too many wrong codes came from this network"),
         Answer::Unreachable => (Level::Warn, "the server cannot be reached"),

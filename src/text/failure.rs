@@ -97,6 +97,7 @@ pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -
         Answer::Unreachable => return Some(failure(words, Ending::ServerUnreachable, is_online)),
         Answer::Unknown => words.unknown_code(),
         Answer::Refused => words.not_let_in(),
+        Answer::Closed => return Some(failure(words, Ending::Closed, is_online)),
         Answer::TooManyGuesses => words.too_many_codes(),
     };
     Some(Failure::new(problem, &[Remedy::OtherCode, Remedy::TryAgain]))

@@ -171,6 +171,8 @@ pub enum Reply {
     Wait,
     /// The host says no.
     No,
+    /// The host lets nobody new in.
+    Closed,
     /// The host says yes.
     Link {
         /// The host's public key of X25519.
@@ -212,6 +214,7 @@ impl Reply {
         match self {
             Self::Wait => "wait".into(),
             Self::No => "no".into(),
+            Self::Closed => "closed".into(),
             Self::Link { key, record } => format!("link {} {}", to_hex(key), to_hex(record)),
             Self::Here(proof) => format!("here {}", to_hex(proof)),
         }
@@ -223,6 +226,7 @@ impl Reply {
         match words(text) {
             ["wait", "", ""] => Some(Self::Wait),
             ["no", "", ""] => Some(Self::No),
+            ["closed", "", ""] => Some(Self::Closed),
             ["link", key, record] => {
                 Some(Self::Link { key: array(key)?, record: from_hex(record)? })
             }
@@ -328,7 +332,7 @@ mod tests {
             assert_eq!(Call::decode(&call.encode()), Some(call));
         }
         let invitation = Reply::Link { key: [1; 32], record: vec![0, 255, 16] };
-        for reply in [Reply::Wait, Reply::No, invitation, Reply::Here([9; 16])] {
+        for reply in [Reply::Wait, Reply::No, Reply::Closed, invitation, Reply::Here([9; 16])] {
             let text = reply.encode();
             assert_eq!(Reply::decode(&text[..text.len() - 1]), None);
             assert_eq!(Reply::decode(&text), Some(reply));

@@ -162,6 +162,7 @@ impl Keeper {
         knock.reply = if admits { encrypt_invitation().unwrap_or(Reply::No) } else { Reply::No };
 
         if self.policy == Policy::Closed {
+            knock.reply = Reply::Closed;
             // Even after a new invitation, a former player knows the game's id, and the session admits that player.
             let proof = join_code::proof(Invitation::public(self.invitation.room), &knock.caller);
             self.connection.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());

@@ -37,6 +37,8 @@ pub enum Answer {
     Admitted(Invitation),
     /// The host says no.
     Refused,
+    /// The host lets nobody new in.
+    Closed,
     /// No game has this code, or its host does not reply.
     Unknown,
     /// The server has had too many wrong codes from this address.
@@ -195,6 +197,7 @@ impl Knocker {
                 None
             }
             (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
+            (Kind::Answer, Some(Reply::Closed)) => Some(Answer::Closed),
             // If the proof belongs to another game, `former` is dropped and the next knock is an ordinary one.
             (Kind::Answer, Some(Reply::Here(proof))) => {
                 let former = self.former.take()?;

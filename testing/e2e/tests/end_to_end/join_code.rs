@@ -37,9 +37,11 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         ben.browser().click(Role::Button, "Not now").await?;
         cid.failure().await?.wait_for_heading("The host has not let you in").await?;
 
-        for admission in ["Nobody new", "Everybody with the link or the code"] {
-            ben.lobby().await?.choose_more(admission).await?;
-        }
+        ben.lobby().await?.choose_more("Nobody new").await?;
+        cid.failure().await?.click("Try again").await?;
+        cid.wait_for_text("Nobody new gets in").await?;
+
+        ben.lobby().await?.choose_more("Everybody with the link or the code").await?;
         cid.failure().await?.click("Try again").await?;
         cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })

@@ -124,7 +124,7 @@ fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
 #[test]
 fn a_policy_decides_for_those_who_wait_and_those_who_come() {
     for (policy, expected) in
-        [(Policy::Open, Answer::Admitted(link())), (Policy::Closed, Answer::Refused)]
+        [(Policy::Open, Answer::Admitted(link())), (Policy::Closed, Answer::Closed)]
     {
         let mut server = Server::default();
         let mut host = keeper();
@@ -144,7 +144,7 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
     for (policy, former, expected) in [
         (Policy::Closed, link(), Answer::Admitted(link())),
         (Policy::Closed, replaced, Answer::Admitted(replaced)),
-        (Policy::Closed, of_another_game, Answer::Refused),
+        (Policy::Closed, of_another_game, Answer::Closed),
         (Policy::Ask, link(), Answer::Admitted(link())),
         (Policy::Ask, replaced, Answer::Heard),
     ] {
