@@ -29,7 +29,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, random};
 use crate::components::Preference;
 use crate::input::shortcuts;
-use crate::storage::identity::Identity;
+use crate::storage::identity::{self, Identity};
 use crate::storage::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
@@ -176,14 +176,7 @@ impl Component for App {
                 newcomer.join(profile);
                 return self.follow_address(ctx);
             }
-            Msg::Admitted(invitation) => {
-                address::replace(invitation, address::is_display());
-                self.arrive(ctx, true);
-                // A host who types the code of their own lobby wants a second player.
-                if newcomer::host_of_lobby(invitation.room).is_none() {
-                    self.resume();
-                }
-            }
+            Msg::Admitted(invitation) => self.enter_after_knock(ctx, invitation),
             Msg::CorrectCode(entered) => {
                 self.go(ctx, &Route::Landing);
                 self.code_to_correct = Some(entered);
@@ -268,6 +261,23 @@ impl App {
             enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
         }
         self.follow_address(ctx)
+    }
+
+    /// Enters the game whose host has answered a knock with `invitation`.
+    fn enter_after_knock(&mut self, ctx: &Context<Self>, invitation: Invitation) {
+        let game = invitation.room;
+        address::replace(invitation, address::is_display());
+        // A removal can't be undone, so a person whom the host lets in again needs a new player.
+        if identity::was_removed(game) && !address::is_display() {
+            identity::forget(game);
+            enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
+        }
+
+        self.arrive(ctx, true);
+        // A host who types the code of their own lobby wants a second player.
+        if newcomer::host_of_lobby(game).is_none() {
+            self.resume();
+        }
     }
 
     /// Remembers a choice in a form for the device, unless the choice is a second player's.

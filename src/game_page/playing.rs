@@ -19,7 +19,7 @@ use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
 use crate::storage::other_tabs::{self, TabResponder};
-use crate::storage::shared_notes::{FORMER_PLAYERS, SECOND_PLAYERS};
+use crate::storage::shared_notes::{FORMER_PLAYERS, REMOVED, SECOND_PLAYERS};
 use crate::storage::{best_round, last_game, match_settings, person, preferences};
 use crate::view_model::{self, FinishedRound, GameMode, GameView, Page, Score, Shown};
 
@@ -121,8 +121,7 @@ impl Playing {
         }
         if new.connection == Connection::Ended(Ending::Removed) {
             // Mark the player as removed, so that a tab that opens the invitation prefers this browser's other players.
-            // Only the presence of the entry matters, not its text.
-            FORMER_PLAYERS.set(&self.identity.token, Some(""));
+            FORMER_PLAYERS.set(&self.identity.token, Some(REMOVED));
         }
         self.store_hosting_status(new);
 

@@ -20,7 +20,7 @@ pub(crate) fn remember(invitation: Invitation) {
     Memory::Person.save(KEY, &format!("{} {invitation}", clock::wall_millis()));
 }
 
-/// The invitation that was stored lately, if its player can still be taken over.
+/// The invitation that was stored lately, if its player can still return.
 #[must_use]
 pub(crate) fn recent() -> Option<Invitation> {
     let text = Memory::Person.load(KEY)?;
@@ -28,7 +28,9 @@ pub(crate) fn recent() -> Option<Invitation> {
     let at: u64 = at.parse().ok()?;
     let invitation: Invitation = invitation.parse().ok()?;
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
-    (is_recent && identity::has_unseen_player(invitation.room)).then_some(invitation)
+    let can_return =
+        identity::has_unseen_player(invitation.room) && !identity::was_removed(invitation.room);
+    (is_recent && can_return).then_some(invitation)
 }
 
 /// Notes that the player with this token has begun to host, or has stopped.

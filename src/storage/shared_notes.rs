@@ -17,9 +17,11 @@ pub(crate) const HOSTED_LOBBIES: SharedNotes = SharedNotes("seesaw.hosted-lobbie
 /// and colour are not those of the device.
 pub(crate) const SECOND_PLAYERS: SharedNotes = SharedNotes("seesaw.second-players");
 
-/// An empty note for the token of each player whom nobody misses: the host has removed the player, or the person has joined
-/// as another player instead of continuing.
+/// A note for the token of each player whom nobody misses. It is [`REMOVED`] if the host has removed the player, and
+/// empty if the person has joined as another player instead of continuing.
 pub(crate) const FORMER_PLAYERS: SharedNotes = SharedNotes("seesaw.former-players");
+
+pub(crate) const REMOVED: &str = "removed";
 
 impl SharedNotes {
     pub(crate) fn about(self, subject: &str) -> Option<String> {

@@ -109,3 +109,18 @@ fn a_wrong_code_for_a_television_is_corrected_in_the_televisions_form() -> Resul
         until_page(&tv, &format!("{field}?.value === 'KTW482'")).await
     })
 }
+
+#[test]
+fn a_player_who_was_removed_by_mistake_gets_in_when_the_host_lets_her_in() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, cleo] = &testbed.game(["Ana", "Cleo"]).await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.remove("Cleo").await?;
+        cleo.failure().await?.wait_for_heading("You were removed").await?;
+
+        cleo.open_landing_page().await?.enter_code("Cleo", &code).await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+
+        cleo.lobby().await?.wait_for_players(&["Ana", "Cleo"]).await
+    })
+}
