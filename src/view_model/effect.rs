@@ -84,7 +84,7 @@ pub(crate) struct Shown {
     scored: Option<RoundId>,
     /// Whether the page has waited so long that an absent host is a failure.
     has_host_timed_out: bool,
-    /// Whether this player has been shown as the host of a new game, or beside another player.
+    /// Whether this player has been shown as the host of a new game, or as the guest of another player.
     has_begun: bool,
     /// The host who has ended the last match early, until the next match begins.
     ended_by: Option<(PlayerId, Name)>,
@@ -221,7 +221,9 @@ impl Shown {
         if Page::of(new) == Page::Result {
             self.scored = Some(new.round_id());
         }
-        self.has_begun |= hosts_new_game(new) || new.players.iter().any(|it| it.id != new.me);
+        let has_other_host =
+            new.away.host.is_some() || new.players.iter().any(|it| it.host && it.id != new.me);
+        self.has_begun |= hosts_new_game(new) || has_other_host;
         if self.snapshot().is_some_and(|old| was_ended_early(old, new)) {
             let host = new.players.iter().find(|it| it.host);
             self.ended_by = host.map(|it| (it.id, it.name.clone()));
@@ -253,13 +255,13 @@ impl Shown {
     }
 }
 
-/// Whether this player is the host and the only player of a game in which nobody has chosen or played anything. It has
-/// started the game, or is the first to join the game of a TV.
+/// Whether this player is the first host of a game in which nobody has chosen or played anything. It has started the
+/// game, or has taken over from a TV.
 fn hosts_new_game(snapshot: &Snapshot) -> bool {
     snapshot.is_host()
         && Page::of(snapshot) == Page::Lobby
         && (snapshot.match_no, snapshot.settings) == (1, Settings::default())
-        && matches!(snapshot.players.as_slice(), [only] if only.id == snapshot.me)
+        && snapshot.away.host.is_none()
 }
 
 /// The announcement of a result or the podium, if the snapshot has one.
@@ -404,6 +406,20 @@ mod tests {
         let chosen = Snapshot { settings: alone.settings.with_rounds(7), ..alone.clone() };
         assert!(!restores(&[], &chosen), "the page was reloaded");
         assert!(!all_effects(&[alone], GameMode::Practice).contains(&Effect::RestoreSettings));
+    }
+
+    #[test]
+    fn the_first_host_of_a_tvs_game_gets_its_settings_although_a_friend_has_joined_too() {
+        let hosted = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let mut hosted = Snapshot { phase: Phase::Lobby, ..hosted };
+        hosted.players[1].colour = Colour::from(1);
+        let mut on_tv = Snapshot { host: None, ..hosted.clone() };
+        on_tv.players[0].host = false;
+        let mut standing_in = hosted.clone();
+        standing_in.away.host = Some(hosted.players[1].id);
+
+        assert!(effects(&[on_tv, hosted.clone()]).contains(&Effect::RestoreSettings));
+        assert!(!effects(&[standing_in, hosted]).contains(&Effect::RestoreSettings));
     }
 
     #[test]
