@@ -8,7 +8,7 @@ use super::bots;
 use crate::browser::address;
 use crate::storage::scores::Scores;
 use crate::text;
-use crate::view_model::{PlayedRound, Route};
+use crate::view_model::{FinishedRound, PlayedRound, Route};
 
 /// The other side of a practice.
 pub(super) struct Opposition {
@@ -55,6 +55,25 @@ pub(super) fn challenge(ghost: Ghost, own_colour: Colour) -> Opposition {
     let colour = if colour == own_colour { Colour::from(u8::from(own_colour) + 1) } else { colour };
     let settings = one_round(ghost.round_secs());
     Opposition { opponents: vec![Opponent::Recorded(ghost.renamed(&name, colour))], settings }
+}
+
+/// The round that a person can send from a solo result: the best one of that length, or else of the usual length. The
+/// result's own round counts too, because a browser may store nothing.
+pub(super) fn best_round(round: &FinishedRound) -> Option<Ghost> {
+    let me = round.snapshot.player(round.snapshot.me)?;
+    let scores = Scores::of(&me.name);
+    let of_this_length = scores.best_round(round.snapshot.round_length().as_secs());
+    let of_usual_length = || scores.best_round(Settings::default().round_length().as_secs());
+    let best = best_of([of_this_length, round.challenge.clone()])
+        .or_else(|| best_of([of_usual_length()]))?;
+    // The stored round may have been played under a suggested name.
+    Some(best.renamed(me.name.as_str(), me.colour))
+}
+
+/// The encoded round with the highest score, if any can be read.
+pub(super) fn best_of(rounds: impl IntoIterator<Item = Option<String>>) -> Option<Ghost> {
+    let ghosts = rounds.into_iter().flatten().filter_map(|encoded| Ghost::decode(&encoded).ok());
+    ghosts.max_by_key(Ghost::balanced)
 }
 
 /// A played round, encoded as a ghost for a URL or for storage. `None` if it has too many presses.

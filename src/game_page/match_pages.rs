@@ -1,13 +1,15 @@
 //! Chooses among the pages of a match, of a duel and of a TV.
 
+use practice::Ghost;
 use yew::prelude::*;
 
 use super::controls::{friends_label, reactions, sound_offer};
 use super::playing::Playing;
-use super::{GamePage, Msg, entry, sharing};
+use super::{GamePage, Msg, challenge, entry, sharing};
 use crate::browser::address;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
 use crate::storage::person;
+use crate::text;
 use crate::view_model::{FinishedRound, GameMode, GameView, Page, Recording, Route};
 
 /// Renders the current page of a match. For a display or a duel, this includes the lobby.
@@ -47,7 +49,7 @@ pub(super) fn draw(
         },
         Page::Podium => html! {
             <Podium {snapshot} scorecard={scorecard()} reaction_switch={reaction_switch()}
-                challenge={challenge_sheet(game_page, playing.challenge().as_deref())} {on_control} />
+                challenge={challenge_sheet(game_page, playing.challenge(), words.challenge_of_match())} {on_control} />
         },
         _ if shown.mode() == GameMode::Duel => {
             html! { <Duel {snapshot} canvas={driver.canvas()} on_press={driver.on_press_in_seats()} /> }
@@ -73,18 +75,19 @@ pub(super) fn solo_result(
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}
-            challenge={challenge_sheet(game_page, round.challenge.as_deref())} sound_offer={sound_offer(ctx)}
+            challenge={challenge_sheet(game_page, challenge::best_round(round), words.challenge_sentence())}
+            sound_offer={sound_offer(ctx)}
             on_again={ctx.link().callback(|_| Msg::JoinFlow(entry::Msg::PractiseAgain))}
             friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
     }
 }
 
-/// The sheet that challenges a friend to beat `encoded_round`. Empty if there is no such round.
-fn challenge_sheet(game_page: &GamePage, encoded_round: Option<&str>) -> Html {
+/// The sheet that challenges a friend to beat `round`, if there is one. `template` says which round that is, and its
+/// score.
+fn challenge_sheet(game_page: &GamePage, round: Option<Ghost>, template: &str) -> Html {
+    let Some(round) = round else { return Html::default() };
     let shareable_origin = game_page.window_state.shareable_origin.as_deref();
-    html! {
-        if let Some(encoded_round) = encoded_round {
-            <sharing::Challenge url={address::link_to_challenge(encoded_round, shareable_origin)} />
-        }
-    }
+    let url = address::link_to_challenge(&round.encode(), shareable_origin);
+    let sentence = text::fill_in(template, &[], &[round.balanced()]);
+    html! { <sharing::Challenge {url} {sentence} /> }
 }

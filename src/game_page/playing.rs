@@ -11,10 +11,10 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::profile::{Colour, Profile};
 use yew::Callback;
 
-use super::feedback;
 use super::hosted_lobby::HostedLobby;
 use super::parking::Parking;
 use super::records::Records;
+use super::{challenge, feedback};
 use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::storage::identity::{self, Identity};
@@ -188,19 +188,18 @@ impl Playing {
     fn keep_best_round(&self) {
         if self.is_online_player()
             && let Some(snapshot) = self.shown.snapshot()
-            && let Some(encoded_round) = self.challenge()
+            && let Some(ghost) = self.challenge()
         {
-            best_round::keep(snapshot.me, snapshot.match_no, &encoded_round);
+            best_round::keep(snapshot.me, snapshot.match_no, &ghost.encode());
         }
     }
 
-    /// This player's best round of the match, encoded for the URL of a challenge.
-    pub(super) fn challenge(&self) -> Option<String> {
+    /// This player's best round of the match, for a challenge.
+    pub(super) fn challenge(&self) -> Option<Ghost> {
         let snapshot = self.shown.snapshot()?;
         let before_reload = best_round::kept(snapshot.me, snapshot.match_no);
         let since_reload = self.records.challenge(&self.identity.profile);
-        let score = |encoded: &String| Ghost::decode(encoded).map_or(0, |ghost| ghost.balanced());
-        before_reload.into_iter().chain(since_reload).max_by_key(score)
+        challenge::best_of([before_reload, since_reload])
     }
 
     /// The practice round that has just ended, if the page is showing its result.
@@ -212,7 +211,7 @@ impl Playing {
         Some(FinishedRound {
             snapshot: Rc::clone(snapshot),
             progress: self.records.progress().clone(),
-            challenge: self.challenge(),
+            challenge: self.records.challenge(&self.identity.profile),
         })
     }
 

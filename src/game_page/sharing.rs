@@ -30,16 +30,18 @@ pub(super) fn Invite(props: &InviteProps) -> Html {
 #[derive(PartialEq, Properties)]
 pub(super) struct ChallengeProps {
     pub(super) url: AttrValue,
+    /// Says which round the link holds.
+    pub(super) sentence: AttrValue,
 }
 
 /// The sheet with the link of a challenge.
 #[component]
-pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
+pub(super) fn Challenge(ChallengeProps { url, sentence }: &ChallengeProps) -> Html {
     let words = use_words();
     let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string()));
     html! {
         <Sheet name={words.challenge()} button_class="quiet">
-            <p class="hint">{ words.challenge_sentence() }</p>
+            <p class="hint">{ sentence }</p>
             <p class="hint">{ link.reach(words) }</p>
             <LinkButtons id={CHALLENGE_FIELD} label={words.challenge_link()} {link}
                 message={words.challenge_text()} {notice} />

@@ -471,7 +471,12 @@ catalogue_with_groups! {
         podium: "Podium",
         /// The button that shows the link of a challenge.
         challenge: "Challenge a friend",
-        challenge_sentence: "This link holds your best round. Whoever opens it can play against that round.",
+        /// 0 is a score.
+        challenge_sentence: "This link holds your best round, with a score of {0}. Whoever opens it can play against \
+                             that round.",
+        /// On the podium; 0 is a score.
+        challenge_of_match: "This link holds your best round of this match, with a score of {0}. Whoever opens it \
+                             can play against that round.",
         /// The label of the field with the link.
         challenge_link: "Link to your challenge",
         /// Shared before the link.

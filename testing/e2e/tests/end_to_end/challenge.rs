@@ -67,3 +67,23 @@ fn a_reload_of_the_podium_keeps_the_challenge_until_the_next_match() -> Result<(
         Ok(())
     })
 }
+
+#[test]
+fn the_challenge_after_a_poor_round_holds_the_best_round() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.practise().await?;
+        ana.press_alternately(7).await?;
+        ana.result().await?;
+
+        ana.open_landing_page().await?;
+        ana.practise().await?;
+        ana.press_alternately(2).await?;
+        ana.result().await?;
+        let link = challenge(ana).await?;
+
+        ana.wait_for_text("your best round, with a score of 7").await?;
+        ben.browser().open(&link).await?;
+        ben.wait_for_text("Ana has a score of 7. Beat that!").await
+    })
+}
