@@ -44,7 +44,7 @@ use seesaw_protocol::peer::DecodeError;
 use seesaw_room::Event;
 
 use self::pause::waiting_in_pause;
-use crate::view_model::{self, News};
+use crate::view_model::{self, GameMode, News};
 
 pub(crate) use attendance::{status, who_has_joined, who_is_ready, without_host};
 pub(crate) use failure::{
@@ -62,8 +62,8 @@ pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
 pub(crate) use result::{
-    against_best, award, best_before, caveats, challenged, ended_by, excluded_presses, in_words,
-    new_best, pot_from_sums, why, won_alone,
+    against_best, award, best_before, caveats, challenged, draw, ended_by, excluded_presses,
+    in_words, new_best, pot_from_sums, why, won_alone,
 };
 pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use seesaw_catalogue::{fill, fill_in};
@@ -201,7 +201,7 @@ fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<Strin
 /// The sentence that a screen reader says about news of the game. [`ended_by`] has the sentence about an early end,
 /// and [`pause_end`] that about the end of a pause.
 #[must_use]
-pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
+pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot, mode: GameMode) -> String {
     match news {
         News::Count(count) => count.to_string(),
         News::Go | News::Light(Light::Green) => words.go().into(),
@@ -210,7 +210,7 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
         News::SoonOver => words.soon_over().into(),
         News::SidesSwapped => words.sides_swapped().into(),
         News::TimeUp => words.time_up().into(),
-        News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot),
+        News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot, mode),
         News::StartsLate => words.you_start_late().into(),
         News::HeldBack => words.held_back().into(),
         News::MatchEnded | News::PauseEnds => String::new(),
@@ -224,7 +224,7 @@ pub(crate) fn pause_end(words: &Words, snapshot: &Snapshot) -> Option<String> {
 }
 
 /// The sentences that name the winners and this player's score; empty before there is a result.
-fn outcome(words: &Words, snapshot: &Snapshot) -> String {
+fn outcome(words: &Words, snapshot: &Snapshot, mode: GameMode) -> String {
     let (template, score): (_, fn(&Words, &PlayerSnapshot) -> String) = match &snapshot.phase {
         Phase::Result { .. } => (words.you_got(), |_, me| me.balanced.to_string()),
         Phase::Podium { .. } => {
@@ -236,7 +236,10 @@ fn outcome(words: &Words, snapshot: &Snapshot) -> String {
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
     let own = me.map(|me| fill_in(template, &[&score(words, me)], &[me.rank.into()]));
-    format!("{}. {}", who_won(words, snapshot), own.unwrap_or_default())
+    let draw = if mode == GameMode::Practice { draw(words, snapshot) } else { None };
+    let verdict = draw.unwrap_or_else(|| who_won(words, snapshot)) + ".";
+    let sentences: Vec<_> = [Some(verdict), own].into_iter().flatten().collect();
+    sentences.join(" ")
 }
 
 /// The maximum number of names in a list. A longer list names three and counts the rest, so that a heading stays short.
@@ -307,22 +310,26 @@ mod tests {
         let winners = vec![snapshot.me];
         snapshot.phase = Phase::Result { winners: winners.clone(), last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
-        let round = news(words, News::RoundOver { won: true }, &snapshot);
+        let round = news(words, News::RoundOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(round, "Ana wins round 1. Your score is 4, place 1.");
         assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
         assert_eq!(pause_end(words, &snapshot), None);
         snapshot.phase = Phase::Podium { winners };
-        let over = news(words, News::MatchOver { won: true }, &snapshot);
+        let over = news(words, News::MatchOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(over, "Ana wins the match. You have 7 points, place 1.");
         snapshot.players[0].points = 1;
         for (code, expected) in [("en", " 1 point,"), ("de", " 1 Punkt,"), ("es", " 1 punto,")] {
-            let over = news(words_of(code), News::MatchOver { won: true }, &snapshot);
+            let over =
+                news(words_of(code), News::MatchOver { won: true }, &snapshot, GameMode::Online);
             assert!(over.contains(expected), "{over}");
         }
         snapshot.players[0].rank = 0;
-        assert_eq!(news(words, News::MatchOver { won: false }, &snapshot), "Ana wins the match. ");
-        assert_eq!(news(words, News::Count(3), &snapshot), "3");
+        assert_eq!(
+            news(words, News::MatchOver { won: false }, &snapshot, GameMode::Online),
+            "Ana wins the match."
+        );
+        assert_eq!(news(words, News::Count(3), &snapshot, GameMode::Online), "3");
     }
 
     #[test]

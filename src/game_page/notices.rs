@@ -90,7 +90,7 @@ impl Notices {
         let words = text::current_language().words();
         let Some(snapshot) = playing.shown().snapshot() else { return };
 
-        let mut text = text::news(words, news, snapshot);
+        let mut text = text::news(words, news, snapshot, playing.shown().mode());
         if matches!(news, News::RoundOver { .. })
             && let Some(best) = playing.records().best()
             && let Some(new_best) = text::new_best(words, best)

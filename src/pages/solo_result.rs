@@ -39,7 +39,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
     let Phase::Result { winners, .. } = &snapshot.phase else { return Html::default() };
     let Some(me) = snapshot.player(snapshot.me) else { return Html::default() };
     let achievement = progress.achievement();
-    let has_won = winners.contains(&me.id);
+    let has_won = winners.contains(&me.id) && !view_model::is_draw(snapshot);
     let celebrates = has_won || matches!(achievement, Achievement::NewBest(_));
     let mood = match achievement {
         Achievement::NoScore => Mood::Worried,
@@ -50,7 +50,13 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
         true => text::won_alone(words, snapshot, winners),
         false => text::against_best(words, progress),
     };
-    let place = if me.balanced > 0 { text::place_in_a_line(words, snapshot) } else { None };
+    let place = match text::draw(words, snapshot) {
+        // The heading says it.
+        Some(_) if props.is_challenge => None,
+        Some(draw) => Some(draw),
+        None if me.balanced > 0 => text::place_in_a_line(words, snapshot),
+        None => None,
+    };
     html! {
         <Frame page={Page::Result}>
             <div class="solo" data-colour={u8::from(me.colour).to_string()}>

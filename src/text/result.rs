@@ -82,11 +82,25 @@ fn known_name(words: &Words, snapshot: &Snapshot, (id, plain): &(PlayerId, Name)
 /// The heading after a challenge. It says "you" for the player, who may not know their generated name.
 #[must_use]
 pub(crate) fn won_alone(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
+    if let Some(draw) = draw(words, snapshot) {
+        return draw;
+    }
     match &names(words, snapshot, winners)[..] {
         _ if winners.contains(&snapshot.me) => words.you_win_round().into(),
         [winner] => fill(words.one_wins(), &[winner]),
         names => round_won(words, names, snapshot.round),
     }
+}
+
+/// Says with whom a lone player has drawn, if that is the result.
+#[must_use]
+pub(crate) fn draw(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if !view_model::is_draw(snapshot) {
+        return None;
+    }
+    let mut others = view_model::winners(snapshot).to_vec();
+    others.retain(|&winner| winner != snapshot.me);
+    Some(fill(words.draw_with(), &[&listing(words, &names(words, snapshot, &others))]))
 }
 
 /// How a score compares with the person's best one.
@@ -254,6 +268,19 @@ mod tests {
             why(words, &snapshot, &[]),
             "It takes both ← and → to score. The pot of 8 goes to nobody."
         );
+    }
+
+    #[test]
+    fn a_challenge_that_ends_in_an_exact_tie_is_a_draw() {
+        let game = snapshot(&[("Ana", 4), ("Ben", 4)]);
+        let both = [game.players[0].id, game.players[1].id];
+        for (winners, heading) in
+            [(&both[..], "A draw with Ben"), (&both[..1], "You win the round")]
+        {
+            let phase = game::Phase::Result { winners: winners.into(), last: true };
+            let result = Snapshot { phase, ..game.clone() };
+            assert_eq!(won_alone(&Words::english(), &result, winners), heading);
+        }
     }
 
     #[test]

@@ -370,6 +370,8 @@ catalogue_with_groups! {
         several_win_round: "{0} win round {1}",
         /// The heading after a challenge; 0 is a name.
         one_wins: "{0} wins",
+        /// The result of a lone player; 0 are names.
+        draw_with: "A draw with {0}",
         /// Before the sums of all players’ presses.
         everybody: "Together",
         /// 0 and 1 are the sums of ← and →, and 2 is the pot.

@@ -6,6 +6,7 @@ use super::lobby::doorbell::Doorbell;
 use super::round::news::news_of_view;
 use super::round::rhythm::{Feedback, Rhythm};
 use super::round::sounds::{DOORBELL, Note, abrupt_end, beat, notes};
+use super::shared::player::is_draw;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Cue {
@@ -17,6 +18,7 @@ pub(crate) enum Cue {
 /// What a new snapshot is compared with.
 #[derive(Debug, Default)]
 pub(crate) struct Cues {
+    mode: GameMode,
     last: Option<GameView>,
     rhythm: Rhythm,
     /// Only an online game has one.
@@ -26,7 +28,11 @@ pub(crate) struct Cues {
 impl Cues {
     #[must_use]
     pub(crate) fn new(mode: GameMode) -> Self {
-        Self { doorbell: (mode == GameMode::Online).then(Doorbell::default), ..Self::default() }
+        Self {
+            mode,
+            doorbell: (mode == GameMode::Online).then(Doorbell::default),
+            ..Self::default()
+        }
     }
 
     /// Lets the doorbell ring again, for a host who can no longer see who comes.
@@ -36,13 +42,14 @@ impl Cues {
         }
     }
 
-    /// Takes the next view, and returns its cues. Nobody is cheered while the result is undecided.
+    /// Takes the next view, and returns its cues. Neither an undecided result nor a lone player's draw is cheered.
     pub(crate) fn follow(&mut self, view: &GameView) -> Vec<Cue> {
         let new = &view.snapshot;
         let last = self.last.replace(view.clone());
         let old = last.as_ref().map(|last| &*last.snapshot);
         self.rhythm = self.rhythm.after(old, new);
-        let news = news_of_view(last.as_ref(), view);
+        let is_solo_draw = self.mode == GameMode::Practice && is_draw(new);
+        let news = news_of_view(last.as_ref(), view).filter(|_| !is_solo_draw);
         let tunes = [abrupt_end(old, new), news.map(notes), beat(old, new)];
         let mut cues: Vec<_> =
             tunes.into_iter().flatten().filter(|it| !it.is_empty()).map(Cue::Play).collect();

@@ -24,6 +24,13 @@ pub(crate) fn has_won(snapshot: &Snapshot, winners: &[PlayerId], player: PlayerI
     }
 }
 
+/// Whether this player shares the first place. A lone player has no pot to take, and so wins nothing by that.
+#[must_use]
+pub(crate) fn is_draw(snapshot: &Snapshot) -> bool {
+    let winners = winners(snapshot);
+    winners.len() > 1 && winners.contains(&snapshot.me)
+}
+
 /// Keeps players with equal balanced counts in the row order of `shown` while a round runs. Their ranks change with
 /// almost every press, because the smaller difference between P and N breaks the tie, but that is not overtaking.
 pub(crate) fn keep_row_order(snapshot: &mut Snapshot, shown: &Snapshot) {
