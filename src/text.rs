@@ -223,7 +223,7 @@ pub(crate) fn pause_end(words: &Words, snapshot: &Snapshot) -> Option<String> {
     snapshot.next_in.and(waiting_in_pause(words, snapshot)).map(|sentence| sentence + ".")
 }
 
-/// The sentences that name the winners and this player's score; empty before there is a result.
+/// The sentences that name the winners, this player's score and the standings; empty before there is a result.
 fn outcome(words: &Words, snapshot: &Snapshot, mode: GameMode) -> String {
     let (template, score): (_, fn(&Words, &PlayerSnapshot) -> String) = match &snapshot.phase {
         Phase::Result { .. } => (words.you_got(), |_, me| me.balanced.to_string()),
@@ -238,7 +238,10 @@ fn outcome(words: &Words, snapshot: &Snapshot, mode: GameMode) -> String {
     let own = me.map(|me| fill_in(template, &[&score(words, me)], &[me.rank.into()]));
     let draw = if mode == GameMode::Practice { draw(words, snapshot) } else { None };
     let verdict = draw.unwrap_or_else(|| who_won(words, snapshot)) + ".";
-    let sentences: Vec<_> = [Some(verdict), own].into_iter().flatten().collect();
+    let sentences: Vec<_> = [Some(verdict), own, standing::spoken_standings(words, snapshot)]
+        .into_iter()
+        .flatten()
+        .collect();
     sentences.join(" ")
 }
 

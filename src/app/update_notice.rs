@@ -25,7 +25,7 @@ pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
     });
     html! {
         // Always render the live region: a screen reader announces changes only in an element that already existed.
-        <div class="renewal" role="status">
+        <div class="renewal" aria-live="polite" aria-atomic="true">
             if *is_ready && !props.is_display {
                 <div>
                     <p>{ words.newer_version() }</p>

@@ -2,6 +2,7 @@
 //! changes.
 
 use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, FocusOptions, HtmlElement};
 
@@ -13,6 +14,10 @@ const PAGE: &str = "data-page";
 
 /// The value of that attribute in `index.html`, before the app is loaded.
 const SHELL: &str = "shell";
+
+/// How long the focus stays on the detour of [`take_arrow_keys`], in milliseconds. A screen reader skips a focus that
+/// has moved on before it gets to it.
+const DETOUR_MS: u32 = 400;
 
 /// Whether this page is visible while key presses go to another window. A hidden tab gets the focus when it is shown.
 #[must_use]
@@ -35,6 +40,8 @@ pub(crate) struct PageFocus {
     /// The last element that was seen to have the focus. When a dialog is closed, the focus can be gone
     /// before the page is drawn without the dialog.
     focused: Option<Element>,
+    /// Ends the detour of [`take_arrow_keys`].
+    detour: Option<Timeout>,
 }
 
 impl PageFocus {
@@ -63,13 +70,41 @@ impl PageFocus {
             // from the site around it.
             let is_focus_free = browser::document().has_focus() == Ok(true) && focused().is_none();
             if page != Page::Landing && is_focus_free {
-                focus_page();
+                self.enter(page);
             }
         } else if before.map(Page::section) != Some(page.section()) {
             browser::window().scroll_to_with_x_and_y(0.0, 0.0);
+            self.enter(page);
+        }
+    }
+
+    fn enter(&mut self, page: Page) {
+        self.detour = if page.section() == Page::Playing { take_arrow_keys() } else { None };
+        if self.detour.is_none() {
             focus_page();
         }
     }
+}
+
+/// Moves the focus so that a screen reader passes the arrow keys to the page. Returns the timer of the second step, or
+/// `None` if this player only watches or has a sheet open.
+///
+/// Once a person has read with ↓ or H, Orca stays in browse mode wherever the page puts the focus. It then takes ← and
+/// → as reading keys too, so the player never scores again. Orca does choose its mode anew when the focus leaves a
+/// tooltip, and chooses focus mode in a toolbar. NVDA switches to focus mode in a toolbar too.
+fn take_arrow_keys() -> Option<Timeout> {
+    if browser::sheets::topmost_open_sheet().is_some() {
+        return None;
+    }
+    let detour = find("#arrow-keys-detour")?;
+    let home = find("#arrow-keys-home")?;
+    focus_in_place(&detour);
+    Some(Timeout::new(DETOUR_MS, move || {
+        // The player may have opened the menu meanwhile.
+        if focused().as_ref() == Some(&*detour) {
+            focus_in_place(&home);
+        }
+    }))
 }
 
 /// The element that has the focus.
@@ -112,6 +147,15 @@ pub(crate) fn focus_page() {
     // An open sheet makes the page inert, so its first button stands in.
     let target = ["dialog[open] button", "#arrow-keys", "main"].into_iter().find_map(find);
     let Some(target) = target else { return };
+    // A screen reader that has the focus inside the application must not be asked to choose its mode again.
+    let has_arrow_keys = find("#arrow-keys-home:focus").is_some();
+    if !has_arrow_keys {
+        focus_in_place(&target);
+    }
+}
+
+/// Gives an element the focus without scrolling to it.
+fn focus_in_place(target: &HtmlElement) {
     let options = FocusOptions::new();
     options.set_prevent_scroll(true);
     // It fails only for a hidden page, which needs no focus.

@@ -67,7 +67,7 @@ pub(super) fn CopyDetails(CopyDetailsProps { summary }: &CopyDetailsProps) -> Ht
     html! {
         <div class="copy-details">
             <button class="quiet" {onclick}>{ words.copy_details() }</button>
-            <p class="hint" role="status">{ notice }</p>
+            <p class="hint" aria-live="polite" aria-atomic="true">{ notice }</p>
             if let Some(value) = &*shown_report {
                 <textarea id={FIELD_ID} readonly=true rows="5" {value} aria-label={words.details()} />
             }

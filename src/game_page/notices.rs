@@ -137,8 +137,8 @@ impl Notices {
         let line = |toast: &Toast| html! { <p key={toast.id}>{ &toast.text }</p> };
         html! {
             <>
-                <div class="toasts" role="status">{ for self.toasts_to(Audience::Everybody).map(line) }</div>
-                <div class="said" role="status">{ for self.toasts_to(Audience::ScreenReader).map(line) }</div>
+                <div class="toasts" aria-live="polite">{ for self.toasts_to(Audience::Everybody).map(line) }</div>
+                <div class="said" aria-live="polite">{ for self.toasts_to(Audience::ScreenReader).map(line) }</div>
             </>
         }
     }

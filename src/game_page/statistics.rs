@@ -97,7 +97,7 @@ impl Component for StatisticsPanel {
                     <button onclick={copy}>{ words.copy() }</button>
                     <button onclick={&ctx.props().on_close}>{ words.close() }</button>
                 </div>
-                <p class="hint" role="status">{ notice }</p>
+                <p class="hint" aria-live="polite" aria-atomic="true">{ notice }</p>
             </aside>
         }
     }

@@ -44,7 +44,7 @@ impl GamePage {
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
-                <p class={classes!("offline", props.is_display.then_some("on-tv"))} role="status">
+                <p class={classes!("offline", props.is_display.then_some("on-tv"))} aria-live="polite" aria-atomic="true">
                     <DelayedWarning warning={is_offline.then(|| words.no_network())} />
                 </p>
                 { self.question(ctx).unwrap_or_default() }

@@ -30,7 +30,7 @@ pub(crate) fn Connecting(
         <Frame page={Page::Connecting}>
             <PlainSeesaw />
             <h1 id="heading">{ words.connecting() }</h1>
-            <p class="waiting" role="status">{ *status }</p>
+            <p class="waiting" aria-live="polite" aria-atomic="true">{ *status }</p>
             if let Some(onclick) = on_cancel {
                 <button class="quiet" {onclick}>{ words.cancel() }</button>
             }
@@ -78,7 +78,7 @@ pub(crate) fn Door(DoorProps { knocking, is_in_round, children }: &DoorProps) ->
         <Frame page={Page::Connecting}>
             <PlainSeesaw rider={Rider::at_rest(knocking.colour, Mood::Calm)} />
             <h1 class="code" id="heading">{ knocking.code.grouped() }</h1>
-            <p class="waiting" role="status">
+            <p class="waiting" aria-live="polite" aria-atomic="true">
                 { status }
                 if *is_in_round {
                     <br />{ words.round_runs() }

@@ -55,7 +55,7 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 <p id="heading-note" class="said">{ words.sounds_mark_rounds() }</p>
             </div>
             <div class="actions">
-                <p class="hint" role="status">{ *hint }</p>
+                <p class="hint" aria-live="polite" aria-atomic="true">{ *hint }</p>
                 { buttons(main, Some("primary")) }
                 { children.clone() }
                 { buttons(others, None) }

@@ -46,7 +46,7 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
                 <h1 id="heading">{ words.title() }</h1>
                 <PlainSeesaw balance={first_presses.balance()} rider={Rider { colour, mood, presses: first_presses.presses() }} />
-                <p class="tagline" role="status">
+                <p class="tagline" aria-live="polite" aria-atomic="true">
                     if *is_in_form {
                         <span class="for-keys">{ keycaps(keys.choose(words.leave_the_form())) }</span>
                     }

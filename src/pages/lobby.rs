@@ -65,7 +65,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                 <GameCode />
                 <Sheet name={words.invite()} class="unfolds invite" {button_class} {dialog}>
                     // The open sheet covers the players.
-                    <p class="joined" role="status">{ text::who_has_joined(words, snapshot) }</p>
+                    <p class="joined" aria-live="polite" aria-atomic="true">{ text::who_has_joined(words, snapshot) }</p>
                     <GameCode />
                     { props.invitation.clone() }
                 </Sheet>
@@ -119,7 +119,7 @@ fn warm_up(words: &Words, keys: Keys, snapshot: &Snapshot, on_press: &Callback<P
 /// A sentence about the rules, and for the host the ways to change them.
 fn rules(words: &Words, snapshot: &Rc<Snapshot>, on_control: &Callback<Control>) -> Html {
     let settings = snapshot.settings;
-    let sentence = html! { <p class="hint" role="status">{ text::settings(words, settings) }</p> };
+    let sentence = html! { <p class="hint" aria-live="polite" aria-atomic="true">{ text::settings(words, settings) }</p> };
     if !snapshot.is_host() {
         return sentence;
     }

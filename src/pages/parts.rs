@@ -14,7 +14,7 @@ use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(words: &Words, snapshot: &Snapshot) -> Html {
-    html! { <p class="trouble" role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p> }
+    html! { <p class="trouble" aria-live="polite" aria-atomic="true"><DelayedWarning warning={text::trouble(words, snapshot)} /></p> }
 }
 
 /// This player's current profile; `None` before it is in the game.
@@ -29,8 +29,8 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
 pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let words = use_words();
     // Screen readers would say each second of a countdown.
-    let role = snapshot.next_in.is_none().then_some("status");
-    html! { <p class="waiting" {role}>{ text::status(words, snapshot) }</p> }
+    let live = snapshot.next_in.is_none().then_some("polite");
+    html! { <p class="waiting" aria-live={live} aria-atomic="true">{ text::status(words, snapshot) }</p> }
 }
 
 #[derive(PartialEq, Properties)]

@@ -62,7 +62,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     }
                     <Waiting {snapshot} />
                     if view_model::guests(snapshot).count() > 1 {
-                        <div class="who-is-ready" role="status">{ text::who_is_ready(words, snapshot) }</div>
+                        <div class="who-is-ready" aria-live="polite" aria-atomic="true">{ text::who_is_ready(words, snapshot) }</div>
                     }
                 }
                 <div class="links">

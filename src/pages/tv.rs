@@ -65,7 +65,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
                 if page == Page::Lobby {
                     <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 } else if !can_be_joined(snapshot) {
-                    <p role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
+                    <p aria-live="polite" aria-atomic="true"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                 } else if !snapshot.door_closed {
                     <p class="way-in">{ fitted_address(link.site()) }{ " " }<GameCode /></p>
                 }
@@ -97,7 +97,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                         }
                     </div>
                     if !can_be_joined(snapshot) {
-                        <p class="how" role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
+                        <p class="how" aria-live="polite" aria-atomic="true"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                     } else if snapshot.door_closed {
                         <p class="how">{ words.door_is_closed() }</p>
                     } else {

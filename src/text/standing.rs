@@ -3,7 +3,7 @@
 
 use game::party::RoundKind;
 use game::team::Team;
-use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
+use game::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use super::number::{points, team_numbers};
 use super::show::final_rule;
@@ -31,6 +31,34 @@ pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
         Gap::Ahead(_) | Gap::Behind(_) | Gap::Level => return None,
     };
     Some(fill(words.as_many(), &[&name(words, snapshot, loser)]))
+}
+
+/// The standings of the match for a screen reader: both teams, or the first three players and the reader. `None` after
+/// the last round, where they would reveal the winner before the podium does.
+#[must_use]
+pub(super) fn spoken_standings(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    const LEADERS: usize = 3;
+
+    let rows = match snapshot.phase {
+        Phase::Podium { .. } => view_model::ranking(snapshot),
+        Phase::Result { last: false, .. } => view_model::standing(snapshot).unwrap_or_default(),
+        _ => return None,
+    };
+    let mut entries = Vec::new();
+    if let Some(teams) = snapshot.teams {
+        let per_head = teams.map(|team| team.match_per_head);
+        let numbers = team_numbers(words, per_head);
+        for team in view_model::better_first(per_head) {
+            entries.push(format!("{} {}", words.team_name(team), numbers[team as usize]));
+        }
+    } else {
+        for (index, row) in rows.iter().enumerate() {
+            if index < LEADERS || row.player.id == snapshot.me {
+                entries.push(format!("{} {}", name(words, snapshot, row.player), row.number));
+            }
+        }
+    }
+    (entries.len() > 1).then(|| fill(words.standings_are(), &[&entries.join(", ")]))
 }
 
 /// Who leads the match, or what the reader can still achieve. `None` after the last round.
@@ -138,6 +166,21 @@ mod tests {
     fn story(snapshot: &Snapshot) -> String {
         let parts = [round_note, outlook, coming_up].map(|tell| tell(&Words::english(), snapshot));
         parts.into_iter().flatten().collect::<Vec<_>>().join(". ")
+    }
+
+    #[test]
+    fn the_spoken_standings_name_the_leaders_and_the_reader_but_not_before_the_podium() {
+        let mut game = snapshot(&["Ana", "Ben", "Cy", "Dan", "Eva"].map(|name| (name, 1)));
+        for (player, points) in game.players.iter_mut().zip([0, 13, 20, 5, 7]) {
+            player.points = points;
+        }
+        let spoken = |last| {
+            let phase = Phase::Result { winners: Vec::new(), last };
+            spoken_standings(&Words::english(), &Snapshot { phase, ..game.clone() })
+        };
+
+        assert_eq!(spoken(false).unwrap(), "Standings: Cy 20, Ben 13, Eva 7, Ana 0.");
+        assert_eq!(spoken(true), None);
     }
 
     #[test]

@@ -534,6 +534,8 @@ catalogue_with_groups! {
         time_up: "Time is up",
         /// Said by a screen reader after a round; 0 is a number of balanced presses, 1 a place.
         you_got: "Your score is {0}, place {1}.",
+        /// Said by a screen reader; 0 is a list of names, each with its points.
+        standings_are: "Standings: {0}.",
         /// Said by a screen reader after a match; 0 is a number of points, 1 a place.
         you_end_with: "You have {0}, place {1}.",
         /// Shown in a round while another window has the keyboard.

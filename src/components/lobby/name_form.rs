@@ -86,7 +86,7 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
             <div class="who">
                 { icon_button(BEFORE, words.previous_character(), step(COLOURS - 1)) }
-                <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
+                <span aria-live="polite" aria-atomic="true"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
                 { icon_button(AFTER, words.next_character(), step(1)) }
                 <NameField {field} suggestion={props.suggestion.name.clone()} />
             </div>

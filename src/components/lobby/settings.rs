@@ -101,7 +101,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
             { number(words.rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
             { number(words.seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
             <fieldset class="choices"><legend>{ words.twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
-            <p class="hint" role="status">{ text::twist_rule(words, settings) }</p>
+            <p class="hint" aria-live="polite" aria-atomic="true">{ text::twist_rule(words, settings) }</p>
             <div class="explained">
                 <Switch label={words.party()} is_on={settings.party()}
                     on_change={on_change.reform(move |party| settings.with_party(party))} />
@@ -117,7 +117,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
                 { for PAUSES.map(pause) }
             </fieldset>
             { children.clone() }
-            <p class="notice" role="status">{ room.notice.clone() }</p>
+            <p class="notice" aria-live="polite" aria-atomic="true">{ room.notice.clone() }</p>
         </div>
     }
 }

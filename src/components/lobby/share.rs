@@ -120,7 +120,7 @@ pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
                 { children.clone() }
             </div>
             <input {id} class="address" type="text" readonly=true value={link.url.clone()} {onfocus} aria-label={label} />
-            <p class="notice" role="status">{ notice.clone() }</p>
+            <p class="notice" aria-live="polite" aria-atomic="true">{ notice.clone() }</p>
         </>
     }
 }

@@ -24,7 +24,7 @@ pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html 
     html! {
         <div class="racetrack" data-announces={announces.then_some("")}>
             if view_model::is_blind(snapshot) {
-                <p class="curtain" role="status">{ words.scores_are_hidden() }</p>
+                <p class="curtain" aria-live="polite" aria-atomic="true">{ words.scores_are_hidden() }</p>
             } else {
                 { sides(words, snapshot, race) }
             }

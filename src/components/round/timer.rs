@@ -23,7 +23,7 @@ pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
         Time::UntilStart(seconds) => (words.countdown(), seconds, false),
         Time::Left(seconds) => (words.time_left(), seconds, true),
         Time::Up => {
-            return html! { <p class="timer waiting" role="status">{ words.counting() }</p> };
+            return html! { <p class="timer waiting" aria-live="polite" aria-atomic="true">{ words.counting() }</p> };
         }
     };
     html! {

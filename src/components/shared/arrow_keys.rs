@@ -12,10 +12,13 @@ use crate::components::use_words;
 pub(crate) fn ArrowKeys() -> Html {
     let words = use_words();
     // Orca enters an application only if it has no name, and a text inside. That text is short, because a screen
-    // reader speaks it before the countdown.
+    // reader speaks it before the countdown. The three parts serve `focus::take_arrow_keys`. Their buttons are no
+    // `button` elements, so that Space and Enter keep their meaning in the game.
     html! {
         <div id="arrow-keys" class="said" role="application" tabindex="-1" aria-describedby="heading heading-note">
-            <p>{ words.title() }</p>
+            <div role="toolbar"><span role="button" tabindex="-1">{ words.title() }</span></div>
+            <div role="tooltip"><span id="arrow-keys-detour" role="button" tabindex="-1">{ words.title() }</span></div>
+            <div role="toolbar"><span id="arrow-keys-home" role="button" tabindex="-1">{ words.title() }</span></div>
         </div>
     }
 }

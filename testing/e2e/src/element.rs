@@ -74,7 +74,7 @@ impl Role {
 /// read them out. Needed by [`Browser::wait_for_announcement`].
 pub(crate) const RECORD_ANNOUNCEMENTS: &str = "window.announcements = new Set();
     new MutationObserver(() => {
-        for (const part of document.querySelectorAll('[aria-live], [role=status], [role=status] > *'))
+        for (const part of document.querySelectorAll('[aria-live], [aria-live] > *, [role=status]'))
             announcements.add(part.textContent);
     }).observe(document, { subtree: true, childList: true, characterData: true });";
 

@@ -69,7 +69,7 @@ pub(super) fn Guide(GuideProps { tools, situation, world, error }: &GuideProps) 
     };
     html! {
         <div class="lab-guide" data-wrong={error.map(|_| "")}>
-            <p role="status">{ sentence }</p>
+            <p aria-live="polite" aria-atomic="true">{ sentence }</p>
             if let Situation::Scene(place) = situation {
                 { steps(tools, *place) }
             }
@@ -90,7 +90,7 @@ pub(super) fn VerdictLine(&VerdictLineProps { ref tools, verdict }: &VerdictLine
     let (sign, agreement) =
         if verdict.agree { ("=", words.agree()) } else { ("≠", words.differ()) };
     html! {
-        <p class="lab-verdict" role="status" data-agree={verdict.agree.then_some("")}
+        <p class="lab-verdict" aria-live="polite" aria-atomic="true" data-agree={verdict.agree.then_some("")}
             data-wrong={verdict.is_wrong().then_some("")}>
             <b><i aria-hidden="true">{ sign }</i>{ agreement }</b>{ " " }
             <span>

@@ -27,7 +27,7 @@ fn an_older_browser_reads_which_versions_the_game_needs() -> Result<()> {
             );
             ana.browser().add_preload_script(&prefer).await?;
             ana.browser().open(testbed.server().address()).await?;
-            let script = "return document.querySelector('[role=status]').innerText";
+            let script = "return document.querySelector('[aria-live]').innerText";
             let notice: String = ana.browser().script(script, vec![]).await?;
             ensure!(notice.starts_with(beginning) && notice.ends_with(VERSIONS), "{notice}");
             ana.check_fits_viewport("old-browser").await?;
@@ -43,7 +43,7 @@ fn an_iphone_in_lockdown_mode_reads_the_cause_and_no_version() -> Result<()> {
         ana.browser().ignore_console("WebAssembly is not defined");
         ana.browser().add_preload_script("delete window.WebAssembly").await?;
         ana.browser().open(testbed.server().address()).await?;
-        let script = "return document.querySelector('[role=status]').innerText";
+        let script = "return document.querySelector('[aria-live]').innerText";
         let notice: String = ana.browser().script(script, vec![]).await?;
         ensure!(notice.contains("Lockdown Mode") && !notice.contains("iOS 16"), "{notice}");
         ana.check_fits_viewport("lockdown").await

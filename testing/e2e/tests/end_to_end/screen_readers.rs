@@ -6,10 +6,10 @@ use e2e::{Arrow::Left, Player, Role, round_length, run_test, start_match, wait::
 use crate::rest::HOLD_CLOCK;
 
 /// Whether the focus is on an element for which screen readers pass the arrow keys to the page.
-const HAS_ARROW_KEYS: &str = "document.activeElement.matches('[role=application]')";
+const HAS_ARROW_KEYS: &str = "document.activeElement.closest('[role=application]') !== null";
 
 /// The text that describes the focused element.
-const DESCRIPTION: &str = "document.activeElement.getAttribute('aria-describedby')?.split(' ')
+const DESCRIPTION: &str = "document.activeElement.closest('[aria-describedby]')?.getAttribute('aria-describedby').split(' ')
     .map(id => document.getElementById(id)?.textContent).join('')";
 
 /// WebDriver's code for the Escape key.
@@ -22,8 +22,13 @@ const RECORD_ADDITIONS: &str = "window.additions = [];
         const added = changes.flatMap(it => [...it.addedNodes]).filter(it => it.matches && it.isConnected);
         const hasOldParent = element => !added.some(other => other.contains(element.parentNode));
         for (const element of new Set(added.filter(hasOldParent)))
-            if (element.matches('[role=alert], [aria-live] > *')) additions.push(element.textContent);
+            if (element.matches('[role=alert], [aria-live=assertive] > *')) additions.push(element.textContent);
     }).observe(document.body, { subtree: true, childList: true })";
+
+/// Keeps the role of the parent of each element that gets the focus. Orca leaves browse mode only for a focus that
+/// comes from a tooltip.
+const RECORD_FOCUS: &str = "window.focusedIn = [];
+    addEventListener('focusin', event => focusedIn.push(event.target.parentElement.getAttribute('role')))";
 
 /// Waits until the focus is on the page, and the page has this name.
 pub(crate) async fn wait_for_focus_on_page(player: &Player, name: &str) -> Result<()> {
@@ -74,8 +79,11 @@ fn each_page_of_a_match_takes_the_focus_and_each_digit_is_announced() -> Result<
         until_page(ben, &format!("{DESCRIPTION}?.startsWith('Sounds mark')")).await?;
         ben.browser().script::<()>(RECORD_ADDITIONS, vec![]).await?;
         ben.record_countdown().await?;
+        ben.browser().script::<()>(RECORD_FOCUS, vec![]).await?;
+        until_page(ben, "!document.querySelector('[role=status]')").await?;
 
         start_match(players, 1, round_length::FEW_PRESSES).await?;
+        until_page(ben, "focusedIn.join() === 'tooltip,toolbar'").await?;
         until_page(ben, HAS_ARROW_KEYS).await?;
         wait_for_addition(ben, "Go!").await?;
         let additions: Vec<String> = ben.browser().script("return additions", vec![]).await?;
