@@ -48,8 +48,8 @@ use crate::view_model::{self, GameMode, News};
 
 pub(crate) use attendance::{status, who_has_joined, who_is_ready, without_host};
 pub(crate) use failure::{
-    Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
-    unanswered_code, unreadable_challenge, wrong_link,
+    Failure, Remedy, failure, failure_of, failure_of_knock, lab_not_loaded, no_server, no_web_rtc,
+    not_loaded, unanswered_code, unreadable_challenge, wrong_link,
 };
 pub(crate) use keys::Keys;
 pub(crate) use language::{
@@ -314,7 +314,7 @@ mod tests {
         snapshot.phase = Phase::Result { winners: winners.clone(), last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
         let round = news(words, News::RoundOver { won: true }, &snapshot, GameMode::Online);
-        assert_eq!(round, "Ana wins round 1. Your score is 4, place 1.");
+        assert_eq!(round, "Ana wins round 1. Your score is 4, place 1. Standings: Ana 7, Ben 0.");
         assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
         assert_eq!(pause_end(words, &snapshot), None);

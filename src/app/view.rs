@@ -84,7 +84,8 @@ impl App {
             (Content::Lab, _) => {
                 html! { <LabPage on_missing={link.callback(|()| Msg::LabMissing)} /> }
             }
-            (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded(words)),
+            (Content::MissingLab, _) => failure(text::lab_not_loaded(words)),
+            (_, SecondPart::Missing) => failure(text::not_loaded(words)),
             (_, SecondPart::Coming) => html! { <Connecting status={words.loading_game()} /> },
             (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
                 let name = if is_display { Name::clean(words.tv()).ok() } else { None };

@@ -37,6 +37,16 @@ pub(crate) fn unlock() {
     });
 }
 
+/// Stops the audio context until the next [`unlock`]. A running context keeps the device's audio awake.
+pub(crate) fn suspend() {
+    CONTEXT.with_borrow(|context| {
+        if let Some(context) = context {
+            // This fails only for a closed context.
+            let _ = context.suspend();
+        }
+    });
+}
+
 /// Whether the browser lets the page play sounds now.
 pub(crate) fn is_allowed() -> bool {
     CONTEXT.with_borrow(|it| it.as_ref().is_some_and(|it| it.state() == AudioContextState::Running))

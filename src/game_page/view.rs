@@ -313,7 +313,7 @@ fn failure_page(ctx: &Context<GamePage>, failure: Failure) -> Html {
     let on_remedy = move |remedy| match remedy {
         // After a reload the tab enters the game again, as the same player.
         Remedy::TryAgain | Remedy::Reload => address::reload(),
-        Remedy::StartNew | Remedy::OtherCode => on_leave.emit(()),
+        Remedy::StartNew | Remedy::Back | Remedy::OtherCode => on_leave.emit(()),
         // These remedies are rendered as hyperlinks, which the browser follows by itself.
         Remedy::Practise | Remedy::Duel => {}
     };

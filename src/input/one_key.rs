@@ -16,7 +16,7 @@ type Handler = dyn Fn(&RefCell<State>, &Event);
 
 /// Listens until it is dropped.
 pub(crate) struct OneKey {
-    _listeners: [EventListener; 4],
+    _listeners: [EventListener; 5],
 }
 
 #[derive(Default)]
@@ -25,8 +25,8 @@ struct State {
     last_side: Option<Direction>,
     /// The key that is down. Some systems repeat a held key without setting `repeat`.
     held_key: Option<String>,
-    /// Whether the focus was last moved with a pointer.
-    is_focus_from_pointer: bool,
+    /// Whether the focus is merely where a click or a closed sheet has left it.
+    is_focus_left_over: bool,
 }
 
 impl OneKey {
@@ -50,11 +50,11 @@ impl OneKey {
         let handle_key_down = move |state: &RefCell<State>, event: &Event| {
             let Some(key) = keyboard::as_key_outside_ime(event) else { return };
             if key.key() == "Tab" {
-                state.borrow_mut().is_focus_from_pointer = false;
+                state.borrow_mut().is_focus_left_over = false;
             }
             let is_play_key = event.is_trusted() && keyboard::is_enter_or_space(key) && is_wanted();
             if !is_play_key
-                || is_for_control(event, in_round.get(), state.borrow().is_focus_from_pointer)
+                || is_for_control(event, in_round.get(), state.borrow().is_focus_left_over)
             {
                 return;
             }
@@ -82,14 +82,16 @@ impl OneKey {
             }
         };
 
+        let leave_focus = |state: &RefCell<State>, _: &Event| {
+            state.borrow_mut().is_focus_left_over = true;
+        };
+
         let _listeners = [
             listen("keydown", Box::new(handle_key_down)),
             listen("keyup", Box::new(handle_key_up)),
             listen("blur", Box::new(handle_key_up)),
-            listen(
-                "pointerdown",
-                Box::new(|state, _| state.borrow_mut().is_focus_from_pointer = true),
-            ),
+            listen("pointerdown", Box::new(leave_focus)),
+            listen("close", Box::new(leave_focus)),
         ];
         Self { _listeners }
     }
@@ -118,15 +120,15 @@ impl State {
 /// Whether Enter or Space should go to the focused element instead of counting as a press.
 ///
 /// A sheet or a question always gets the key. Outside a round, so does a form field, and a button or a hyperlink that
-/// was reached with Tab. A button that merely kept the focus after a click does not, or each attempt to play would
-/// click it again.
-fn is_for_control(event: &Event, in_round: bool, is_focus_from_pointer: bool) -> bool {
+/// was reached with Tab. A button that merely has the focus after a click, or after its sheet was closed, does not.
+/// Otherwise each attempt to play would click it again.
+fn is_for_control(event: &Event, in_round: bool, is_focus_left_over: bool) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let is_in = |selector| {
         target.as_ref().is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
     };
     let control_uses_key = is_in("input:not([type=checkbox], [type=radio]), select, textarea")
-        || (is_in("a, button, input") && !is_focus_from_pointer);
+        || (is_in("a, button, input") && !is_focus_left_over);
     is_in("dialog[open], .question") || (control_uses_key && !in_round)
 }
 

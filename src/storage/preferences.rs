@@ -73,7 +73,7 @@ pub(crate) fn choose_sounds(wanted: bool) {
         mark(SOUNDS_KEY, wanted);
         close_sound_offer();
     }
-    unlock_sounds();
+    if wanted { sound::unlock() } else { sound::suspend() }
 }
 
 /// Whether the page shows the reactions of players; it does until the person turns them off.

@@ -15,6 +15,8 @@ pub(crate) enum Remedy {
     Reload,
     /// Start a new game.
     StartNew,
+    /// Go back to the landing page.
+    Back,
     /// Go back to the field for a code.
     OtherCode,
     /// Practise against bots, which needs neither server nor network. It is a link.
@@ -31,6 +33,7 @@ impl Remedy {
             Self::TryAgain => words.try_again(),
             Self::Reload => words.reload(),
             Self::StartNew => words.start_a_new_game(),
+            Self::Back => words.back_to_game(),
             Self::OtherCode => words.other_code(),
             Self::Practise => words.practise(),
             Self::Duel => words.two_players(),
@@ -75,6 +78,12 @@ pub(crate) fn no_server(words: &Words) -> Failure {
 #[must_use]
 pub(crate) fn not_loaded(words: &Words) -> Failure {
     Failure::new(words.not_loaded(), &[Remedy::Reload])
+}
+
+/// The failure to load the page "How it works".
+#[must_use]
+pub(crate) fn lab_not_loaded(words: &Words) -> Failure {
+    Failure::new(words.lab_not_loaded(), &[Remedy::Back, Remedy::Reload])
 }
 
 /// The failure of an address whose challenge can't be read.

@@ -145,6 +145,7 @@ catalogue_with_groups! {
         delete: "Delete",
         try_again: "Try again",
         reload: "Reload",
+        back_to_game: "Back to the game",
         /// Said when the server has a newer version of the page.
         newer_version: "A newer version of the game is ready.",
         /// Said after the app has crashed.
@@ -169,6 +170,11 @@ catalogue_with_groups! {
         not_loaded: {
             "The game could not be loaded",
             "Your network may be down, or there is a newer version of the game. Reload the page to go on."
+        },
+        /// The module of “How it works” can't be loaded.
+        lab_not_loaded: {
+            "“How it works” could not be loaded",
+            "This page needs a network the first time that you open it."
         },
         /// A suggested name is one of these and one of `animals`. Any two of them together must stay
         /// within the bound of a name.
