@@ -33,7 +33,7 @@ mod window_state;
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, GameEvent};
+use game::{Connection, Control, Ending, GameEvent, GameProfile};
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::profile::Profile;
@@ -374,6 +374,10 @@ impl GamePage {
         let audience = if is_redundant { Audience::ScreenReader } else { Audience::Everybody };
         match effect {
             Effect::ChangeColour(colour) => playing.change_colour(colour),
+            Effect::WithdrawTeamChoice => {
+                let profile = playing.profile().clone().with_team(None);
+                playing.control(Control::Profile(profile));
+            }
             Effect::RestoreSettings => playing.restore_settings(),
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {

@@ -140,9 +140,17 @@ fn rules(words: &Words, snapshot: &Rc<Snapshot>, on_control: &Callback<Control>)
     }
 }
 
-/// The button that changes this player's team; `None` in a match without teams.
+/// The button that changes this player's team, or says why it can't; `None` in a match without teams.
 fn team(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let team = snapshot.player(snapshot.me)?.team?;
+    let teams = snapshot.teams?;
+    let is_last_of_team =
+        teams[team as usize].members == 1 && teams.iter().all(|it| it.members > 0);
+    if is_last_of_team {
+        return Some(html! {
+            <Sheet name={words.change_team()} button_class="team"><p>{ words.team_needs_you() }</p></Sheet>
+        });
+    }
     let other = if team == Team::Left { Team::Right } else { Team::Left };
     let control = Control::Profile(profile(snapshot)?.with_team(Some(other)));
     let onclick = on_control.reform(move |_| control.clone());

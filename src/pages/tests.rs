@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use game::settings::{Settings, Twist};
 use game::team::Team;
-use game::{Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate};
+use game::{Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot};
 use gloo::timers::future::TimeoutFuture;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
@@ -392,11 +392,26 @@ async fn a_player_without_a_choice_sees_the_team_that_it_is_dealt_and_can_change
     let mut teams = snapshot(Phase::Lobby);
     teams.settings = teams.settings.with_teams(true);
     teams.players[0].team = Some(Team::Right);
+    teams.teams = Some([1, 2].map(|members| TeamSnapshot { members, ..TeamSnapshot::default() }));
     let lobby = Shown::at(teams).await;
     assert_eq!(lobby.text("[aria-label='Team Owl'] .name"), "Ana");
     lobby.press("Change team");
     let [Control::Profile(profile)] = &lobby.wanted.borrow()[..] else { panic!("no choice") };
     assert_eq!(profile.team, Some(Team::Left));
+}
+
+#[wasm_bindgen_test]
+async fn the_last_player_of_a_team_is_told_why_she_can_not_change() {
+    let mut teams = snapshot(Phase::Lobby);
+    teams.settings = teams.settings.with_teams(true);
+    teams.players[0].team = Some(Team::Right);
+    teams.teams = Some([TeamSnapshot { members: 1, ..TeamSnapshot::default() }; 2]);
+    let lobby = Shown::at(teams).await;
+
+    lobby.press("Change team");
+
+    assert!(lobby.text("dialog[open] p").starts_with("Your team would have no player left"));
+    assert!(lobby.wanted.borrow().is_empty());
 }
 
 #[wasm_bindgen_test]

@@ -778,6 +778,8 @@ catalogue_with_groups! {
         change_settings: "Settings and link",
         two_teams: "Two teams",
         change_team: "Change team",
+        /// Says why a player can't change the team.
+        team_needs_you: "Your team would have no player left. You can change when somebody else has joined it.",
         team_rule: "The team with the better average score wins.",
         /// The names of the teams. They must not sound like the keys.
         teams {

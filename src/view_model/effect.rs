@@ -27,6 +27,9 @@ use super::shared::player::colour_to_take;
 pub(crate) enum Effect<'event> {
     /// Change this player's colour to the given one, because a player who joined earlier has the current one.
     ChangeColour(Colour),
+    /// Withdraw this player's choice of a team, because the other team needs the player. Otherwise the choice would
+    /// move this player later, at somebody else's tap.
+    WithdrawTeamChoice,
     /// Give a new game the settings that its host chose last.
     RestoreSettings,
     /// Start the match of a practice or of a duel.
@@ -179,6 +182,9 @@ impl Shown {
         if let Some(colour) = colour_to_take(new) {
             effects.push(Effect::ChangeColour(colour));
         }
+        if is_denied_team(new) {
+            effects.push(Effect::WithdrawTeamChoice);
+        }
         let needs_no_lobby = match self.mode {
             GameMode::Online => false,
             GameMode::Practice => true,
@@ -262,6 +268,13 @@ fn hosts_new_game(snapshot: &Snapshot) -> bool {
         && Page::of(snapshot) == Page::Lobby
         && (snapshot.match_no, snapshot.settings) == (1, Settings::default())
         && snapshot.away.host.is_none()
+}
+
+/// Whether the lobby has this player in another team than the chosen one.
+fn is_denied_team(snapshot: &Snapshot) -> bool {
+    let Some(me) = snapshot.player(snapshot.me) else { return false };
+    let Some((chosen, team)) = me.chosen_team.zip(me.team) else { return false };
+    Page::of(snapshot) == Page::Lobby && chosen != team
 }
 
 /// The announcement of a result or the podium, if the snapshot has one.
@@ -391,6 +404,17 @@ mod tests {
         let mut lobby = guest(Phase::Lobby);
         lobby.players[1].colour = lobby.players[0].colour;
         assert_eq!(effects(&[lobby]), [Effect::ChangeColour(Colour::from(1))]);
+    }
+
+    #[test]
+    fn a_choice_of_team_that_the_lobby_can_not_follow_is_withdrawn() {
+        use game::team::Team::{Left, Right};
+        for (chosen, withdraws) in [(None, false), (Some(Right), false), (Some(Left), true)] {
+            let mut lobby = guest(Phase::Lobby);
+            lobby.players[1].team = Some(Right);
+            lobby.players[1].chosen_team = chosen;
+            assert_eq!(effects(&[lobby]).contains(&Effect::WithdrawTeamChoice), withdraws);
+        }
     }
 
     #[test]

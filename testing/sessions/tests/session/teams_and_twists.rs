@@ -244,7 +244,7 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
     let profile = game::profile("Right", 0).expect("letters are a name");
     clients.control(0, Control::Profile(profile.with_team(Some(right))));
     clients.control(0, Control::Start);
-    assert_eq!(teams(&clients), [right, left, left, right], "a choice counts");
+    assert_eq!(teams(&clients), [right, right, right, left], "a choice moves only its player");
 }
 
 #[test]

@@ -163,11 +163,11 @@ pub(crate) fn assign_teams(
     if !record.settings.teams() {
         return Vec::new();
     }
-    let scores = Scores::of(state);
     if record.stage == Stage::Lobby {
-        return first_teams(state, &scores, &record.teams, roster);
+        return first_teams(state, &record.teams, roster);
     }
 
+    let scores = Scores::of(state);
     let current_team =
         |player| record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
     let deal_entry = |&player: &PlayerId| {
@@ -189,47 +189,38 @@ pub(crate) fn assign_teams(
     teams
 }
 
-/// The teams of a match's first round. The [`proposed_teams`] stand unless a player came, left or chose another team.
-/// Otherwise the teams are dealt again, by the players' choices and strengths.
+/// The teams of a match's first round. The [`proposed_teams`] stand unless a player came or left; otherwise the players
+/// are dealt again. Only then do their choices apply, so that a choice moves nobody else.
 fn first_teams(
     state: &GameState,
-    scores: &Scores,
     proposed: &[(PlayerId, Team)],
     roster: &[PlayerId],
 ) -> Vec<(PlayerId, Team)> {
-    let accepts_proposal = |&player: &PlayerId| {
-        let chosen = chosen_team(state, player);
-        proposed
-            .iter()
-            .any(|&(other, team)| other == player && chosen.is_none_or(|chosen| chosen == team))
+    let place_of = |player| proposed.iter().position(|&(other, _)| other == player);
+    let proposal_stands =
+        proposed.len() == roster.len() && roster.iter().all(|&player| place_of(player).is_some());
+    let dealt = if proposal_stands {
+        proposed.to_vec()
+    } else {
+        // In a lobby the last match's counts are gone, but the proposal lists the strongest player first.
+        let strength = |player| place_of(player).map_or(0, |place| (proposed.len() - place) as u64);
+        let entry = |&player: &PlayerId| (player, None, strength(player));
+        rules::deal(&roster.iter().map(entry).collect::<Vec<_>>())
     };
-    let proposal_stands = proposed.len() == roster.len() && roster.iter().all(accepts_proposal);
 
-    let deal_entry = |&player: &PlayerId| {
-        let place = proposed.iter().position(|&(other, _)| other == player);
-        let wanted_team = match place {
-            Some(place) if proposal_stands => {
-                let (_, team) = proposed[place];
-                Some(team)
-            }
-            _ => chosen_team(state, player),
-        };
-        let strength = if scores.standings.is_empty() {
-            // In a lobby the last match's counts are gone, but the proposal lists the strongest player first.
-            place.map_or(0, |place| (proposed.len() - place) as u64)
-        } else {
-            scores.strength(player)
-        };
-        (player, wanted_team, strength)
-    };
-    let mut players: Vec<_> = roster.iter().map(deal_entry).collect();
-    if all_want_one_team(&players) {
-        // One team would be empty, so all choices are ignored.
-        for (_, wanted_team, _) in &mut players {
-            *wanted_team = None;
+    let with_choice =
+        |&(player, team): &(PlayerId, Team)| (player, chosen_team(state, player).unwrap_or(team));
+    let mut teams: Vec<_> = dealt.iter().map(with_choice).collect();
+    for empty in Team::ALL {
+        let is_empty = teams.len() > 1 && teams.iter().all(|&(_, team)| team != empty);
+        if is_empty {
+            // The last player who has left that team must stay in it.
+            let last =
+                dealt.iter().rposition(|&(_, team)| team == empty).unwrap_or(teams.len() - 1);
+            teams[last].1 = empty;
         }
     }
-    rules::deal(&players)
+    teams
 }
 
 /// Whether the wishes of several players would leave a team without a player.
@@ -239,10 +230,14 @@ fn all_want_one_team(players: &[(PlayerId, Option<Team>, u64)]) -> bool {
 }
 
 /// Proposes evenly matched teams for the next match from the scores of this one. The strongest player is listed first.
-fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
+fn proposed_teams<'a>(
+    state: &GameState,
+    scores: &Scores,
+    players: impl Iterator<Item = &'a PlayerId>,
+) -> Vec<(PlayerId, Team)> {
     let deal_entry =
         |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
-    let mut teams = rules::deal(&scores.standings.keys().map(deal_entry).collect::<Vec<_>>());
+    let mut teams = rules::deal(&players.map(deal_entry).collect::<Vec<_>>());
     teams.sort_by_key(|&(player, _)| Reverse(scores.strength(player)));
     teams.truncate(PLAYERS);
     teams
@@ -277,7 +272,7 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     let scores = Scores::of(state);
     Some(StageRecord {
         round,
-        teams: proposed_teams(state, &scores),
+        teams: proposed_teams(state, &scores, scores.standings.keys()),
         wins: wins(record, &scores),
         next_at: None,
         stage: Stage::Lobby,
@@ -292,7 +287,9 @@ pub(super) fn rematch(
     settings: Settings,
     now: RoomTime,
 ) -> Option<StageRecord> {
-    let lobby = StageRecord { settings, ..next_match(state)? };
+    // Nobody sees this lobby and could even the teams out, so the proposal is for those who are present now.
+    let teams = proposed_teams(state, &Scores::of(state), present_players(state, presence).iter());
+    let lobby = StageRecord { settings, teams, ..next_match(state)? };
     next_round(state, presence, &lobby, now)
 }
 
