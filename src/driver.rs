@@ -131,6 +131,11 @@ impl Driver {
         }
     }
 
+    /// Tells the session whether somebody waits for this host's answer to a knock.
+    pub(crate) fn set_newcomer_waits(&self, waits: bool) {
+        self.act(Action::NewcomerWaits(waits));
+    }
+
     /// Passes an action to the session.
     fn act(&self, action: Action) {
         self.enqueue(Queued::Action(action));

@@ -44,6 +44,8 @@ pub(super) struct Reception {
     /// Whether the host lets in everybody who has the code. If `None`, they are let in while the game has a display.
     admit_all_choice: Option<bool>,
     policy: Policy,
+    /// Whether the session was last told that a newcomer waits.
+    has_reported_knock: bool,
 }
 
 impl Reception {
@@ -56,14 +58,16 @@ impl Reception {
             driver: None,
             admit_all_choice: None,
             policy: Policy::Ask,
+            has_reported_knock: false,
         }
     }
 
     /// Returns whether the page must be drawn again.
     pub(super) fn update(&mut self, msg: Msg, playing: Option<&Playing>) -> bool {
         let Some(driver) = &mut self.driver else { return false };
+        let mut must_draw = true;
         match msg {
-            Msg::EventQueued => return self.process_events(),
+            Msg::EventQueued => must_draw = self.process_events(),
             Msg::AdmitAll(admits_all) => {
                 self.admit_all_choice = Some(admits_all);
                 self.follow(playing);
@@ -74,7 +78,10 @@ impl Reception {
                 }
             }),
         }
-        true
+        if let Some(playing) = playing {
+            self.report_knock(playing);
+        }
+        must_draw
     }
 
     /// Closes the socket, and so gives up the code.
@@ -86,7 +93,8 @@ impl Reception {
     /// sets the policy for admitting newcomers, and other players only look the code up. Does nothing in a practice or
     /// a duel.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
-        let Some(shown) = playing.map(Playing::shown) else { return };
+        let Some(playing) = playing else { return };
+        let shown = playing.shown();
         if shown.mode() != GameMode::Online {
             return;
         }
@@ -132,6 +140,16 @@ impl Reception {
             }
         });
         self.save_code_if_changed(old_code);
+        self.report_knock(playing);
+    }
+
+    /// Tells the session when a newcomer begins to wait, and when none is left, so that the next round can wait too.
+    fn report_knock(&mut self, playing: &Playing) {
+        let has_knock = self.first_knock().is_some();
+        if has_knock != self.has_reported_knock {
+            self.has_reported_knock = has_knock;
+            playing.driver().set_newcomer_waits(has_knock);
+        }
     }
 
     /// Handles the driver's pending events. Returns whether the join code or the knock that the page shows has changed.

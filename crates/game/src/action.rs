@@ -19,9 +19,9 @@ pub enum Action {
     },
     /// The player used a control of the interface.
     Control(Control),
-    /// The player turned to something else (`true`), or came back. When all others are ready, they wait for a busy host
-    /// without [a deadline](crate::limits::HOST_PATIENCE).
-    Busy(bool),
+    /// A newcomer has begun to wait for this host's answer (`true`), or nobody waits any more. The next round waits
+    /// [a while](crate::limits::ANSWER_TIME) for the answer.
+    NewcomerWaits(bool),
 }
 
 /// One of the two keys that count.

@@ -98,6 +98,13 @@ pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 #[doc(alias = "HOST_TIMEOUT")]
 pub const HOST_PATIENCE: Duration = Duration::from_secs(10);
 
+/// How long a result waits for the host's answer to a newcomer who knocks. Anybody with the code can knock, so a pause
+/// waits only once.
+pub const ANSWER_TIME: Duration = Duration::from_secs(30);
+
+/// How long a result goes on after that answer, so that the newcomer can connect.
+pub(crate) const ARRIVAL_TIME: Duration = Duration::from_secs(8);
+
 /// How far ahead the deadline of a pause can be at most: the longest pause, and the margin of
 /// [`START_AHEAD`].
 pub const DEADLINE_AHEAD: Duration = Duration::from_secs(60 + 30);

@@ -54,7 +54,7 @@ impl Game {
                 self.run_rounds(room, |rounds, context, _| rounds.press(direction, at, context));
             }
             Action::Control(control) => self.handle_control(room, control),
-            Action::Busy(is_busy) => self.rounds.set_busy(is_busy),
+            Action::NewcomerWaits(waits) => self.rounds.set_newcomer_waits(waits),
         }
     }
 

@@ -6,6 +6,7 @@ mod corrections;
 mod finality;
 mod gaps;
 mod gestures;
+mod knocks;
 mod log;
 mod meeting;
 mod pauses;

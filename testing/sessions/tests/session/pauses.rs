@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Action, Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
+use game::{Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
@@ -105,17 +105,6 @@ fn the_lobby_waits_for_an_idle_host_only_so_long() {
     ready(&mut clients, &[2]);
     clients.pass(limits::HOST_PATIENCE + Duration::from_millis(50));
     assert!(is_counted_down(&clients.snapshot(1), 1));
-}
-
-#[test]
-fn no_match_starts_while_the_host_is_busy() {
-    let mut clients = Clients::connected(2);
-    clients.act(0, Action::Busy(true));
-    ready(&mut clients, &[1]);
-    clients.pass(3 * limits::HOST_PATIENCE);
-    assert_eq!(clients.snapshot(1).phase, Phase::Lobby);
-    clients.act(0, Action::Busy(false));
-    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE));
 }
 
 #[test]

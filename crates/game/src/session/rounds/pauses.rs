@@ -10,9 +10,10 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
-use seesaw_protocol::time::Instant;
+use seesaw_protocol::time::{Instant, RoomTime};
 
 use super::calls::may_call_automatically;
+use super::knocks::KnockWait;
 use super::{Context, Event, Rounds, stages};
 use crate::limits;
 use crate::message::{Message, Report, Vote};
@@ -32,8 +33,7 @@ pub(super) struct Votes {
     ready: Vec<PlayerId>,
     /// The last pause that a player has put on hold, so that it does not end automatically.
     pause_on_hold: Option<RoundId>,
-    /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
-    is_busy: bool,
+    knock_wait: KnockWait,
     /// Whether a lobby or a podium that this player hosts ends only by hand.
     requires_start: bool,
     /// How many votes this player may still send.
@@ -41,13 +41,13 @@ pub(super) struct Votes {
 }
 
 impl Votes {
-    pub(super) const fn new(now: Instant) -> Self {
+    pub(super) fn new(now: Instant) -> Self {
         let rate_limit = TokenBucket::new(limits::OWN_VOTES, now);
         Self {
             pause: None,
             ready: Vec::new(),
             pause_on_hold: None,
-            is_busy: false,
+            knock_wait: KnockWait::default(),
             requires_start: false,
             rate_limit,
         }
@@ -85,11 +85,13 @@ enum Step {
     /// The deadline has passed while nobody was there to play with, or the host was lost. The players that are
     /// there now get some more time.
     Postpone,
+    /// The deadline follows the wait for a newcomer.
+    MoveDeadline(RoomTime),
 }
 
 impl Rounds {
-    pub(crate) const fn set_busy(&mut self, is_busy: bool) {
-        self.votes.is_busy = is_busy;
+    pub(crate) const fn set_newcomer_waits(&mut self, newcomer_waits: bool) {
+        self.votes.knock_wait.set_newcomer_waits(newcomer_waits);
     }
 
     pub(crate) const fn require_start(&mut self) {
@@ -196,6 +198,11 @@ impl Rounds {
         if !context.role.is_host() {
             return None;
         }
+        self.votes.knock_wait.follow(record, now);
+        if let Some(until) = self.votes.knock_wait.until(now) {
+            out.wake_at(context.clock.local(until));
+        }
+
         let may_call = may_call_automatically(context, out);
         let next_at = match self.next_step(record, context)? {
             // This host may be cut off, or still waits for players to reconnect. Those players may have moved on to a
@@ -208,6 +215,7 @@ impl Rounds {
             Step::SetDeadline => Some(now + limits::HOST_PATIENCE),
             Step::ClearDeadline => None,
             Step::Postpone => Some(now + limits::POSTPONED),
+            Step::MoveDeadline(deadline) => Some(deadline),
         };
         self.call(StageRecord { next_at, ..record.clone() }, context)
     }
@@ -224,23 +232,26 @@ impl Rounds {
         let players = stages::present_players(context.state(), context.presence());
         let mut not_ready = players.clone();
         not_ready.retain(|&player| !self.is_ready(player, context.state()));
-        if not_ready.is_empty() && !players.is_empty() {
+        let now = context.game_time();
+        let knock_wait = &self.votes.knock_wait;
+        if not_ready.is_empty() && !players.is_empty() && knock_wait.until(now).is_none() {
             return Some(Step::End);
         }
 
         let has_opponents = stages::has_opponents(context.state(), context.presence(), record);
         // A pause has a deadline for one of two reasons: everybody but the host is ready, or the settings ask for one.
-        let awaits_only_idle_host =
-            has_opponents && not_ready == [context.me()] && !self.votes.is_busy;
+        let awaits_only_idle_host = has_opponents && not_ready == [context.me()];
         let settings_need_deadline =
             begins_with_deadline(record) && !self.is_pause_on_hold(context.state());
-        let now = context.game_time();
         match record.next_at {
             None => awaits_only_idle_host.then_some(Step::SetDeadline),
             // An earlier host has set a deadline that is impossibly far away.
             Some(deadline) if deadline > now + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
             Some(_) if !awaits_only_idle_host && !settings_need_deadline => {
                 Some(Step::ClearDeadline)
+            }
+            Some(deadline) if let Some(better) = knock_wait.better_deadline(deadline, now) => {
+                Some(Step::MoveDeadline(better))
             }
             // The deadline passed a while ago, when there was no host or no opponent. The players who are here now get
             // time to prepare.

@@ -70,14 +70,58 @@ fn a_host_who_changes_the_settings_gets_its_whole_time_again() {
     assert_eq!(script.snapshot().next_in, Some(limits::HOST_PATIENCE));
 }
 
-#[test]
-fn a_host_who_is_no_longer_busy_gets_a_deadline_again() {
+/// A host at the first result, who has been asked about a newcomer since the round.
+fn asked_about_newcomer() -> Script {
     let mut script = Script::host(2);
+    script.act(Action::NewcomerWaits(true));
+    play_round(&mut script, Control::Start);
+    script
+}
+
+#[test]
+fn a_friend_who_knocks_in_a_round_has_time_to_join_the_next_one() {
+    let mut script = asked_about_newcomer();
+    script.pass(15 * SECOND);
+    assert_eq!(script.snapshot().round, 1);
+
+    script.act(Action::NewcomerWaits(false));
+
+    assert_eq!(script.snapshot().next_in, Some(limits::ARRIVAL_TIME));
+    script.pass(limits::ARRIVAL_TIME);
+    assert_eq!(script.snapshot().round, 2);
+}
+
+#[test]
+fn the_votes_do_not_end_a_result_while_the_host_is_asked() {
+    let mut script = asked_about_newcomer();
+
     ready(&mut script, 1);
-    for is_busy in [true, false] {
-        script.session.act(script.now, Action::Busy(is_busy));
-        assert_eq!(deadline(&script).is_none(), is_busy);
+    script.control(Control::Ready(true));
+
+    assert_eq!(script.snapshot().round, 1);
+    script.pass(limits::ANSWER_TIME);
+    assert_eq!(script.snapshot().round, 2);
+}
+
+#[test]
+fn a_stranger_who_knocks_again_and_again_delays_a_round_only_once() {
+    let mut script = asked_about_newcomer();
+
+    for second in 0..(limits::ANSWER_TIME + limits::ARRIVAL_TIME).as_secs() {
+        script.act(Action::NewcomerWaits(second % 2 == 0));
+        script.pass(SECOND);
     }
+
+    assert_eq!(script.snapshot().round, 2);
+}
+
+#[test]
+fn the_host_can_go_on_without_answering_a_knock() {
+    let mut script = asked_about_newcomer();
+
+    script.control(Control::Next);
+
+    assert_eq!(script.snapshot().round, 2);
 }
 
 #[test]
