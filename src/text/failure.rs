@@ -33,7 +33,7 @@ impl Remedy {
             Self::TryAgain => words.try_again(),
             Self::Reload => words.reload(),
             Self::StartNew => words.start_a_new_game(),
-            Self::Back => words.back_to_game(),
+            Self::Back => words.go_back(),
             Self::OtherCode => words.other_code(),
             Self::Practise => words.practise(),
             Self::Duel => words.two_players(),

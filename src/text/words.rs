@@ -145,7 +145,7 @@ catalogue_with_groups! {
         delete: "Delete",
         try_again: "Try again",
         reload: "Reload",
-        back_to_game: "Back to the game",
+        go_back: "Back",
         /// Said when the server has a newer version of the page.
         newer_version: "A newer version of the game is ready.",
         /// Said after the app has crashed.

@@ -139,6 +139,48 @@ fn the_lab_opens_without_the_server_after_one_visit() -> Result<()> {
     })
 }
 
+#[test]
+fn a_lab_that_can_not_be_loaded_says_so_and_leads_back() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.open_landing_page().await?;
+        let offline = "window.seesawLab = () => Promise.reject(new Error('offline'))";
+        ana.browser().script::<()>(offline, vec![]).await?;
+        ana.browser().ignore_console("offline");
+
+        ana.browser().click(Role::Link, "How it works").await?;
+        ana.failure().await?.wait_for_heading("“How it works” could not be loaded").await?;
+        ana.failure().await?.click("Back").await?;
+
+        ana.landing().await.map(drop)
+    })
+}
+
+#[test]
+fn the_next_button_of_the_lab_stays_in_its_place_on_a_phone() -> Result<()> {
+    const PLACE: &str =
+        "return document.querySelector('.lab-guide .primary').getBoundingClientRect().top";
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let browser = ana.browser();
+        ana.open_landing_page().await?;
+        browser.click(Role::Link, "How it works").await?;
+
+        let mut places = Vec::new();
+        for (title, steps) in SCENES {
+            for step in 1..=steps.len() {
+                ana.wait_for_text(&format!("{title}\n{step} / {}", steps.len())).await?;
+                places.push(browser.script::<f64>(PLACE, vec![]).await?);
+                let next = "document.querySelector('.lab-guide .primary').click()";
+                browser.script::<()>(next, vec![]).await?;
+            }
+        }
+
+        ensure!(places.iter().all(|&top| (top - places[0]).abs() < 1.0), "it was at {places:?}");
+        Ok(())
+    })
+}
+
 /// Scrolls to a button as the browser does for the focus, checks that the replicas are in view too, and taps it.
 async fn tap_beside_diagram(player: &Player, name: &str) -> Result<()> {
     let script = "const nameOf = it => it.ariaLabel ?? it.innerText.replace(/\\s+/g, ' ');

@@ -144,6 +144,44 @@ fn the_one_key_warms_up_after_a_click_on_ready() -> Result<()> {
     })
 }
 
+#[test]
+fn the_one_key_does_not_reopen_a_menu_that_was_closed_with_escape() -> Result<()> {
+    const TAB: &str = "\u{e004}";
+    const ESCAPE: &str = "\u{e00c}";
+    run_test(async |testbed| {
+        let [ana] = &testbed.players(["Ana"]).await?;
+        ana.start_game().await?;
+        ana.browser().click_in_menu(Role::Button, ONE_KEY).await?;
+        ana.browser().open_menu().await?;
+        let record =
+            "window.isClosed = false; addEventListener('close', () => isClosed = true, true)";
+        ana.browser().script::<()>(record, vec![]).await?;
+
+        ana.browser().type_characters(&format!("{TAB}{ESCAPE}")).await?;
+        until_page(ana, "isClosed").await?;
+        ana.browser().type_characters("  ").await?;
+
+        ana.wait_for_text("make a score of 1").await?;
+        until_page(ana, "!document.querySelector('dialog[open]')").await
+    })
+}
+
+#[test]
+fn turning_the_sounds_off_stops_the_audio() -> Result<()> {
+    const RECORD: &str = "AudioContext = class extends AudioContext { constructor() { super(); window.audio = this; } }";
+    run_test(async |testbed| {
+        let [ana] = &testbed.players(["Ana"]).await?;
+        ana.browser().add_preload_script(RECORD).await?;
+        ana.open_landing_page().await?;
+
+        for state in ["running", "suspended", "running"] {
+            ana.browser().click_in_menu(Role::Button, "Sounds").await?;
+            until_page(ana, &format!("window.audio?.state === '{state}'")).await?;
+        }
+        Ok(())
+    })
+}
+
 /// Opens a duel on a device that lists a gamepad, a headset and another gamepad.
 async fn open_duel_with_gamepads(player: &Player) -> Result<()> {
     /// `hit` holds a button of a device down, and releases it. Each state lasts until the page has read it twice.

@@ -263,3 +263,45 @@ fn the_warning_of_an_offline_phone_leaves_the_menu_free() -> Result<()> {
         browser.find(Role::Heading, "Menu").await.map(drop)
     })
 }
+
+/// Checks that these parts of the page are whole in the window, and that nothing covers their middle.
+async fn check_in_view(player: &Player, selectors: &[&str]) -> Result<()> {
+    let script = "return arguments[0].filter(selector => {
+        const part = document.querySelector(selector);
+        const { left, top, right, bottom, height } = part.getBoundingClientRect();
+        const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+        return height === 0 || top < 0 || bottom > innerHeight || !part.contains(onTop);
+    })";
+    player.browser().wait_for_animations().await?;
+    let lost: Vec<String> = player.browser().script(script, vec![selectors.into()]).await?;
+    ensure!(lost.is_empty(), "on the {} these are lost: {lost:?}", player.page().await?);
+    Ok(())
+}
+
+#[test]
+fn a_small_phone_with_its_browsers_bars_keeps_its_menu_its_seesaw_and_play_again() -> Result<()> {
+    run_test(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Desktop).await?;
+        let players @ [ana, ben] = &[ana, ben];
+        ana.browser().set_viewport(Viewport { width: 320, height: 449, touch: true }).await?;
+        ana.start_game().await?;
+
+        let code = ana.lobby().await?.code().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        check_in_view(ana, &[".menu > button, .menu > .sheet > button", ".question .yes"]).await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+
+        start_match(players, 1, round_length::FEW_PRESSES).await?;
+        let seesaw = "return document.querySelector('.play .seesaw').offsetHeight";
+        let height: u32 = ana.browser().script(seesaw, vec![]).await?;
+        ensure!(height > 20, "the seesaw is {height} px high");
+        ben.press_alternately(2).await?;
+
+        ana.result().await?.to_the_podium().await?;
+        ana.browser().find(Role::Button, "Play again").await?;
+        check_in_view(ana, &[".main-action .primary"]).await
+    })
+}
