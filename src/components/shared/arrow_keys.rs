@@ -17,8 +17,15 @@ pub(crate) fn ArrowKeys() -> Html {
     html! {
         <div id="arrow-keys" class="said" role="application" tabindex="-1" aria-describedby="heading heading-note">
             <div role="toolbar"><span role="button" tabindex="-1">{ words.title() }</span></div>
-            <div role="tooltip"><span id="arrow-keys-detour" role="button" tabindex="-1">{ words.title() }</span></div>
-            <div role="toolbar"><span id="arrow-keys-home" role="button" tabindex="-1">{ words.title() }</span></div>
+            // Orca ignores a tooltip that can't take the focus.
+            <div role="tooltip" tabindex="-1">
+                <span id="arrow-keys-detour" role="button" tabindex="-1">{ words.title() }</span>
+            </div>
+            <div role="toolbar">
+                <span id="arrow-keys-home" role="button" tabindex="-1" aria-describedby="heading heading-note">
+                    { words.title() }
+                </span>
+            </div>
         </div>
     }
 }
