@@ -89,7 +89,7 @@ impl PageFocus {
 /// Moves the focus so that a screen reader passes the arrow keys to the page. Returns the timer of the second step, or
 /// `None` if this player only watches or has a sheet open.
 ///
-/// Once a person has read with ↓ or H, Orca stays in browse mode wherever the page puts the focus. It then takes ← and
+/// Once a person has read with ↓, Orca stays in browse mode wherever the page puts the focus. It then takes ← and
 /// → as reading keys too, so the player never scores again. Orca does choose its mode anew when the focus leaves a
 /// tooltip, and chooses focus mode in a toolbar. NVDA switches to focus mode in a toolbar too.
 fn take_arrow_keys() -> Option<Timeout> {
@@ -148,7 +148,7 @@ pub(crate) fn focus_page() {
     let target = ["dialog[open] button", "#arrow-keys", "main"].into_iter().find_map(find);
     let Some(target) = target else { return };
     // A screen reader that has the focus inside the application must not be asked to choose its mode again.
-    let has_arrow_keys = find("#arrow-keys-home:focus").is_some();
+    let has_arrow_keys = find("#arrow-keys [role=button]:focus").is_some();
     if !has_arrow_keys {
         focus_in_place(&target);
     }

@@ -49,7 +49,7 @@ impl GamePage {
                 </p>
                 { self.question(ctx).unwrap_or_default() }
                 if takes_arrow_keys {
-                    <ArrowKeys />
+                    <ArrowKeys has_detour=true />
                 }
                 <ContextProvider<Rc<Room>> context={room}>
                     { self.content(ctx) }
