@@ -136,7 +136,7 @@ pub struct Report {
     pub pause: Option<RoundId>,
     /// For each of the `players`, whether it is ready for the next round.
     pub ready: Vec<bool>,
-    /// The lobby of the match for which the group waits, and the players who have lost their connection without
+    /// The lobby of the next match, and the players who have lost their connection without
     /// choosing to leave. `None` if nobody is away.
     pub away: Option<(RoundId, Vec<PlayerId>)>,
 }

@@ -253,3 +253,41 @@ fn a_guest_who_was_lost_in_the_match_is_away_on_the_podium_and_delays_no_vote() 
 
     assert!(matches!(clients.snapshot(HOST).phase, Phase::Countdown { .. }));
 }
+
+/// Ends the match as whoever hosts among the clients that are not `gone`.
+fn end_match_without(clients: &mut Clients, gone: &[usize]) {
+    await_result(clients, TV, 30);
+    let is_host = |client: &usize| !gone.contains(client) && clients.session(*client).is_host();
+    let host = (0..clients.count()).find(is_host).expect("somebody hosts");
+    clients.control(host, Control::EndMatch);
+    clients.pass(5 * SECOND);
+}
+
+#[test]
+fn whoever_closes_the_tab_in_a_round_is_away_on_the_podium() {
+    for person in [HOST, SUCCESSOR, GUEST, WATCHER] {
+        let mut clients = group(Place::Lobby);
+        start_round(&mut clients);
+
+        clients.input(person, Input::Unloading);
+        end_match_without(&mut clients, &[person]);
+
+        for client in (0..clients.count()).filter(|&client| client != person) {
+            let expected = Away { players: vec![player(person)], host: None };
+            assert_eq!(clients.snapshot(client).away, expected, "{person} on client {client}");
+        }
+    }
+}
+
+#[test]
+fn a_new_host_knows_who_has_closed_the_tab_in_the_round_and_who_has_left() {
+    let mut clients = group(Place::Lobby);
+    start_round(&mut clients);
+    clients.input(GUEST, Input::Unloading);
+    clients.pass(2 * SECOND);
+
+    clients.control(HOST, Control::Leave);
+    end_match_without(&mut clients, &[HOST, GUEST]);
+
+    assert_away(&clients, &[HOST, GUEST], &[GUEST]);
+}

@@ -14,6 +14,11 @@ impl Game {
     /// The players who are away, in order of arrival. Empty except in the lobby and on the podium.
     pub(crate) fn away_players(&self, room: &Room) -> Vec<PlayerId> {
         let Some(lobby) = self.awaited_lobby() else { return Vec::new() };
+        self.absent_from(lobby, room)
+    }
+
+    /// The players who are away from `lobby`, or will be unless they return before the podium.
+    fn absent_from(&self, lobby: RoundId, room: &Room) -> Vec<PlayerId> {
         let view = room.view();
         // The lobby's host has no mark if this page has not recorded the loss.
         let away_host = if view.role.is_host() {
@@ -41,10 +46,11 @@ impl Game {
         in_election.or(in_stage.filter(|host| away.contains(host)))
     }
 
-    /// As the host: who is away, for a presence report. `None` if nobody is.
+    /// As the host: who is away, for a presence report. `None` if nobody is. The reports during a match name them too,
+    /// because a guest who takes over needs the list for the podium.
     pub(crate) fn away_report(&self, room: &Room) -> Option<(RoundId, Vec<PlayerId>)> {
-        let lobby = self.awaited_lobby()?;
-        let players = self.away_players(room);
+        let lobby = next_lobby(self.replication.state())?;
+        let players = self.absent_from(lobby, room);
         if players.is_empty() { None } else { Some((lobby, players)) }
     }
 
@@ -60,7 +66,7 @@ impl Game {
 
     /// Just before a goodbye: tells a peer that this player may come back, because the page is only closed or reloaded.
     pub(crate) fn send_going_away(&self, room: &mut Room, link: LinkId) {
-        if self.lobby().is_some() && !self.has_chosen_to_leave {
+        if !self.has_chosen_to_leave {
             Message::GoingAway.send(link, room.outbox());
         }
     }
@@ -73,9 +79,9 @@ impl Game {
         self.attendance.mark(player, self.replication.state(), view.now);
 
         // From a goodbye alone, only the successor can tell that the host has not left for good. Any guest may have to
-        // stand in later.
+        // stand in later. A host who goes during a match does not get the place back.
         let is_from_host = view.role.host_link() == Some(link);
-        if is_from_host && room.awaited_host(self.state()).is_none() {
+        if is_from_host && self.lobby().is_some() && room.awaited_host(self.state()).is_none() {
             room.await_host(player);
         }
     }
