@@ -1,7 +1,7 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
-use game::Connection;
-use game::reception::{Keeper, Member, Policy, Situation};
+use game::reception::{Keeper, Member, Situation};
+use game::{Admission, Connection};
 use seesaw_protocol::join_code::JoinCode;
 use yew::Callback;
 
@@ -16,8 +16,6 @@ use crate::view_model::{GameMode, Page};
 pub(crate) enum Msg {
     /// The reception's driver has events to handle.
     EventQueued,
-    /// The host chooses whether to let in everybody who has the code.
-    AdmitAll(bool),
     /// The host answers a knock.
     Answer { number: u32, admits: bool },
 }
@@ -37,13 +35,8 @@ pub(super) struct Reception {
     /// Whether this page is a display.
     is_display: bool,
     on_event_queued: Callback<()>,
-    /// Created once, so that the components that receive it are not re-rendered.
-    on_admit_all: Callback<bool>,
     /// `None` before the first snapshot, and after the end of the session.
     driver: Option<ReceptionDriver<Member>>,
-    /// Whether the host lets in everybody who has the code. If `None`, they are let in while the game has a display.
-    admit_all_choice: Option<bool>,
-    policy: Policy,
     /// Whether the session was last told that a newcomer waits.
     has_reported_knock: bool,
 }
@@ -54,10 +47,7 @@ impl Reception {
         Self {
             is_display,
             on_event_queued: send.reform(|()| Msg::EventQueued),
-            on_admit_all: send.reform(Msg::AdmitAll),
             driver: None,
-            admit_all_choice: None,
-            policy: Policy::Ask,
             has_reported_knock: false,
         }
     }
@@ -68,10 +58,6 @@ impl Reception {
         let mut must_draw = true;
         match msg {
             Msg::EventQueued => must_draw = self.process_events(),
-            Msg::AdmitAll(admits_all) => {
-                self.admit_all_choice = Some(admits_all);
-                self.follow(playing);
-            }
             Msg::Answer { number, admits } => driver.update_side(|member| {
                 if let Some(keeper) = member.keeper_mut() {
                     keeper.decide(number, admits);
@@ -122,21 +108,14 @@ impl Reception {
             is_in_round: Page::of(snapshot).section() == Page::Playing,
         };
         let has_display = shown.view().is_some_and(|view| view.has_display);
-        // Unless the host has chosen otherwise, a game with a display admits everybody who has the code.
-        let admits_all = self.admit_all_choice.unwrap_or(self.is_display || has_display);
-        self.policy = if snapshot.door_closed {
-            Policy::Closed
-        } else if admits_all {
-            Policy::Open
-        } else {
-            Policy::Ask
-        };
+        let admission =
+            snapshot.admission.unwrap_or(Admission::usual(self.is_display || has_display));
 
         let old_code = driver.side().code();
         driver.update_side(|member| {
             member.follow(clock::now(), situation, random::secret);
             if let Some(keeper) = member.keeper_mut() {
-                keeper.set_policy(self.policy);
+                keeper.set_admission(admission);
             }
         });
         self.save_code_if_changed(old_code);
@@ -170,13 +149,6 @@ impl Reception {
     /// The knock to ask the host about on `page`. `None` during a round, which must not be interrupted.
     pub(super) fn knock_to_ask_about(&self, page: Page) -> Option<Knock> {
         if page.section() == Page::Playing { None } else { self.first_knock() }
-    }
-
-    /// Whether everybody who has the code is let in, and the callback that changes that. `None` unless this page
-    /// answers the knocks.
-    pub(super) fn admit_all_switch(&self) -> Option<(bool, Callback<bool>)> {
-        let answers_knocks = self.keeper().is_some();
-        answers_knocks.then(|| (self.policy == Policy::Open, self.on_admit_all.clone()))
     }
 
     /// The first of the knocks that wait for the host's decision.

@@ -86,7 +86,7 @@ impl GamePage {
         };
         Room {
             code: self.reception.code(),
-            reception: self.reception.admit_all_switch(),
+            has_display: shown.and_then(Shown::view).is_some_and(|view| view.has_display),
             notice: self.notices.latest_toast(),
             caveats: shown.and_then(Shown::view).and_then(|view| text::caveats(words, view)),
             early_end,
@@ -300,7 +300,7 @@ impl GamePage {
 
     fn invite(&self, snapshot: &Snapshot) -> Html {
         let shareable_origin = self.window_state.shareable_origin.clone();
-        html! { <Invite invitation={snapshot.invitation} {shareable_origin} is_closed={snapshot.door_closed} /> }
+        html! { <Invite invitation={snapshot.invitation} {shareable_origin} is_closed={snapshot.is_door_closed()} /> }
     }
 }
 

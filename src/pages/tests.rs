@@ -6,7 +6,9 @@ use std::rc::Rc;
 
 use game::settings::{Settings, Twist};
 use game::team::Team;
-use game::{Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot};
+use game::{
+    Admission, Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
+};
 use gloo::timers::future::TimeoutFuture;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
@@ -44,7 +46,7 @@ fn Page(props: &PageProps) -> Html {
     match snapshot.phase {
         Phase::Lobby => {
             let invitation =
-                html! { <InvitationCard link={link()} is_closed={snapshot.door_closed} /> };
+                html! { <InvitationCard link={link()} is_closed={snapshot.is_door_closed()} /> };
             html! {
                 <>
                     <Lobby {snapshot} {invitation} reaction_switch={reaction_switch.clone()} sound_offer={None}
@@ -134,7 +136,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         next_in: None,
         starts_late: false,
         wins: vec![],
-        door_closed: false,
+        admission: None,
         teams: None,
     }
 }
@@ -288,12 +290,12 @@ async fn a_removal_takes_a_confirmation() {
 async fn the_host_has_one_choice_of_who_may_join_and_leaving_comes_last() {
     let mut lobby = Shown::of(Phase::Lobby).await;
     lobby.click(".door label:last-of-type input");
-    let closed = Snapshot { door_closed: true, ..snapshot(Phase::Lobby) };
+    let closed = Snapshot { admission: Some(Admission::Closed), ..snapshot(Phase::Lobby) };
     lobby
         .changes(closed, "a closed door", |it| it.text(".door :checked + span") == "Nobody new")
         .await;
     lobby.click(".door label:nth-of-type(2) input");
-    assert_eq!(*lobby.wanted.borrow(), [true, false].map(Control::CloseDoor));
+    assert_eq!(*lobby.wanted.borrow(), [Admission::Closed, Admission::Ask].map(Control::Admit));
     assert!(lobby.find("[type=checkbox]").is_none());
     assert_eq!(lobby.text(".exits:last-child > :last-child"), "Leave");
 }

@@ -66,7 +66,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
                     <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 } else if !can_be_joined(snapshot) {
                     <p aria-live="polite" aria-atomic="true"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
-                } else if !snapshot.door_closed {
+                } else if !snapshot.is_door_closed() {
                     <p class="way-in">{ fitted_address(link.site()) }{ " " }<GameCode /></p>
                 }
             </footer>
@@ -85,7 +85,7 @@ fn fitted_address(text: &str) -> Html {
 }
 
 fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
-    let is_open = can_be_joined(snapshot) && !snapshot.door_closed;
+    let is_open = can_be_joined(snapshot) && !snapshot.is_door_closed();
     html! {
         <>
             <div class="welcome" data-crowded={(snapshot.players.len() >= CROWDED).then_some("")}>
@@ -98,7 +98,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                     </div>
                     if !can_be_joined(snapshot) {
                         <p class="how" aria-live="polite" aria-atomic="true"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
-                    } else if snapshot.door_closed {
+                    } else if snapshot.is_door_closed() {
                         <p class="how">{ words.door_is_closed() }</p>
                     } else {
                         if has_code {

@@ -29,6 +29,7 @@ pub(crate) fn is_needed_by_others(shown: &Shown) -> bool {
 #[cfg(test)]
 mod tests {
     use core::time::Duration;
+    use game::Admission;
     use std::rc::Rc;
 
     use game::{Phase, Snapshot};
@@ -62,7 +63,7 @@ mod tests {
             let shown = hosted(GameMode::Online, phase, true);
             assert_eq!(lasting.each_ref().map(|it| must_confirm(&shown, it)), [asks; 4]);
             assert!(!must_confirm(&shown, &Control::Next));
-            assert!(!must_confirm(&shown, &Control::CloseDoor(true)));
+            assert!(!must_confirm(&shown, &Control::Admit(Admission::Closed)));
         }
     }
 

@@ -4,6 +4,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
 
+use crate::admission::Admission;
 use crate::gesture::Reaction;
 use crate::settings::Settings;
 
@@ -55,9 +56,9 @@ pub enum Control {
     Hold,
     /// As the host: another player hosts from now on.
     HandOver(PlayerId),
-    /// As the host: refuse newcomers (`true`) or admit them again (`false`). Members can always return.
+    /// As the host: choose which newcomers get in.
     #[doc(alias = "lock")]
-    CloseDoor(bool),
+    Admit(Admission),
     /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new.
     ReplaceInvitation,
     /// Show a reaction to all. It is dropped during a round, and if there are too many.

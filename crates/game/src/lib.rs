@@ -61,6 +61,7 @@
 extern crate alloc;
 
 mod action;
+mod admission;
 mod belief;
 mod changes;
 pub mod commitment;
@@ -87,6 +88,7 @@ pub mod team;
 mod writer;
 
 pub use action::{Action, Control, Direction};
+pub use admission::Admission;
 pub use changes::{Changes, MergeOutcome};
 pub use event::GameEvent;
 pub use pace::max_presses;

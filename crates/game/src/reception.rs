@@ -21,7 +21,7 @@ use seesaw_protocol::signalling::{Envelope, Payload};
 use seesaw_protocol::time::Instant;
 
 pub use finder::Finder;
-pub use keeper::{Keeper, Policy};
+pub use keeper::Keeper;
 pub use knocker::{Answer, Knocker};
 pub use member::{Member, Situation};
 

@@ -10,6 +10,7 @@ use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation};
 use seesaw_room::Connection;
 
+use crate::admission::Admission;
 use crate::rules::{Outcome, Tally};
 use crate::settings::Settings;
 use crate::stage::RoundId;
@@ -68,9 +69,8 @@ pub struct Snapshot {
     /// How many matches of the game each player has won, in descending order. On the podium this includes the finished
     /// match.
     pub wins: Vec<(PlayerId, u8)>,
-    /// Whether the host lets nobody new in.
-    #[doc(alias = "locked")]
-    pub door_closed: bool,
+    /// Which newcomers get in; `None` until a host has chosen.
+    pub admission: Option<Admission>,
     /// The teams, in the order of [`Team::ALL`]; `None` in a match without teams. They are those of
     /// the round, and on the podium those of the match.
     pub teams: Option<[TeamSnapshot; 2]>,
@@ -90,6 +90,12 @@ impl Snapshot {
     #[must_use]
     pub fn is_host(&self) -> bool {
         self.host == Some(self.me)
+    }
+
+    /// Whether the host lets nobody new in.
+    #[must_use]
+    pub fn is_door_closed(&self) -> bool {
+        self.admission == Some(Admission::Closed)
     }
 
     /// The id of the round that is played or shown.

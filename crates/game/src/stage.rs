@@ -8,6 +8,7 @@ use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use serde::{Deserialize, Serialize};
 
+use crate::admission::Admission;
 use crate::settings::Settings;
 use crate::team::Team;
 
@@ -65,9 +66,8 @@ pub struct StageRecord {
     pub step: u32,
     /// The settings of the match to which the round belongs.
     pub settings: Settings,
-    /// Whether the host lets nobody new in.
-    #[doc(alias = "lock")]
-    pub door_closed: bool,
+    /// Which newcomers get in; `None` until a host has chosen.
+    pub admission: Option<Admission>,
     /// The code that new players must know, and former ones.
     pub invite_codes: InviteCodes,
     /// When the pause ends by itself; `None` for a round, and for a pause that waits for people.
@@ -112,7 +112,7 @@ impl StageRecord {
             term,
             step,
             settings,
-            door_closed: false,
+            admission: None,
             invite_codes: InviteCodes::new(InviteCode::from_random(0)),
             next_at: None,
             teams: Vec::new(),
@@ -120,6 +120,12 @@ impl StageRecord {
             presses: 0,
             stage,
         }
+    }
+
+    /// Whether the host lets nobody new in.
+    #[must_use]
+    pub fn is_door_closed(&self) -> bool {
+        self.admission == Some(Admission::Closed)
     }
 
     /// The few bytes that name this stage.

@@ -10,8 +10,8 @@ use yew::prelude::*;
 pub(crate) struct Room {
     /// The game's code, once it is known.
     pub(crate) code: Option<JoinCode>,
-    /// For the host: whether everybody who has the code is let in, and the way to change that.
-    pub(crate) reception: Option<(bool, Callback<bool>)>,
+    /// For the host: whether a display shows the game.
+    pub(crate) has_display: bool,
     /// The latest toast. An open sheet covers the toasts, so the sheet repeats this text.
     pub(crate) notice: Option<AttrValue>,
     /// What the result lacks, and what was corrected.

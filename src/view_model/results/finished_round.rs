@@ -154,7 +154,7 @@ fn result(
         next_in: None,
         starts_late: false,
         wins: Vec::new(),
-        door_closed: false,
+        admission: None,
         teams: None,
     }
 }

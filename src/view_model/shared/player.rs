@@ -214,7 +214,7 @@ pub(crate) mod tests {
             next_in: None,
             starts_late: false,
             wins: Vec::new(),
-            door_closed: false,
+            admission: None,
             teams: None,
         }
     }

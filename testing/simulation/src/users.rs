@@ -8,8 +8,8 @@ use game::gesture::{REACTIONS, Reaction};
 use game::stage::{RoundId, Stage};
 use game::team::Team;
 use game::{
-    Action, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot, Session,
-    Snapshot,
+    Action, Admission, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot,
+    Session, Snapshot,
 };
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Participation;
@@ -219,8 +219,8 @@ impl Users {
             return None;
         }
         let is_host = session.is_host() && !scene.tabs[tab].is_byzantine();
-        if is_host && snapshot.door_closed && self.rng.percent(40) {
-            return Some(Control::CloseDoor(false));
+        if is_host && snapshot.is_door_closed() && self.rng.percent(40) {
+            return Some(Control::Admit(Admission::Ask));
         }
         let user = &mut self.users[tab.index()];
         let next = match &snapshot.phase {
@@ -315,7 +315,7 @@ impl Users {
         let others: Vec<PlayerId> = others.map(|player| player.id).collect();
         match self.rng.below(100) {
             _ if !is_host => None,
-            0..2 if !others.is_empty() => Some(Control::CloseDoor(true)),
+            0..2 if !others.is_empty() => Some(Control::Admit(Admission::Closed)),
             2..4 if !others.is_empty() => Some(Control::HandOver(self.rng.pick(&others))),
             4..6 if met_all => Some(Control::ReplaceInvitation),
             _ => None,

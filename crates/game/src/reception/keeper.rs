@@ -20,6 +20,7 @@ use seesaw_room::LinkId;
 
 use super::connection::{Connection, text_of};
 use super::{Action, Heard, IN_ROUND, Side};
+use crate::admission::Admission;
 use seesaw_room::transport::cipher::KeyPair;
 
 /// The most knocks that are stored: enough for a school class. Further callers are told to wait, and knock again.
@@ -42,17 +43,6 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A step that is overdue by this much shows that the page has slept, possibly for longer than a knock lives.
 const SLEEP: Duration = KNOCK_LIFE.saturating_sub(PROBE_INTERVAL);
-
-/// How the keeper answers a knock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Policy {
-    /// The host decides.
-    Ask,
-    /// Every knock is admitted.
-    Open,
-    /// Every knock is refused.
-    Closed,
-}
 
 #[derive(Debug)]
 struct Knock {
@@ -86,7 +76,7 @@ pub struct Keeper {
     next: (Instant, Step),
     /// The pause after the next loss of the socket.
     pause: Duration,
-    policy: Policy,
+    admission: Admission,
     is_in_round: bool,
     knocks: Vec<Knock>,
     last_number: u32,
@@ -112,7 +102,7 @@ impl Keeper {
             is_settled: known.is_some(),
             next: (now, Step::Open),
             pause: RETRY[0],
-            policy: Policy::Ask,
+            admission: Admission::Ask,
             is_in_round: false,
             knocks: Vec::new(),
             last_number: 0,
@@ -134,11 +124,13 @@ impl Keeper {
         waiting.map(|knock| (knock.number, &knock.name))
     }
 
-    /// Sets the policy for waiting knocks and for future ones.
-    pub fn set_policy(&mut self, policy: Policy) {
-        if core::mem::replace(&mut self.policy, policy) != policy && policy != Policy::Ask {
+    /// Sets how waiting knocks and future ones are answered.
+    pub fn set_admission(&mut self, admission: Admission) {
+        if core::mem::replace(&mut self.admission, admission) != admission
+            && admission != Admission::Ask
+        {
             for number in self.waiting().map(|(number, _)| number).collect::<Vec<_>>() {
-                self.decide(number, policy == Policy::Open);
+                self.decide(number, admission == Admission::Open);
             }
         }
     }
@@ -161,7 +153,7 @@ impl Keeper {
         // A newcomer whose key is unusable is refused too.
         knock.reply = if admits { encrypt_invitation().unwrap_or(Reply::No) } else { Reply::No };
 
-        if self.policy == Policy::Closed {
+        if self.admission == Admission::Closed {
             knock.reply = Reply::Closed;
             // Even after a new invitation, a former player knows the game's id, and the session admits that player.
             let proof = join_code::proof(Invitation::public(self.invitation.room), &knock.caller);
@@ -243,8 +235,8 @@ impl Keeper {
                 heard_at: now,
                 reply: Reply::Wait,
             });
-            if self.policy != Policy::Ask {
-                return self.decide(number, self.policy == Policy::Open);
+            if self.admission != Admission::Ask {
+                return self.decide(number, self.admission == Admission::Open);
             }
         }
         if self.is_in_round && reply == Reply::Wait {

@@ -14,6 +14,7 @@ use seesaw_room::{
 use super::game::Game;
 use super::rounds::Rounds;
 use crate::action::Control;
+use crate::admission::Admission;
 use crate::delta::Delta;
 use crate::event::GameEvent;
 use crate::limits;
@@ -32,7 +33,7 @@ impl Application for Game {
         let Some(record) = self.replication.state().stage() else { return Conditions::default() };
         Conditions {
             is_urgent: !record.stage.is_pause(),
-            is_closed: record.door_closed,
+            is_closed: record.is_door_closed(),
             needs_newcomers: matches!(record.stage, Stage::Lobby),
             newcomer_may_host: false,
             invite_codes: Some(record.invite_codes),
@@ -239,7 +240,7 @@ impl Game {
         let is_at_threshold = excess.is_some_and(|excess| excess % PLAYERS == 0);
         if !was_member && is_at_threshold && !self.state().is_full() {
             self.queue_event(room, GameEvent::Crowded);
-            self.handle_control(room, Control::CloseDoor(true));
+            self.handle_control(room, Control::Admit(Admission::Closed));
         }
     }
 

@@ -122,7 +122,7 @@ impl Game {
             | Control::Rematch(_)
             | Control::ToLobby
             | Control::EndMatch
-            | Control::CloseDoor(_)
+            | Control::Admit(_)
             | Control::Settings(_) => {
                 self.run_rounds(room, |rounds, context, out| {
                     rounds.handle_control(&control, context, out)

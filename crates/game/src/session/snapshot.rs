@@ -58,7 +58,7 @@ impl View<'_> {
             next_in: record.and_then(|record| self.pause_time_left(record)),
             starts_late: record.is_some_and(|record| self.starts_late(record, &scores, &phase)),
             wins: record.map(|record| stages::wins(record, &scores)).unwrap_or_default(),
-            door_closed: record.is_some_and(|record| record.door_closed),
+            admission: record.and_then(|record| record.admission),
             teams: record.filter(|record| record.settings.teams()).map(|record| {
                 self.team_snapshots(record, &players, &phase, &teams, scores.per_head())
             }),

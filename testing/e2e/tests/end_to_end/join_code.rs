@@ -1,7 +1,10 @@
 //! The code of six characters: who knocks, who is let in, and where a wrong code leads.
 
 use anyhow::{Result, ensure};
-use e2e::{Device, Role, round_length, run_test, start_match, wait::until_page};
+use e2e::{Device, Player, Role, round_length, run_test, start_match, wait::until_page};
+
+const ASK: &str = "Everybody with the link. Ask me about the code";
+const EVERYBODY: &str = "Everybody with the link or the code";
 
 #[test]
 fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
@@ -41,8 +44,58 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         cid.failure().await?.click("Try again").await?;
         cid.wait_for_text("Nobody new gets in").await?;
 
-        ben.lobby().await?.choose_more("Everybody with the link or the code").await?;
+        ben.lobby().await?.choose_more(EVERYBODY).await?;
         cid.failure().await?.click("Try again").await?;
+        cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
+}
+
+/// Waits until the host's settings show this choice of who may join.
+async fn wait_for_admission(host: &Player, label: &str) -> Result<()> {
+    let chosen = "document.querySelector('.door :checked + span')?.textContent";
+    until_page(host, &format!("{chosen} === '{label}'")).await
+}
+
+#[test]
+fn a_host_with_a_television_is_still_asked_after_a_reload_and_a_handover() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let [tv, eve] = &testbed.players(["TV", "Eve"]).await?;
+        let link = ana.lobby().await?.link().await?;
+        let code = ana.lobby().await?.code().await?;
+        tv.browser().open(&format!("{link}/tv")).await?;
+        wait_for_admission(ana, EVERYBODY).await?;
+        ana.lobby().await?.choose_more(ASK).await?;
+        wait_for_admission(ana, ASK).await?;
+
+        ana.browser().reload().await?;
+        wait_for_admission(ana, ASK).await?;
+        eve.open_landing_page().await?.enter_code("Eve", &code).await?;
+        ana.browser().click(Role::Button, "Not now").await?;
+        eve.failure().await?.wait_for_heading("The host has not let you in").await?;
+
+        ana.lobby().await?.hand_over_to("Ben").await?;
+        wait_for_admission(ben, ASK).await?;
+        eve.failure().await?.click("Try again").await?;
+        ben.wait_for_text("Eve wants to join").await
+    })
+}
+
+#[test]
+fn a_game_that_admits_everybody_still_does_after_a_reload_and_a_handover() -> Result<()> {
+    run_test(async |testbed| {
+        let [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let cid = testbed.player("Cid", Device::Phone).await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.choose_more(EVERYBODY).await?;
+        wait_for_admission(ana, EVERYBODY).await?;
+
+        ana.browser().reload().await?;
+        wait_for_admission(ana, EVERYBODY).await?;
+        ana.lobby().await?.hand_over_to("Ben").await?;
+        wait_for_admission(ben, EVERYBODY).await?;
+        cid.open_landing_page().await?.enter_code("Cid", &code).await?;
+
         cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })
 }

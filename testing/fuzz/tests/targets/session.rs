@@ -13,7 +13,8 @@ use game::message::{self, Message, Report, Vote};
 use game::settings::{Settings, Twist};
 use game::stage::RoundId;
 use game::{
-    Action, Config, Control, Direction, GameEvent, GameState, LinkId, Opening, SocketId, limits,
+    Action, Admission, Config, Control, Direction, GameEvent, GameState, LinkId, Opening, SocketId,
+    limits,
 };
 use practice::clients::{self, Clients, GAME};
 use seesaw_proof::hash::Purpose;
@@ -183,7 +184,10 @@ fn action(choices: &mut Choices, now: Instant) -> Action {
             6 => Control::Ready(choices.below(2) == 0),
             7 => Control::Hold,
             8 => Control::HandOver(player(choices.below(4))),
-            9 => Control::CloseDoor(choices.below(2) == 0),
+            9 => {
+                let admissions = [Admission::Open, Admission::Ask, Admission::Closed];
+                Control::Admit(admissions[usize::from(choices.byte()) % admissions.len()])
+            }
             10 => Control::React(reaction(choices)),
             11 => Control::Rematch(settings(choices)),
             _ => Control::Profile(game::profile("Cat", 2).expect("a name")),

@@ -9,7 +9,8 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
 use broker::{Broker, CloseReason, Command, Config, ConnectParams, Input, Output, SocketId};
-use game::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
+use game::Admission;
+use game::reception::{Action, Answer, Heard, Knocker, Member, Side, Situation};
 use practice::random::Rng;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::PlayerId;
@@ -157,7 +158,7 @@ impl World {
             is_in_round: false,
         };
         member.follow(self.now, situation, || secret(&mut self.rng));
-        member.keeper_mut().into_iter().for_each(|keeper| keeper.set_policy(Policy::Open));
+        member.keeper_mut().into_iter().for_each(|keeper| keeper.set_admission(Admission::Open));
     }
 
     /// Lets a side work, and moves the messages of its connection unless that stalls.

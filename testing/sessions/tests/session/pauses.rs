@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
+use game::{Admission, Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
@@ -313,8 +313,8 @@ fn the_host_hands_over_and_stays_in_the_game() {
 #[test]
 fn a_closed_door_lets_members_back_in_and_nobody_else() {
     let mut clients = Clients::connected(3);
-    clients.control(0, Control::CloseDoor(true));
-    assert!(clients.snapshot(1).door_closed);
+    clients.control(0, Control::Admit(Admission::Closed));
+    assert!(clients.snapshot(1).is_door_closed());
 
     let stranger = clients.join(config(3, Opening::Join), Duration::ZERO);
     let member = clients.reload(2, Opening::Join, Duration::ZERO);
@@ -322,10 +322,32 @@ fn a_closed_door_lets_members_back_in_and_nobody_else() {
     assert_eq!(clients.snapshot(stranger).connection, Connection::Ended(Ending::Closed));
     assert_eq!(clients.snapshot(member).connection, Connection::Connected { server: true });
 
-    clients.control(0, Control::CloseDoor(false));
+    clients.control(0, Control::Admit(Admission::Ask));
     let stranger = clients.join(config(4, Opening::Join), Duration::ZERO);
     clients.pass(2 * SECOND);
     assert_eq!(clients.snapshot(stranger).connection, Connection::Connected { server: true });
+}
+
+#[test]
+fn the_choice_of_who_may_join_outlasts_a_reload_a_handover_and_a_match() {
+    for admission in [Admission::Open, Admission::Ask, Admission::Closed] {
+        let mut clients = Clients::connected(2);
+        assert_eq!(clients.snapshot(0).admission, None);
+        clients.control(0, Control::Admit(admission));
+
+        let reloaded = clients.reload(0, Opening::Join, Duration::ZERO);
+        clients.pass(10 * SECOND);
+        assert_eq!(clients.snapshot(reloaded).admission, Some(admission));
+
+        clients.control(reloaded, Control::HandOver(player(1)));
+        clients.pass(5 * SECOND);
+        for control in [Control::Start, Control::EndMatch, Control::ToLobby] {
+            clients.control(1, control);
+        }
+        let next_lobby = clients.snapshot(1);
+        assert_eq!(next_lobby.match_no, 2);
+        assert_eq!(next_lobby.admission, Some(admission));
+    }
 }
 
 #[test]

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use game::reception::{
-    Action, Answer, Finder, Heard, Keeper, Knocker, Member, Policy, Side, Situation,
-};
+use game::Admission;
+use game::reception::{Action, Answer, Finder, Heard, Keeper, Knocker, Member, Side, Situation};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::{Invitation, InviteCode};
@@ -124,13 +123,13 @@ fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
 #[test]
 fn a_policy_decides_for_those_who_wait_and_those_who_come() {
     for (policy, expected) in
-        [(Policy::Open, Answer::Admitted(link())), (Policy::Closed, Answer::Closed)]
+        [(Admission::Open, Answer::Admitted(link())), (Admission::Closed, Answer::Closed)]
     {
         let mut server = Server::default();
         let mut host = keeper();
         let mut early = knocker(START, 2);
         server.run(1, &mut [&mut host, &mut early]);
-        host.set_policy(policy);
+        host.set_admission(policy);
         let mut late = knocker(server.now(), 3);
         server.run(1, &mut [&mut host, &mut early, &mut late]);
         assert_eq!([early.answer(), late.answer()], [expected; 2]);
@@ -142,15 +141,15 @@ fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
     let replaced = Invitation { code: InviteCode::from_random(1), ..link() };
     let of_another_game = Invitation { room: RoomId::from_random(8), ..link() };
     for (policy, former, expected) in [
-        (Policy::Closed, link(), Answer::Admitted(link())),
-        (Policy::Closed, replaced, Answer::Admitted(replaced)),
-        (Policy::Closed, of_another_game, Answer::Closed),
-        (Policy::Ask, link(), Answer::Admitted(link())),
-        (Policy::Ask, replaced, Answer::Heard),
+        (Admission::Closed, link(), Answer::Admitted(link())),
+        (Admission::Closed, replaced, Answer::Admitted(replaced)),
+        (Admission::Closed, of_another_game, Answer::Closed),
+        (Admission::Ask, link(), Answer::Admitted(link())),
+        (Admission::Ask, replaced, Answer::Heard),
     ] {
         let mut server = Server::default();
         let mut host = keeper();
-        host.set_policy(policy);
+        host.set_admission(policy);
         let code = JoinCode::of(link(), 0);
         let name = Name::clean("Ben").unwrap();
         let mut player = Knocker::new(START, code, name, Some(former), Secret([2; 32]));
@@ -308,7 +307,7 @@ fn a_new_host_takes_over_the_code_and_those_who_wait() {
     let mut friend = knocker(START, 2);
     server.run(1, &mut [&mut keeper(), &mut friend]);
     let mut successor = Keeper::new(server.now(), link(), None, Secret([9; 32]));
-    successor.set_policy(Policy::Open);
+    successor.set_admission(Admission::Open);
     server.run(5, &mut [&mut successor, &mut friend]);
     assert_eq!(friend.answer(), Answer::Admitted(link()));
 }

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Action, Connection, Control, Direction, Ending, GameEvent, Opening, Phase, StartGate};
+use game::{
+    Action, Admission, Connection, Control, Direction, Ending, GameEvent, Opening, Phase, StartGate,
+};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_room::{Event, Input};
@@ -148,7 +150,7 @@ fn a_guest_cannot_do_what_only_the_host_may_do() {
             Control::Rematch(Settings::default()),
             Control::EndMatch,
             Control::HandOver(player(1)),
-            Control::CloseDoor(true),
+            Control::Admit(Admission::Closed),
             Control::Settings(Settings::new(1, 5).unwrap()),
             Control::Remove(player(0)),
         ] {

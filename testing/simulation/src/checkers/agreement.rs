@@ -224,7 +224,7 @@ fn finished(scene: &Scene) -> Result<(), Disagreement> {
             Stage::Round { .. } | Stage::Result => false,
         };
         // The host's user is going to open the door again.
-        if !is_over || record.door_closed {
+        if !is_over || record.is_door_closed() {
             return Err(Disagreement::Unfinished(tab.id()));
         }
     }

@@ -56,8 +56,8 @@ impl Rounds {
             (Control::ToLobby, _) => stages::next_match(state),
             (Control::EndMatch, _) => stages::end_of_match(state),
             (&Control::Settings(settings), _) => stages::lobby_with(state, settings),
-            (&Control::CloseDoor(door_closed), _) if door_closed != current.door_closed => {
-                Some(StageRecord { door_closed, ..current.clone() })
+            (&Control::Admit(admission), _) if Some(admission) != current.admission => {
+                Some(StageRecord { admission: Some(admission), ..current.clone() })
             }
             _ => None,
         };

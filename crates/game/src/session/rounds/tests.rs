@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use super::*;
 use crate::Control;
+use crate::admission::Admission;
 use crate::session::tests::{Owners, ROUND, SECOND, calling};
 use crate::stage::Stage;
 
@@ -85,10 +86,15 @@ fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
 }
 
 #[test]
-fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_again() {
-    let (mut rounds, owners) = counting_down();
-    assert_eq!(rounds.call_requested(&Control::CloseDoor(false), &owners.rounds_context()), None);
-    assert_eq!(rounds.step, 1);
+fn a_closed_door_is_not_closed_again_and_a_new_host_counts_its_steps_again() {
+    let (mut rounds, mut owners) = counting_down();
+    let close = Control::Admit(Admission::Closed);
+    let Some(Event::Call(record)) = rounds.call_requested(&close, &owners.rounds_context()) else {
+        panic!("no call")
+    };
+    owners.merge(&calling(*record));
+    assert_eq!(rounds.call_requested(&close, &owners.rounds_context()), None);
+    assert_eq!(rounds.step, 2);
 
     rounds.begin_hosting();
 

@@ -10,6 +10,7 @@ use seesaw_protocol::time::RoomTime;
 use seesaw_room::Saved;
 use serde::Deserialize;
 
+use crate::admission::Admission;
 use crate::delta::Delta;
 use crate::settings::{Fields, Settings, Twist};
 use crate::stage::{RoundId, Stage, StageRecord};
@@ -56,7 +57,7 @@ impl StoredStage {
             term,
             step,
             settings,
-            door_closed,
+            admission: door_closed.then_some(Admission::Closed),
             invite_codes,
             next_at,
             teams: self.teams,

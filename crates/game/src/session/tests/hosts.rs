@@ -9,6 +9,7 @@ use seesaw_protocol::peer::{Hello, Message as RoomMessage};
 use seesaw_room::{Input, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
+use crate::admission::Admission;
 use crate::delta::Delta;
 use crate::gesture::Gesture;
 use crate::message::Message;
@@ -115,12 +116,12 @@ fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
         let member = |player| Member { player, seat: 1, request: None };
         let members = others.by_ref().take(missing).map(member).collect();
         script.merge(&Delta::from(RoomDelta { members, ..RoomDelta::default() }));
-        script.control(Control::CloseDoor(false));
+        script.control(Control::Admit(Admission::Ask));
         script.clear();
 
         script.connect(Side::Answerer, &hello(newcomer, None));
 
-        assert_eq!(script.snapshot().door_closed, closes, "{remembered} players");
+        assert_eq!(script.snapshot().is_door_closed(), closes, "{remembered} players");
         assert_eq!(script.events.contains(&GameEvent::Crowded), closes);
     }
 }
@@ -200,8 +201,8 @@ fn a_player_that_hosts_again_numbers_its_calls_from_one() {
 fn even_a_busy_host_sends_the_name_of_a_newcomer_before_the_report_that_lists_it() {
     let mut script = Script::host(2);
     for _ in 0..limits::URGENT.burst {
-        script.control(Control::CloseDoor(true));
-        script.control(Control::CloseDoor(false));
+        script.control(Control::Admit(Admission::Closed));
+        script.control(Control::Admit(Admission::Ask));
     }
     script.clear();
     script.connect(Side::Answerer, &hello(2, None));

@@ -7,7 +7,9 @@ use std::time::Duration;
 use game::delta::Section;
 use game::message::Message;
 use game::settings::Settings;
-use game::{Config, Connection, Control, Ending, GameEvent, Opening, RefusalReason, limits};
+use game::{
+    Admission, Config, Connection, Control, Ending, GameEvent, Opening, RefusalReason, limits,
+};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
 use seesaw_protocol::invitation::{Invitation, InviteCode};
@@ -81,12 +83,12 @@ fn to_use_up_the_places_by_joining_again_and_again() {
     assert_eq!(state(&clients, 0).remembered(), limits::CROWDED);
     assert!(clients.events(0).contains(&GameEvent::Crowded), "the host is told");
 
-    clients.control(0, Control::CloseDoor(false));
+    clients.control(0, Control::Admit(Admission::Ask));
     assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
     assert_eq!(state(&clients, 0).remembered(), limits::CROWDED + PLAYERS);
 
     let new = replace_invitation(&mut clients).1;
-    clients.control(0, Control::CloseDoor(false));
+    clients.control(0, Control::Admit(Admission::Ask));
     assert_eq!(come_and_go(&mut clients, old), Ending::Uninvited);
     let friend = join(&mut clients, 1_000, new);
     assert_eq!(connection(&clients, friend), Connection::Connected { server: true });

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{Action, Command, Config, Connection, GameEvent, LinkId, Opening, Session, SocketId};
+use game::{
+    Action, Admission, Command, Config, Connection, GameEvent, LinkId, Opening, Session, SocketId,
+};
 use practice::IDEAL;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::{Address, RoomId};
@@ -276,7 +278,8 @@ impl World {
     /// Lets the host send a control message every 50 ms for this long.
     pub(crate) fn talk_ms(&mut self, millis: u64) {
         for step in 0..millis / 50 {
-            self.act(HOST, Action::Control(game::Control::CloseDoor(step % 2 == 0)));
+            let admission = if step % 2 == 0 { Admission::Closed } else { Admission::Ask };
+            self.act(HOST, Action::Control(game::Control::Admit(admission)));
             self.pass_ms(50);
         }
     }
