@@ -12,7 +12,7 @@
 //! ```
 //! use game::party::{self, RoundKind};
 //! use game::rules::Tally;
-//! use seesaw_protocol::settings::Settings;
+//! use game::settings::Settings;
 //!
 //! let settings = Settings::default().with_party(true);
 //! let kinds = [1, 2, 3].map(|round| RoundKind::of(settings, round));

@@ -40,7 +40,7 @@ pub(crate) use span::{Span, following_round};
 /// use game::{Direction, GameState, Writer};
 /// use seesaw_proof::key::{Secret, Signature, SignedBy};
 /// use seesaw_protocol::id::{PlayerId, Replica};
-/// use seesaw_protocol::stage::RoundId;
+/// use game::stage::RoundId;
 ///
 /// let round = RoundId { match_no: 1, round_no: 1 };
 /// let me = Replica { player: PlayerId::from_random(1), incarnation: 0 };
