@@ -79,16 +79,16 @@ impl<T: Lattice + Clone> Lattice for Option<T> {
 ///
 /// lattice! {
 ///     #[derive(Debug, Default, PartialEq)]
-///     pub struct Scores {
-///         pub players: GSet<&'static str>,
-///         pub best: Max<u32>,
+///     pub struct Auction {
+///         pub bidders: GSet<&'static str>,
+///         pub bid: Max<u32>,
 ///     }
 /// }
 ///
-/// let mut here = Scores { players: GSet::from_iter(["ana"]), best: Max::new(12) };
-/// assert!(here.merge(&Scores { players: GSet::from_iter(["ben"]), best: Max::new(30) }));
-/// assert_eq!(here, Scores { players: GSet::from_iter(["ana", "ben"]), best: Max::new(30) });
-/// assert!(!here.merge(&Scores::default()));
+/// let mut here = Auction { bidders: GSet::from_iter(["ana"]), bid: Max::new(12) };
+/// assert!(here.merge(&Auction { bidders: GSet::from_iter(["ben"]), bid: Max::new(30) }));
+/// assert_eq!(here, Auction { bidders: GSet::from_iter(["ana", "ben"]), bid: Max::new(30) });
+/// assert!(!here.merge(&Auction::default()));
 /// ```
 #[macro_export]
 macro_rules! lattice {

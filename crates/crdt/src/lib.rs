@@ -12,7 +12,7 @@
 //! ```
 //! use delta_crdt::{Error, Lattice, PnCounter};
 //!
-//! // Ana and Ben press keys on machines that can't reach each other yet.
+//! // Ana and Ben count on machines that can't reach each other yet.
 //! let mut ana = PnCounter::new();
 //! ana.increment("ana", 2)?;
 //! ana.decrement("ana", 4)?;
@@ -197,8 +197,8 @@
 //! Increments are lost until the new count exceeds the old one, since the maximum takes the smaller
 //! count for an old message. Two browser tabs that write under one id lose increments in the same
 //! way. So a replica id must belong to one writer that never forgets its count. A writer that may
-//! have forgotten it needs a new id, such as the player together with an *incarnation* number; the
-//! player's count is then the sum over all incarnations.
+//! have forgotten it needs a new id, such as the user together with an *incarnation* number; the
+//! user's count is then the sum over all incarnations.
 //!
 //! ```
 //! # use delta_crdt::{GCounter, Lattice};
@@ -265,8 +265,8 @@
 //!   (replica, increments, decrements), and a set a list of values, in every format, so that JSON
 //!   works with replica ids of any type. Equal states have equal bytes. (The encoding of a `BTreeMap` is
 //!   `serde`'s own; its keys in JSON must be strings or numbers.)
-//! - `shared` (off by default) adds the types that are edited in place. It needs `serde`, `postcard`
-//!   and a derive macro.
+//! - `shared` (off by default) adds the types that are edited in place. It needs `serde`, `cbor4ii`,
+//!   `postcard` and a derive macro.
 //!
 //! The crate is `no_std` and needs `alloc`. Without features it has no dependencies.
 //!

@@ -45,14 +45,14 @@ fn postcard_bytes_do_not_change() {
 /// A key that JSON does not accept as the key of an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Replica {
-    player: String,
+    user: String,
     incarnation: u8,
 }
 
 #[test]
 fn json_works_with_keys_of_any_type() {
-    let ana = || Replica { player: "ana".into(), incarnation: 2 };
-    let key = r#"{"player":"ana","incarnation":2}"#;
+    let ana = || Replica { user: "ana".into(), incarnation: 2 };
+    let key = r#"{"user":"ana","incarnation":2}"#;
     assert_json(&GCounter::from_iter([(ana(), 3_u64)]), &format!("[[{key},3]]"));
     assert_json(&PnCounter::from_iter([(ana(), 3_u64, 1)]), &format!("[[{key},3,1]]"));
     assert_json(&GSet::from_iter([ana()]), &format!("[{key}]"));

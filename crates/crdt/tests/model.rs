@@ -179,24 +179,24 @@ impl Subject for GCounter<u8> {
 }
 
 #[derive(Clone, Debug)]
-enum Press {
-    Right(u64),
-    Left(u64),
+enum Change {
+    Up(u64),
+    Down(u64),
 }
 
 impl Subject for PnCounter<u8> {
-    type Operation = Press;
+    type Operation = Change;
     type Reading = (BTreeMap<u8, u64>, BTreeMap<u8, u64>, [i128; 3]);
 
     fn fresh() -> Self {
         Self::new()
     }
 
-    fn apply(&mut self, replica: u8, press: &Press) {
+    fn apply(&mut self, replica: u8, change: &Change) {
         let (right, left) = self.counts(&replica);
-        match press {
-            Press::Right(by) => assert_eq!(self.increment(replica, *by), sum(right, *by)),
-            Press::Left(by) => assert_eq!(self.decrement(replica, *by), sum(left, *by)),
+        match change {
+            Change::Up(by) => assert_eq!(self.increment(replica, *by), sum(right, *by)),
+            Change::Down(by) => assert_eq!(self.decrement(replica, *by), sum(left, *by)),
         }
     }
 
@@ -210,14 +210,14 @@ impl Subject for PnCounter<u8> {
         (side(|(replica, p, _)| (*replica, p)), side(|(replica, _, n)| (*replica, n)), sums)
     }
 
-    fn expected(known: &[(u8, Press)]) -> Self::Reading {
-        let positive = plain_counts(known.iter().filter_map(|(replica, press)| match press {
-            Press::Right(by) => Some((*replica, *by)),
-            Press::Left(_) => None,
+    fn expected(known: &[(u8, Change)]) -> Self::Reading {
+        let positive = plain_counts(known.iter().filter_map(|(replica, change)| match change {
+            Change::Up(by) => Some((*replica, *by)),
+            Change::Down(_) => None,
         }));
-        let negative = plain_counts(known.iter().filter_map(|(replica, press)| match press {
-            Press::Left(by) => Some((*replica, *by)),
-            Press::Right(_) => None,
+        let negative = plain_counts(known.iter().filter_map(|(replica, change)| match change {
+            Change::Down(by) => Some((*replica, *by)),
+            Change::Up(_) => None,
         }));
         let p = total(&positive);
         let n = total(&negative);
@@ -364,7 +364,7 @@ proptest! {
 
     #[test]
     fn pncounter_equals_plain_addition(
-        events in events(prop_oneof![step().prop_map(Press::Right), step().prop_map(Press::Left)]),
+        events in events(prop_oneof![step().prop_map(Change::Up), step().prop_map(Change::Down)]),
     ) {
         replay::<PnCounter<u8>>(events)?;
     }

@@ -39,15 +39,15 @@ fn read(counter: &PnCounter<u16>) -> BTreeMap<u16, Counts> {
 
 proptest! {
     #[test]
-    fn a_counter_equals_a_map(ours in entries(), theirs in entries(), press in 0..2_000_u16) {
+    fn a_counter_equals_a_map(ours in entries(), theirs in entries(), replica in 0..2_000_u16) {
         let mut here = PnCounter::from_iter(ours.clone());
         let there = PnCounter::from_iter(theirs.clone());
         let mut expected = model(&ours);
         prop_assert_eq!(read(&here), expected.clone());
 
         // The hint of an increment must survive that a merge moves the entries.
-        here.increment(press, 1)?;
-        expected.entry(press).or_default().0 += 1;
+        here.increment(replica, 1)?;
+        expected.entry(replica).or_default().0 += 1;
         let delta = there.delta_since(&here);
         let held = |replica: u16| expected.get(&replica).copied().unwrap_or_default();
         for (replica, p, n) in &delta {
@@ -63,8 +63,8 @@ proptest! {
         prop_assert_eq!(&by_delta, &here);
         prop_assert_eq!(read(&here), expected.clone());
 
-        here.decrement(press, 2)?;
-        expected.entry(press).or_default().1 += 2;
+        here.decrement(replica, 2)?;
+        expected.entry(replica).or_default().1 += 2;
         here.extend(ours.clone());
         join(&mut expected, ours.into_iter());
         prop_assert_eq!(read(&here), expected);

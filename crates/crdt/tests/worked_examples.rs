@@ -1,4 +1,4 @@
-//! Well-known examples of each type, and the one with which the game is explained, in full.
+//! Well-known examples of each type.
 
 use delta_crdt::{Error, GCounter, Lattice, LwwRegister, PnCounter, TwoPhaseSet};
 
@@ -6,9 +6,9 @@ use delta_crdt::{Error, GCounter, Lattice, LwwRegister, PnCounter, TwoPhaseSet};
 /// ends with 10.
 #[test]
 fn three_replicas_that_count_3_2_and_5_converge_to_10() {
-    let start = [('a', 3), ('b', 2), ('c', 5)].map(|(replica, presses)| {
+    let start = [('a', 3), ('b', 2), ('c', 5)].map(|(replica, increments)| {
         let mut counter = GCounter::new();
-        for _ in 0..presses {
+        for _ in 0..increments {
             counter.increment(replica, 1).unwrap();
         }
         counter
@@ -34,21 +34,21 @@ fn three_replicas_that_count_3_2_and_5_converge_to_10() {
     }
 }
 
-/// A presses → 2 times and ← 4 times, B presses → 5 times and ← 4 times; C only watches.
+/// A counts up 2 times and down 4 times, B up 5 times and down 4 times; C only watches.
 #[test]
-fn the_worked_example_of_the_game() {
-    let press = |replica: char, right: u32, left: u32| {
+fn three_replicas_agree_on_the_counts_of_each() {
+    let count = |replica: char, up: u32, down: u32| {
         let mut counter = PnCounter::new();
-        for _ in 0..right {
+        for _ in 0..up {
             counter.increment(replica, 1).unwrap();
         }
-        for _ in 0..left {
+        for _ in 0..down {
             counter.decrement(replica, 1).unwrap();
         }
         counter
     };
-    let mut a = press('A', 2, 4);
-    let mut b = press('B', 5, 4);
+    let mut a = count('A', 2, 4);
+    let mut b = count('B', 5, 4);
     let mut c = PnCounter::new();
 
     assert!(c.merge(&b));
@@ -56,20 +56,20 @@ fn the_worked_example_of_the_game() {
     assert!(b.merge(&a));
     assert!(c.merge(&b));
 
-    for screen in [a, b, c] {
-        assert_eq!(screen.counts(&'A'), (2, 4));
-        assert_eq!(screen.counts(&'B'), (5, 4));
-        assert_eq!(screen.counts(&'C'), (0, 0));
-        assert_eq!(screen.positive(), 7);
-        assert_eq!(screen.negative(), 8);
-        assert_eq!(screen.value(), -1);
-        assert!(screen.iter().eq([(&'A', 2, 4), (&'B', 5, 4)]));
+    for replica in [a, b, c] {
+        assert_eq!(replica.counts(&'A'), (2, 4));
+        assert_eq!(replica.counts(&'B'), (5, 4));
+        assert_eq!(replica.counts(&'C'), (0, 0));
+        assert_eq!(replica.positive(), 7);
+        assert_eq!(replica.negative(), 8);
+        assert_eq!(replica.value(), -1);
+        assert!(replica.iter().eq([(&'A', 2, 4), (&'B', 5, 4)]));
     }
 }
 
 #[test]
-fn a_delta_after_two_of_a_hundred_players_counted_has_two_entries() {
-    let before: PnCounter<u32> = (0..100).map(|player| (player, 10, 10)).collect();
+fn a_delta_after_two_of_a_hundred_replicas_counted_has_two_entries() {
+    let before: PnCounter<u32> = (0..100).map(|replica| (replica, 10, 10)).collect();
     let mut after = before.clone();
     after.increment(7, 1).unwrap();
     after.decrement(42, 2).unwrap();
@@ -81,13 +81,13 @@ fn a_delta_after_two_of_a_hundred_players_counted_has_two_entries() {
     assert_eq!(delta.counts(&42), (0, 12));
 }
 
-/// Two tabs that write under one id lose presses. With an id for each, every press is kept.
+/// Two tabs that write under one id lose increments. With an id for each, every increment is kept.
 #[test]
-fn two_tabs_under_one_id_lose_presses_and_two_incarnations_do_not() {
+fn two_tabs_under_one_id_lose_increments_and_two_incarnations_do_not() {
     let mut first_tab = GCounter::from_iter([("ana", 6_u64)]);
     let second_tab = GCounter::from_iter([("ana", 4)]);
     first_tab.merge(&second_tab);
-    assert_eq!(first_tab.value(), 6, "four presses are lost");
+    assert_eq!(first_tab.value(), 6, "four increments are lost");
 
     let mut first_tab = GCounter::from_iter([(("ana", 1), 6_u64)]);
     let second_tab = GCounter::from_iter([(("ana", 2), 4)]);
