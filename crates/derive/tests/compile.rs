@@ -38,6 +38,24 @@ fn each_wrong_field_gets_one_error_with_its_name_and_the_type_to_use() -> io::Re
 }
 
 #[test]
+fn each_wrong_attribute_gets_one_error() -> io::Result<()> {
+    let folder = scratch("derive-attributes");
+    let tables = format!("delta-crdt = {{ {} }}\n[workspace]", crdt_dependency());
+    write_package(&folder, "attributes", &tables, include_str!("mistakes/attributes.rs"))?;
+
+    let output = cargo_check(&folder)?.arg("--message-format=json").output()?;
+
+    let summaries: Vec<_> = errors_in(&output.stdout)?.iter().map(summary).collect();
+    let expected = [
+        "9:5-10 two fields are stored under the name `likes`",
+        "14:14-19 a field takes one `#[shared(rename = \"stored_name\")]`",
+        "19:1-28 `#[shared]` belongs on a field: the name of a struct is not stored",
+    ];
+    assert_eq!(summaries, expected, "{}", String::from_utf8_lossy(&output.stderr));
+    Ok(())
+}
+
+#[test]
 fn the_derive_ignores_dependencies_that_are_off() -> io::Result<()> {
     let model = scratch("derive-model");
     let crdt = crdt_dependency();
