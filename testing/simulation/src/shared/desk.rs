@@ -1,20 +1,27 @@
-//! A state that is edited in place, with a register, a set, a map and a list, and a naive model of all four.
+//! A state that is edited in place, with each of the five types, and a naive model of them.
 //!
 //! Each edit also adds its number to a journal in the state, so a state says which edits it has. The model keeps every
 //! edit for ever, with the earlier edits of the same target that its page had. An edit shows unless such a later edit
 //! has overruled it.
 
+mod guests;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use delta_crdt::{GSet, List, Map, Register, RowId, Set, Shared};
+use delta_crdt::{Counter, GSet, List, Map, Register, RowId, Set, Shared};
 use practice::random::Rng;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::time::Instant;
 
 use super::ledger::{Modelled, Session};
+use guests::{Guest, MAX_GUESTS};
 
 /// How many values the set has, and how many keys the map has. With so few, edits often meet.
 const KEYS: usize = 3;
+
+/// An assignment sets the tally to this many times the number of its edit. The additions stay far below that, so the
+/// tally says which assignment has won.
+const ASSIGNED: i64 = 1_000_000;
 
 /// A register holds the number of the edit that wrote it. Edits count from 1.
 #[derive(Debug, PartialEq, Shared)]
@@ -24,6 +31,8 @@ pub(crate) struct Desk {
     tags: Set<usize>,
     notes: Map<usize, Register<usize>>,
     pub(super) rows: List<Row>,
+    tally: Counter,
+    guests: List<Guest>,
 }
 
 #[derive(Debug, Default, PartialEq, Shared)]
@@ -44,6 +53,12 @@ enum Target {
     Mark(usize),
     /// The order of the rows, on which pages only have to agree.
     Order,
+    /// An addition of 1 to the tally.
+    Addition,
+    /// An assignment to the tally.
+    Tally,
+    /// The insertion of a guest, or else its removal together with its restoration.
+    Guest(RowId),
 }
 
 #[derive(Debug)]
@@ -52,6 +67,8 @@ pub(crate) struct Edit {
     target: Target,
     is_removal: bool,
     overruled: Vec<usize>,
+    /// For an assignment, the last addition of each replica that it replaces.
+    observed: BTreeMap<Replica, usize>,
     /// The last edit of each replica that its page had.
     after: Vec<usize>,
 }
@@ -64,12 +81,11 @@ impl Desk {
         rng: &mut Rng,
         bytes: usize,
     ) -> Result<(Target, bool), String> {
-        self.journal.insert(number);
         let key = rng.index(KEYS);
         let is_removal = rng.percent(40);
         let rows = self.rows.len();
         let row = self.rows.iter().nth(rng.index(rows + 1)).map(|(id, it)| (id, *it.origin.get()));
-        let target = match (rng.below(8), row) {
+        let target = match (rng.below(11), row) {
             (0, _) => {
                 self.title.set(number);
                 return Ok((Target::Title, false));
@@ -99,6 +115,17 @@ impl Desk {
                 self.rows.remove(id);
                 return Ok((Target::Row(origin), true));
             }
+            (8, _) => {
+                self.tally = (i64::try_from(number).expect("it is small") * ASSIGNED).into();
+                return Ok((Target::Tally, false));
+            }
+            (9 | 10, _) if self.guests.len() < MAX_GUESTS => {
+                return Ok((Target::Guest(guests::add(&mut self.guests)), false));
+            }
+            (9 | 10, _) => {
+                self.tally.add(1);
+                return Ok((Target::Addition, false));
+            }
             _ => {
                 let text = "x".repeat(if rng.percent(2) { rng.index(bytes) } else { 0 }).into();
                 let row = Row { origin: number.into(), text, ..Row::default() };
@@ -113,10 +140,48 @@ impl Desk {
         if self.rows.index_of(id) == Some(index) { Ok(()) } else { Err("misplaces a row".into()) }
     }
 
+    /// The assignment that the tally shows, or 0.
+    fn assignment(&self) -> usize {
+        usize::try_from(self.tally.value() / ASSIGNED).unwrap_or(0)
+    }
+
+    /// The last addition of each replica that an assignment would replace now. A replica's addition includes its
+    /// earlier ones, and an assignment also replaces what the shown one has replaced.
+    fn observed(&self, record: &[Edit]) -> BTreeMap<Replica, usize> {
+        let mut observed = self.replaced_additions(record);
+        for &number in self.journal.iter().filter(|&it| record[it - 1].target == Target::Addition) {
+            let last = observed.entry(record[number - 1].author).or_default();
+            *last = number.max(*last);
+        }
+        observed
+    }
+
+    fn replaced_additions(&self, record: &[Edit]) -> BTreeMap<Replica, usize> {
+        let assignment = self.assignment().checked_sub(1).and_then(|index| record.get(index));
+        assignment.map(|edit| edit.observed.clone()).unwrap_or_default()
+    }
+
+    /// The tally must be the number of an assignment, plus the additions which that assignment has not replaced.
+    fn compare_tally(&self, record: &[Edit]) -> Result<(), String> {
+        let replaced = self.replaced_additions(record);
+        let additions = self.journal.iter().filter(|&&number| {
+            let Edit { author, target, .. } = &record[number - 1];
+            *target == Target::Addition && replaced.get(author).is_none_or(|&last| last < number)
+        });
+        let expected = additions.count();
+        if usize::try_from(self.tally.value() % ASSIGNED) == Ok(expected) {
+            return Ok(());
+        }
+        Err(format!("shows the tally {:?}, and the model {expected} additions", self.tally))
+    }
+
     /// What the state shows, with the edit that it has from, if it says so.
     fn shown(&self) -> Vec<(Target, Option<usize>)> {
         let written = |it: &Register<usize>| Some(*it.get()).filter(|&number| number > 0);
         let mut shown = Vec::from_iter(written(&self.title).map(|it| (Target::Title, Some(it))));
+        if self.assignment() > 0 {
+            shown.push((Target::Tally, Some(self.assignment())));
+        }
         shown.extend(self.tags.iter().map(|&tag| (Target::Tag(tag), None)));
         shown.extend(self.notes.iter().map(|(&key, it)| (Target::Note(key), Some(*it.get()))));
         for (_, Row { origin, mark, .. }) in &self.rows {
@@ -135,6 +200,8 @@ impl Desk {
         for (number, edit) in edits().filter(|(n, it)| !it.is_removal && !overruled.contains(n)) {
             expected.entry(edit.target).or_default().push(number);
         }
+        // These have checks of their own.
+        expected.retain(|it, _| !matches!(it, Target::Addition | Target::Guest(_)));
         let rows: BTreeSet<_> = expected.keys().copied().collect();
         expected
             .retain(|it, _| !matches!(*it, Target::Mark(row) if !rows.contains(&Target::Row(row))));
@@ -147,6 +214,8 @@ impl Desk {
         if record.is_empty() || !earlier.all(|number| self.journal.contains(number)) {
             return Ok(());
         }
+        self.compare_tally(record)?;
+        guests::check(&self.guests, &BTreeSet::new())?;
         let shown = self.shown();
         let expected = self.expected(record);
         let is_right = shown.len() == expected.len()
@@ -170,16 +239,32 @@ impl Modelled for Desk {
         let author = session.room().view().identity.me;
         let number = record.len() + 1;
         let had = Vec::from_iter(session.value().journal.iter().map(|&it| (it, &record[it - 1])));
+        let observed = session.value().observed(record);
+        let guest = session.value().guests.ids().nth(rng.index(MAX_GUESTS));
+        let restored = guest.filter(|_| rng.percent(15));
+        if let Some(id) = restored {
+            // An undo would take the journal's entry along, so that entry follows in an edit of its own.
+            guests::remove_and_restore(session, now, id, rng)
+                .map_err(|error| format!("refused its user: {error}"))?;
+            guests::check(&session.value().guests, &[id].into())?;
+        }
+
         let mut made = Err(String::new());
         let mut order = Vec::new();
         let edited = session.edit(now, &mut |desk| {
-            made = desk.edit(number, rng, bytes);
+            desk.journal.insert(number);
+            made = match restored {
+                Some(id) => Ok((Target::Guest(id), true)),
+                None => desk.edit(number, rng, bytes),
+            };
             order = desk.rows.ids().collect();
             Ok(())
         });
         edited.map_err(|error| format!("refused its user: {error}"))?;
         let (target, is_removal) = made?;
-        let overruled = had.iter().filter(|(_, it)| it.target == target && !it.is_removal);
+        let competes = !matches!(target, Target::Addition | Target::Guest(_));
+        let overruled =
+            had.iter().filter(|(_, it)| competes && it.target == target && !it.is_removal);
         let last: BTreeMap<_, _> =
             had.iter().map(|(number, edit)| (edit.author, *number)).collect();
         record.push(Edit {
@@ -187,6 +272,7 @@ impl Modelled for Desk {
             target,
             is_removal,
             overruled: overruled.map(|it| it.0).collect(),
+            observed: if target == Target::Tally { observed } else { BTreeMap::new() },
             after: last.into_values().collect(),
         });
         if !session.value().rows.ids().eq(order) {
@@ -209,9 +295,22 @@ impl Modelled for Desk {
 
     fn check_end(&self, record: &Vec<Edit>, due: &dyn Fn(Replica) -> bool) -> Result<(), String> {
         let mut edits = (1..).zip(record);
-        match edits.find(|(number, edit)| due(edit.author) && !self.journal.contains(number)) {
-            Some((number, edit)) => Err(format!("lacks the edit {number} of {:?}", edit.author)),
-            None => self.compare(record),
+        if let Some((number, edit)) =
+            edits.find(|(number, edit)| due(edit.author) && !self.journal.contains(number))
+        {
+            return Err(format!("lacks the edit {number} of {:?}", edit.author));
         }
+
+        // A page that was lost may have sent a removal, and not the restoration.
+        let guests_of = |is_due: bool| {
+            let edits = record.iter().filter(|edit| due(edit.author) == is_due);
+            let ids = edits.filter_map(|edit| match edit.target {
+                Target::Guest(id) => Some(id),
+                _ => None,
+            });
+            ids.collect::<BTreeSet<_>>()
+        };
+        guests::check(&self.guests, &(&guests_of(true) - &guests_of(false)))?;
+        self.compare(record)
     }
 }
