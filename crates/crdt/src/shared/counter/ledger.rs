@@ -60,8 +60,13 @@ impl Ledger {
         let mut counted = Dots::default();
         for (index, &node) in nodes.iter().enumerate() {
             if node.form == Form::Assignment {
-                if winner.is_none_or(|winner| winner.rank() < node.rank()) {
-                    winner = Some(node);
+                match Assignment::decode(&node.value) {
+                    Some(assignment) if winner.is_none_or(|it| it.rank() < node.rank()) => {
+                        winner = Some(node);
+                        ledger.assignment = assignment;
+                    }
+                    Some(_) => {}
+                    None => report_unreadable(node),
                 }
                 continue;
             }
@@ -74,13 +79,6 @@ impl Ledger {
             } else if !is_replaced(node, nodes.get(index + 1)) && !counted.contains(node.origin) {
                 counted.insert(Span::of(node.origin));
                 ledger.accounts.add_up(account);
-            }
-        }
-
-        if let Some(winner) = winner {
-            match Assignment::decode(&winner.value) {
-                Some(assignment) => ledger.assignment = assignment,
-                None => report_unreadable(winner),
             }
         }
         ledger

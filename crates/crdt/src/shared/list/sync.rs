@@ -12,7 +12,7 @@ use crate::{
     document::{
         Tree, Visit,
         chunks::Chunks,
-        dots::{Dot, mix},
+        dots::{Dot, Dots, Span, mix},
         marks::Marks,
         nodes::{Form, Node},
         position::Position,
@@ -94,16 +94,25 @@ impl<T: Shared> List<T> {
         self.blank.take();
         self.has_missed_row = false;
         self.was_sorted = false;
+        // A row is read once, however many instances it has.
+        let mut merged = Dots::default();
         for node in nodes {
+            if merged.span_count() > 0 && merged.contains(node.origin) {
+                continue;
+            }
             let instances = if is_whole && !reader.tree.has_copies() {
                 Some(Instances { first: node, all: Vec::new() })
             } else {
                 Instances::find(visit, reader.tree, node.origin)
             };
-            match instances {
-                Some(instances) => self.read_row(visit, reader, &instances),
-                None => _ = self.take(node.origin),
+            let Some(instances) = instances else {
+                self.take(node.origin);
+                continue;
+            };
+            if instances.dots().len() > 1 {
+                merged.insert(Span::of(node.origin));
             }
+            self.read_row(visit, reader, &instances);
         }
     }
 

@@ -151,6 +151,12 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
             let Ok(at) = self.find(key) else { continue };
             let Some(entry) = self.entries.get_mut(at) else { continue };
             let parents = shown(reader.tree, &entry.dots);
+            if parents.len() < entry.dots.len() {
+                // What is reported as unreadable must not depend on whether an insertion once showed.
+                let hidden = entry.dots.iter().filter(|dot| parents.binary_search(dot).is_err());
+                let hidden: Vec<_> = hidden.copied().collect();
+                V::empty().visit(visit.enter(&hidden, &hidden, true));
+            }
             // Equal keys can differ, for example in case. All replicas show the same one.
             let first = parents.first().and_then(|&dot| reader.tree.nodes().get(dot));
             if let Some(key) = first.and_then(decode) {
