@@ -1,7 +1,7 @@
 //! A sorted sequence in short vectors. It does the work of a `BTreeMap` in a fraction of the code,
 //! which matters in a browser, and is faster when items arrive in order.
 
-use alloc::vec::Vec;
+use alloc::{vec, vec::Vec};
 use core::{
     fmt::{self, Debug, Formatter},
     sync::atomic::{AtomicUsize, Ordering::Relaxed},
@@ -90,7 +90,8 @@ impl<T> Chunks<T> {
                     at = Cursor { chunk: at.chunk - 1, offset: last.len() };
                 }
                 Some(_) => self.chunks.push(Vec::with_capacity(CHUNK)),
-                None => self.chunks.push(Vec::new()),
+                // Most sequences belong to a small delta, and never grow beyond this.
+                None => self.chunks = vec![Vec::with_capacity(4)],
             }
         } else if self.chunks[at.chunk].len() == CHUNK {
             let half = self.chunks[at.chunk].split_off(CHUNK / 2);

@@ -49,7 +49,7 @@ impl Position {
 
     /// Any bytes are a position. Decoding stops where they are malformed.
     pub(crate) fn decode(mut bytes: &[u8], id: Dot) -> Self {
-        let mut digits = Vec::with_capacity(SUFFIX + 2);
+        let mut digits = Vec::with_capacity(bytes.len() + SUFFIX);
         while let Some(code) = varint::take(&mut bytes) {
             digits.push(varint::unzigzag(code.wrapping_sub(1)));
         }

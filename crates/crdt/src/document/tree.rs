@@ -200,7 +200,7 @@ impl Tree {
             news.see(span);
         }
         // A write into a removed row is dropped. Without the row's removal, that would empty a field.
-        for node in &diff.added {
+        for node in diff.added.iter().filter(|node| removed.contains(node.dot)) {
             if self.is_removed(node.parent) {
                 news.see(Span::of(node.parent));
             }
@@ -214,7 +214,7 @@ impl Tree {
     }
 
     fn is_removed(&self, dot: Dot) -> bool {
-        self.seen.contains(dot) && self.nodes.get(dot).is_none()
+        dot != Dot::ROOT && self.nodes.get(dot).is_none() && self.seen.contains(dot)
     }
 
     fn insert(&mut self, node: &Node) {

@@ -22,7 +22,8 @@ use crate::error::Error;
 
 /// Hands a value that was just read the nodes of its row or key that it does not show.
 pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<'_>) {
-    let known = RefCell::new(Vec::new());
+    // Most structs have fewer fields, and growing costs more than allocating.
+    let known = RefCell::new(Vec::with_capacity(8));
     for_fields(value, &|label, kind, held| {
         *held = Unknown::NONE;
         known.borrow_mut().push((label, kind));

@@ -184,9 +184,11 @@ impl<'a> Visit<'a> {
 
     /// The nodes of the value.
     pub(crate) fn nodes(self, index: &ByParent) -> Vec<&Node> {
-        let mut nodes = Vec::new();
+        let mut nodes = Vec::with_capacity(self.parents.len());
         for &parent in self.parents {
-            nodes.extend(index.field(parent, self.label));
+            for node in index.field(parent, self.label) {
+                nodes.push(node);
+            }
         }
         nodes
     }

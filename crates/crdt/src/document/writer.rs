@@ -145,7 +145,7 @@ impl<'a> Writer<'a> {
     pub(crate) fn assign(&self, parents: &[Dot], label: u32, form: Form, value: &[u8]) {
         let origin = self.allocate();
         let mut clock = u32::try_from(self.tree.seen().count()).unwrap_or(u32::MAX);
-        let mut homes = Vec::new();
+        let mut homes = Vec::with_capacity(parents.len());
         for &parent in parents {
             for node in self.tree.children().field(parent, label) {
                 // An assignment to a counter leaves its shares alone.

@@ -39,7 +39,7 @@ pub(super) fn is_whole<T: Serialize>(value: &T, node: &Node) -> bool {
 }
 
 fn to_cbor<T: Serialize>(value: &T) -> Option<Vec<u8>> {
-    cbor4ii::serde::to_vec(Vec::new(), value).ok()
+    cbor4ii::serde::to_vec(Vec::with_capacity(16), value).ok()
 }
 
 /// The reader refuses more than 256 levels, so no value can overflow the stack.

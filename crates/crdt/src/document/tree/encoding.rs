@@ -44,6 +44,9 @@ const LEGACY_FORMAT: u8 = 1;
 /// The most headers that get an index, which then takes one byte. Others are always spelled out.
 const MAX_HEADERS: usize = 127;
 
+/// What a small delta takes beyond its size, for the writers and headers that it spells out.
+const SPARE_BYTES: usize = 48;
+
 /// What many nodes have in common.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Header {
@@ -101,7 +104,7 @@ struct Previous {
 }
 
 pub(in crate::document) fn encode_tree(tree: &Tree) -> Vec<u8> {
-    let mut output = Output::new(&tree.seen, tree.size());
+    let mut output = Output::new(&tree.seen, tree.size() + SPARE_BYTES);
     let mut previous = Previous::default();
     let mut headers = Vec::new();
     for node in tree.nodes.iter() {
