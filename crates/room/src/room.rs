@@ -394,12 +394,12 @@ impl Room {
             return;
         }
 
-        let (state, data) = app.save();
+        let (state, data) = app.save(self.now);
         let saved = Saved {
             format: FORMAT,
             room: self.identity.room,
             player,
-            now: self.clock.shared(self.now).max(app.latest_time(self.now)),
+            now: self.clock.shared(self.now),
             state,
             presence: self.membership.presence().players().to_vec(),
             followed: self.membership.followed(),

@@ -45,7 +45,7 @@ use litemap::LiteMap;
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Channel, Message};
-use seesaw_protocol::time::{Instant, RoomTime};
+use seesaw_protocol::time::Instant;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -65,7 +65,7 @@ use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, Upload};
-use logical_clock::LogicalClock;
+use logical_clock::{Announce, LogicalClock};
 use people::People;
 use roster::Roster;
 #[doc(hidden)]
@@ -195,14 +195,19 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         Ok(())
     }
 
-    /// Advances the application's logical clock to the `timestamp` that came with a delta, if that is ahead. A large
-    /// jump is also saved, and announced to the other peers.
-    fn advance_clock(&mut self, now: Instant, timestamp: RoomTime, from: Source) {
-        let jump = self.logical_clock.observe(now, timestamp);
-        if jump > limits::MAX_UNANNOUNCED_CLOCK_JUMP {
-            self.is_unsaved = true;
-            // Timestamps travel only with deltas, so an empty delta tells the other peers of the jump.
-            self.queue_for_links(&T::default(), from);
+    /// Tells peers the reading of the application's clock. Readings travel only with deltas, so it sends an empty one.
+    fn announce_clock(&mut self, announce: Announce, from: Source) {
+        match (announce, from) {
+            (Announce::ToOthers, _) => {
+                self.is_unsaved = true;
+                self.queue_for_links(&T::default(), from);
+            }
+            (Announce::ToSender, Source::Link(id)) => {
+                if let Some(link) = self.links.get_mut(&id) {
+                    link.stream.queue(&T::default());
+                }
+            }
+            (Announce::ToSender | Announce::ToNobody, _) => {}
         }
     }
 
@@ -231,8 +236,10 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
             Frame::Part { bytes } => self.receive_part(room, id, bytes, false),
-            Frame::LastPart { reading: timestamp, bytes } => {
-                self.advance_clock(room.view().now, timestamp, Source::Link(id));
+            Frame::LastPart { reading, bytes } => {
+                let is_host = room.role().host_link() == Some(id);
+                let announce = self.logical_clock.observe(room.view().now, reading, is_host);
+                self.announce_clock(announce, Source::Link(id));
                 self.receive_part(room, id, bytes, true)
             }
             Frame::People(_) if !link.stream.is_subscribed_to_peer() => {
@@ -347,9 +354,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             out.mark_unsaved();
         }
 
-        // The application's clock must never be behind the room's clock.
-        self.logical_clock.observe(view.now, view.clock.shared(view.now));
-        let timestamp = self.logical_clock.upper_bound(view.now);
+        let reading = self.logical_clock.reading(view.now);
 
         let people = self.people.to_announce(&self.directory, &view);
         for (&id, link) in self.links.iter_mut() {
@@ -358,11 +363,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             if link.stream.is_subscribed_to_peer() && !waits {
                 people.send_if_changed(&mut link.sent_people, id, out);
             }
-            link.stream.flush(id, timestamp, &view, out);
+            link.stream.flush(id, reading, &view, out);
             link.ephemeral.flush(id, &view, out);
         }
 
-        self.keeping.advance(view.now, timestamp, &self.value, out);
+        self.keeping.advance(view.now, self.logical_clock.changed_at(), &self.value, out);
     }
 }
 
@@ -445,12 +450,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     let (view, out) = room.split();
-                    link.stream.flush_at_once(id, self.logical_clock.upper_bound(view.now), out);
+                    link.stream.flush_at_once(id, self.logical_clock.reading(view.now), out);
                 }
             }
             Change::Stopping => {
-                let timestamp = self.logical_clock.upper_bound(room.view().now);
-                self.keeping.flush_unconfirmed(timestamp, &self.value);
+                self.keeping.flush_unconfirmed(self.logical_clock.changed_at(), &self.value);
             }
             _ => {}
         }
@@ -468,15 +472,14 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
         }
     }
 
-    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
+    fn save(&mut self, now: Instant) -> (RoomDelta, Vec<u8>) {
         // A state that the device's store holds need not be in the saved session too.
         let is_on_device = self.keeping.is_on_device();
-        let state = if is_on_device { Vec::new() } else { self.value.encoded().to_vec() };
-        (self.directory.delta(&self.directory.keys()), state)
-    }
-
-    fn latest_time(&self, now: Instant) -> RoomTime {
-        self.logical_clock.upper_bound(now)
+        let mut data = frame::encode(&self.logical_clock.reading(now));
+        if !is_on_device {
+            data.extend_from_slice(&self.value.encoded());
+        }
+        (self.directory.delta(&self.directory.keys()), data)
     }
 
     fn has_state_of(&self, host: LinkId) -> bool {

@@ -79,7 +79,7 @@ impl Application for Plain {
 
     fn advance(&mut self, _: &mut Room, _: Step) {}
 
-    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
+    fn save(&mut self, _: Instant) -> (RoomDelta, Vec<u8>) {
         (self.state.delta(&self.state.keys()), Vec::new())
     }
 }

@@ -7,6 +7,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::peer::{self, Channel, Present};
 use seesaw_protocol::term::Term;
+use seesaw_protocol::time::Instant;
 use seesaw_room::{
     Application, Change, Checks, Conditions, LinkId, LobbyId, RefusalReason, Room, RoomState, Step,
 };
@@ -132,7 +133,7 @@ impl Application for Game {
         }
     }
 
-    fn save(&mut self) -> (RoomDelta, Vec<u8>) {
+    fn save(&mut self, _: Instant) -> (RoomDelta, Vec<u8>) {
         let state = self.replication.state().to_save();
         let data = peer::plain_bytes(&state);
         (state.room, data)

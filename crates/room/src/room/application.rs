@@ -8,7 +8,7 @@ use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Bytes, Channel, Message, Present};
 use seesaw_protocol::term::Term;
-use seesaw_protocol::time::{Instant, RoomTime};
+use seesaw_protocol::time::Instant;
 
 use super::Room;
 use crate::conditions::Conditions;
@@ -59,12 +59,7 @@ pub trait Application {
     fn advance(&mut self, room: &mut Room, step: Step);
 
     /// What a reload must bring back: [`Saved::state`](crate::Saved::state) and [`Saved::data`](crate::Saved::data).
-    fn save(&mut self) -> (RoomDelta, Vec<u8>);
-
-    /// A lower bound for the room's time that is saved, and from which the clock continues after a reload.
-    fn latest_time(&self, _now: Instant) -> RoomTime {
-        RoomTime::default()
-    }
+    fn save(&mut self, now: Instant) -> (RoomDelta, Vec<u8>);
 
     /// The id of the lobby in which the players are gathering, if they are. A host that is lost there has longer to
     /// return.

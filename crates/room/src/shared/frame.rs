@@ -8,10 +8,10 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::{Channel, DecodeError, Message};
-use seesaw_protocol::time::RoomTime;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::logical_clock::Reading;
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 
@@ -31,9 +31,9 @@ pub(super) enum Frame<'a> {
     /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
     Acknowledge,
     Ephemeral(Vec<Ephemeral<'a>>),
-    /// The last bytes of a delta. No reading of the application's clock that went into the delta is above `reading`.
+    /// The last bytes of a delta, with the sender's clock.
     LastPart {
-        reading: RoomTime,
+        reading: Reading,
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
@@ -91,19 +91,24 @@ pub(super) fn encode_checked<V: Serialize + DeserializeOwned>(value: &V) -> Opti
 
 #[cfg(test)]
 mod tests {
+    use seesaw_protocol::time::RoomTime;
+
     use super::*;
+    use crate::shared::logical_clock::LastChange;
 
     #[test]
     fn the_frames_keep_their_bytes() {
         let ephemeral = Ephemeral { sender: PlayerId::from_random(1), bytes: &[9] };
         let sender = encode(&ephemeral.sender);
+        let last_change = LastChange { time: RoomTime::from_micros(3), has_run_since: true };
+        let reading = Reading { source: 9, time: RoomTime::from_micros(5), last_change };
 
         for (frame, bytes) in [
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
             (Frame::Part { bytes: &[7, 8] }, &[1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
             (Frame::PullRoster, &[6]),
-            (Frame::LastPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
+            (Frame::LastPart { reading, bytes: &[7] }, &[4, 9, 5, 3, 1, 1, 7]),
             (
                 Frame::People([(ephemeral.sender, ephemeral.sender)].into()),
                 &[&[5, 1], &sender[..], &sender].concat(),

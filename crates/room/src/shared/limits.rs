@@ -51,6 +51,14 @@ pub(super) const QUIET_PERIOD: Duration = Duration::from_millis(1_500);
 /// the next change.
 pub(super) const MAX_UNANNOUNCED_CLOCK_JUMP: Duration = Duration::from_millis(100);
 
+/// When a page follows a clock that is behind its own by at most this, its timestamps wait instead of going back. A
+/// correct clock seems behind by the delay of the network.
+pub(super) const MAX_CLOCK_PAUSE: Duration = Duration::from_secs(1);
+
+/// If the wall clock gains more than this on the page's own clock between two inputs, the device has slept. Browsers
+/// round both clocks by up to a tenth of a second.
+pub(super) const MIN_SLEEP: Duration = Duration::from_secs(1);
+
 /// How far the wall clocks of two devices may differ, in milliseconds, before one of them counts as wrong.
 pub(super) const MAX_CLOCK_SKEW_MS: u64 = 60_000;
 

@@ -12,6 +12,7 @@ use seesaw_protocol::time::Instant;
 use super::error::Error;
 use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
+use super::logical_clock::Announce;
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
@@ -104,11 +105,11 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         self.application().version
     }
 
-    /// Reads the application's clock, for the stamp of a write. Each reading is above the one before, and above every
-    /// reading that went into a change which this page has merged. Only differences between readings have a meaning.
+    /// Reads the clock that all connected pages share, for a deadline or for the timestamp of a write. Each reading is
+    /// above every reading that went into a change which this page has made or merged.
     ///
-    /// The clock stands still while no page has the room open, and a stored room resumes at the reading of its last
-    /// save. It jumps ahead when a page with a later reading joins. So it keeps time only for short deadlines.
+    /// When two pages meet, both go on with the clock that has timed the later change, or else with the host's. Only
+    /// then can a page's readings go back.
     #[must_use]
     pub fn now(&self, now: Instant) -> Duration {
         Duration::from_micros(self.application().logical_clock.read(now).as_micros())
@@ -239,7 +240,16 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
     /// Sets the wall clock, in milliseconds since 1970. Unlike `now`, that clock keeps running while the device sleeps.
     pub fn set_wall_clock(&mut self, now: Instant, wall_ms: u64) {
-        self.shared_mut().wall_clock = (now, wall_ms);
+        let shared = self.shared_mut();
+        let (measured_at, measured_ms) = shared.wall_clock;
+        shared.wall_clock = (now, wall_ms);
+
+        let elapsed = Duration::from_millis(wall_ms.saturating_sub(measured_ms));
+        let gap = elapsed.saturating_sub(now.saturating_since(measured_at));
+        if gap > limits::MIN_SLEEP {
+            shared.logical_clock.skip(now, gap);
+            shared.announce_clock(Announce::ToOthers, Source::Tab);
+        }
     }
 
     /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change
@@ -273,6 +283,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         // The state must come back even if the edit has failed.
         self.shared_mut().value = draft.value;
         if let Some(delta) = delta? {
+            self.shared_mut().logical_clock.record_own_change();
             self.act(now, |shared, _| shared.propagate(now, &delta, Source::Tab));
         }
         Ok(())
@@ -318,7 +329,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
             }
 
             let from = Source::Store(store);
-            shared.advance_clock(now, timestamp, from);
+            let announce = shared.logical_clock.record_stored_change(now, timestamp);
+            shared.announce_clock(announce, from);
             let Some(delta) = delta else { return };
             if let Err(error) = shared.merge_incoming(now, &delta, bytes, from) {
                 shared.keeping.mark_unreadable(store);
@@ -336,7 +348,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
     /// then discard the page without warning.
     pub fn store_at_once(&mut self, now: Instant) {
         self.act(now, |shared, _| {
-            shared.keeping.flush_unconfirmed(shared.logical_clock.upper_bound(now), &shared.value);
+            shared.keeping.flush_unconfirmed(shared.logical_clock.changed_at(), &shared.value);
         });
     }
 

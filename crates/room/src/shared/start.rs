@@ -15,11 +15,12 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::directory::Directory;
 use super::error::{Error, ErrorQueue};
 use super::keeping::{Keep, Keeping};
-use super::logical_clock::LogicalClock;
+use super::logical_clock::{LogicalClock, Reading};
 use super::people::People;
 use super::value::{Author, State, Value};
 use super::{EphemeralMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
+use crate::limits::FIRST_TIME;
 use crate::persistence::Saved;
 use crate::session::Session;
 
@@ -44,6 +45,8 @@ pub enum Origin {
 pub struct Setup {
     /// When the page was loaded, in milliseconds since 1970.
     pub loaded_ms: u64,
+    /// The wall clock when the session starts, in milliseconds since 1970.
+    pub now_ms: u64,
     /// Whether this member has created the room on an earlier day.
     pub was_creator: bool,
     /// Where the room is kept.
@@ -66,16 +69,27 @@ pub fn is_readable<T: State>(saved: &[u8], room: RoomId) -> bool {
     decode_saved::<T>(saved, room).is_some()
 }
 
-/// Decodes the time and the state of a saved session, whoever its player was. The state is absent if it was left to
-/// the device's store. Returns `None` if the bytes are unreadable or belong to another room.
-fn decode_saved<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
+/// What a saved session has for a page of its room, whoever its player was.
+struct Restored<T> {
+    /// The application's clock at the time of the save. Formats 14 and 15 have no clock that can be continued.
+    time: Option<RoomTime>,
+    changed_at: RoomTime,
+    /// Absent if it was left to the device's store.
+    state: Option<T>,
+}
+
+/// Returns `None` if the bytes are unreadable or belong to another room.
+fn decode_saved<T: State>(bytes: &[u8], room: RoomId) -> Option<Restored<T>> {
     let (_, player) = Saved::room_and_player(bytes)?;
-    let Saved { now, data, .. } = Saved::decode(bytes, room, player)?;
-    if data.is_empty() {
-        return Some((now, None));
-    }
-    let state = frame::decode(&data).ok()?;
-    Some((now, Some(state)))
+    let Saved { format, now, data, .. } = Saved::decode(bytes, room, player)?;
+    let (time, changed_at, state) = if format <= 15 {
+        (None, now, &data[..])
+    } else {
+        let (reading, state) = postcard::take_from_bytes::<Reading>(&data).ok()?;
+        (Some(reading.time), reading.last_change.time, state)
+    };
+    let state = if state.is_empty() { None } else { Some(frame::decode(state).ok()?) };
+    Some(Restored { time, changed_at, state })
 }
 
 impl<T: State, M: EphemeralMessage> Session<Shared<T, M>> {
@@ -123,7 +137,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         // A session of another room is ignored, while an unreadable one is reported.
         let is_other_room = saved_for.is_some_and(|(saved_room, _)| saved_room != room_id);
         let saved = if is_other_room { None } else { config.saved.as_ref() };
-        for bytes in saved.into_iter().chain(&setup.also_saved).filter(|bytes| !bytes.is_empty()) {
+        // The tab's own session comes last, because its clock is the one to continue.
+        for bytes in setup.also_saved.iter().chain(saved).filter(|bytes| !bytes.is_empty()) {
             if let Err(error) = shared.restore(now, bytes, room_id, config.saved_age) {
                 shared.errors.report(error);
             }
@@ -154,17 +169,17 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
 
 impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
+        let writer = writer_id(config);
+        let wall_time = RoomTime::default() + Duration::from_millis(setup.now_ms);
+        let digest = hash(Purpose::Nonce, &[b"clock", &writer.to_be_bytes()]);
+        let clock_source = u16::from_be_bytes(truncated(digest));
         Self {
             directory: Directory::default(),
             value: V::default(),
             version: 0,
             is_unsaved: false,
-            author: Author {
-                writer: writer_id(config),
-                loaded_ms: setup.loaded_ms,
-                version: setup.version,
-            },
-            wall_clock: (now, setup.loaded_ms),
+            author: Author { writer, loaded_ms: setup.loaded_ms, version: setup.version },
+            wall_clock: (now, setup.now_ms),
             people: People::new(config.player(), setup.person, &setup.people),
             origin: match (config.opening, config.incarnation) {
                 (Opening::Create, 0) => Origin::Created,
@@ -173,7 +188,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 (Opening::Join, _) if setup.was_creator => Origin::Found,
                 (Opening::Join, _) => Origin::Searching,
             },
-            logical_clock: LogicalClock::default(),
+            logical_clock: LogicalClock::new(now, wall_time.max(FIRST_TIME), clock_source),
             keeping: Keeping::new(setup.keep.clone(), &config.secret, now),
             errors: ErrorQueue::default(),
             links: LiteMap::new(),
@@ -189,8 +204,13 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
         room: RoomId,
         age: Duration,
     ) -> Result<(), Error> {
-        let (saved_at, state) = decode_saved(saved, room).ok_or(Error::Unreadable)?;
-        self.advance_clock(now, saved_at + age, Source::Tab);
+        let Restored { time, changed_at, state } =
+            decode_saved(saved, room).ok_or(Error::Unreadable)?;
+        // There are no links yet, so nobody has to be told.
+        self.logical_clock.record_stored_change(now, changed_at);
+        if let Some(time) = time {
+            self.logical_clock.resume(now, time + age);
+        }
         let Some(state) = state else { return Ok(()) };
         self.merge_incoming(now, &state, saved.len(), Source::Tab)
     }

@@ -12,10 +12,9 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use seesaw_protocol::time::RoomTime;
-
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
+use super::logical_clock::Reading;
 use super::pace::{self, Pacer};
 use super::value::{State, Value};
 use crate::input::LinkId;
@@ -104,7 +103,7 @@ impl<T: State> Stream<T> {
     pub(super) fn flush(
         &mut self,
         link: LinkId,
-        timestamp: RoomTime,
+        reading: Reading,
         view: &View<'_>,
         out: &mut Outbox,
     ) {
@@ -112,14 +111,14 @@ impl<T: State> Stream<T> {
             if !self.pacer.try_acquire(link, pace::interval(STATE_INTERVAL, view), view, out) {
                 break;
             }
-            self.send_part(link, timestamp, out);
+            self.send_part(link, reading, out);
         }
     }
 
     /// Sends as much as the flow-control window allows. It ignores the rate limit, because the link is about to close.
-    pub(super) fn flush_at_once(&mut self, link: LinkId, timestamp: RoomTime, out: &mut Outbox) {
+    pub(super) fn flush_at_once(&mut self, link: LinkId, reading: Reading, out: &mut Outbox) {
         while self.can_send() {
-            self.send_part(link, timestamp, out);
+            self.send_part(link, reading, out);
         }
     }
 
@@ -131,8 +130,8 @@ impl<T: State> Stream<T> {
     }
 
     /// Sends the next part of the delta in progress, or else the first part of the unsent delta. The last part carries
-    /// `timestamp`, the application's clock.
-    fn send_part(&mut self, link: LinkId, timestamp: RoomTime, out: &mut Outbox) {
+    /// the `reading` of the application's clock.
+    fn send_part(&mut self, link: LinkId, reading: Reading, out: &mut Outbox) {
         let (payload, start) = match self.sending.take() {
             Some(in_progress) => in_progress,
             None => {
@@ -145,7 +144,7 @@ impl<T: State> Stream<T> {
         let is_last = end == payload.len();
         let bytes = &payload[start..end];
         if is_last {
-            Frame::LastPart { reading: timestamp, bytes }.send(link, out);
+            Frame::LastPart { reading, bytes }.send(link, out);
         } else {
             Frame::Part { bytes }.send(link, out);
         }

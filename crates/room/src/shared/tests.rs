@@ -23,10 +23,11 @@ use delta_crdt::{Max, PnCounter, lattice};
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer;
-use seesaw_protocol::time::Instant;
+use seesaw_protocol::time::{Instant, RoomTime};
 use serde::Deserialize;
 
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
+use super::logical_clock::Reading;
 use super::*;
 use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, term};
 use crate::{Command, Config, Connection, Event, Input, Opening, Session};
@@ -90,7 +91,7 @@ fn data_in(message: &[u8]) -> Option<&'static [u8]> {
 
 fn part(is_last: bool, bytes: &[u8]) -> Frame<'_> {
     if is_last {
-        Frame::LastPart { reading: RoomTime::default(), bytes }
+        Frame::LastPart { reading: Reading::default(), bytes }
     } else {
         Frame::Part { bytes }
     }
@@ -291,9 +292,9 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
     let endless = Frame::Part { bytes: &[0; PART_BYTES] };
 
     for (frame, times) in [
-        (Frame::LastPart { reading: RoomTime::default(), bytes: &[0xff; 3] }, 1),
+        (Frame::LastPart { reading: Reading::default(), bytes: &[0xff; 3] }, 1),
         (endless, MERGED_BYTES / PART_BYTES + 1),
-        (Frame::LastPart { reading: RoomTime::default(), bytes: &[0, 0] }, 2_000),
+        (Frame::LastPart { reading: Reading::default(), bytes: &[0, 0] }, 2_000),
         (Frame::Subscribe { hash: 0 }, 1),
         (Frame::Acknowledge, 1),
         (ephemeral(&[1, 0xff], 1), 1),
@@ -323,8 +324,7 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
 #[test]
 fn a_frame_on_the_wrong_channel_is_refused() {
     let mut script = Script::room_of(2);
-    let part =
-        Frame::LastPart { reading: RoomTime::default(), bytes: &frame::encode(&count(1, 1)) };
+    let part = Frame::LastPart { reading: Reading::default(), bytes: &frame::encode(&count(1, 1)) };
     let bytes = data(&frame::encode(&part));
     script.input(Input::Received { link: script.link(1), channel: Channel::Live, bytes });
     assert_eq!(script.refusals(), [RefusalReason::OutOfPlace]);

@@ -168,16 +168,12 @@ impl<T> RoomHandle<T> {
         self.0.me()
     }
 
-    /// Reads the clock that all connected pages share. Each reading is above the one before, and above every reading
-    /// that went into a change which this page has merged. Only differences between readings have a meaning.
+    /// The time since 1970 by the clock that all connected pages share, for a deadline or for the timestamp of a write.
+    /// Each reading is above every reading that went into a change which this page has made or merged.
     ///
-    /// The clock orders changes, and keeps time only while a page stays in the room:
-    ///
-    /// - It **stands still** while the room is empty. A kept room resumes at about the time of its last change, so a
-    ///   deadline that had passed can lie ahead again.
-    /// - It **jumps ahead** when a page with a later reading joins, such as a tab of yesterday that loads again.
-    ///
-    /// Store a deadline that must outlast an empty room as a wall-clock time, such as `js_sys::Date::now()`.
+    /// The clock starts at the device's time. When two pages meet, both go on with the clock that has timed the later
+    /// change, or else with the host's. So a page that joins with a wrong clock moves no deadline, while its own
+    /// readings can go back.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.0.now()

@@ -171,6 +171,7 @@ impl<V: Value + 'static, M: EphemeralMessage + 'static> Page<V, M> {
         };
         let setup = Setup {
             loaded_ms: clock::loaded_millis(),
+            now_ms: clock::wall_millis(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
             keep,
             also_saved: saved_sessions.others,

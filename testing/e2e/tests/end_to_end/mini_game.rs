@@ -2,7 +2,7 @@
 
 use std::{env, iter::repeat_n};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use e2e::{Arrow, Build, Device, Engine, Player, Role, Testbed, run_test_alone, wait::until_page};
 
 /// Serves the example, and returns the address of a new room that this player hosts.
@@ -112,4 +112,49 @@ fn two_tabs_are_two_players_and_a_held_key_counts_once() -> Result<()> {
         sees_counts(ana, (3, 2)).await?;
         sees_counts(ana, (2, 1)).await
     })
+}
+
+/// The seconds that the page's heading shows.
+const SECONDS_LEFT: &str = "Number(/(\\d+) s/.exec(document.querySelector('h2').textContent)?.[1])";
+
+/// Ben opens Ana's link while she is offline, and starts a round. Then she returns, with a clock that is off.
+async fn return_into_a_round(testbed: &Testbed, anas_error_ms: i64) -> Result<()> {
+    let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+    let wrong_clock = format!("Date.now = (now => () => now() + {anas_error_ms})(Date.now)");
+    ana.browser().add_preload_script(&wrong_clock).await?;
+    let address = create(testbed, ana).await?;
+    ana.browser().open("about:blank").await?;
+    enter(ben, &address).await?;
+    start_round(ben).await?;
+    until_page(ben, &format!("{SECONDS_LEFT} > 0")).await?;
+    let time_the_round = format!(
+        "const start = performance.now();
+        const left = {SECONDS_LEFT};
+        setInterval(() => {{
+            if ({SECONDS_LEFT} === 0) window.cutBy ??= left - (performance.now() - start) / 1000;
+        }}, 50);"
+    );
+    ben.browser().script::<()>(&time_the_round, Vec::new()).await?;
+
+    enter(ana, &address).await?;
+    play(ana, (2, 2)).await?;
+
+    for player in [ana, ben] {
+        sees(player, "won the pot of 2.").await?;
+    }
+    until_page(ben, "window.cutBy !== undefined").await?;
+    // The heading rounds the seconds up.
+    let cut_by: f64 = ben.browser().script("return cutBy", Vec::new()).await?;
+    ensure!(cut_by < 1.5, "the round has ended {cut_by} s early");
+    Ok(())
+}
+
+#[test]
+fn a_page_whose_clock_is_an_hour_fast_returns_and_the_round_keeps_its_length() -> Result<()> {
+    run_test_alone(async |testbed| return_into_a_round(testbed, 3_600_000).await)
+}
+
+#[test]
+fn a_page_whose_clock_is_an_hour_slow_returns_and_the_round_keeps_its_length() -> Result<()> {
+    run_test_alone(async |testbed| return_into_a_round(testbed, -3_600_000).await)
 }

@@ -68,8 +68,8 @@ impl<T: delta_crdt::Shared> Tab<T> {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
         let keep = Keep::Everywhere(Secret([7; 32]));
-        let setup =
-            Setup { loaded_ms: u64::from(number) * HOUR_MS, keep, version, ..Setup::default() };
+        let loaded_ms = u64::from(number) * HOUR_MS;
+        let setup = Setup { loaded_ms, now_ms: loaded_ms, keep, version, ..Setup::default() };
         let now = Instant::default();
         let session = Session::open(config, "test", &setup, now);
         let mut tab = Self { session, now, device };
