@@ -1,6 +1,6 @@
 //! The released shopping list, whose room is kept in the browsers and on the server.
 
-use std::{fs::File, io};
+use std::{collections::BTreeSet, fs::File, io};
 
 use anyhow::{Result, ensure};
 use e2e::{
@@ -40,57 +40,126 @@ async fn serve_with_store(testbed: &Testbed) -> Result<Site> {
     Site::serve(testbed, EXAMPLE, TODAY, &[&keep, "--keep-days=36500"]).await
 }
 
-/// The two builds edit one list while they are connected, and then each reads from the server what the other wrote.
-async fn share_a_list(testbed: &Testbed, of_host: &str, other: &str) -> Result<()> {
-    let site = serve_with_store(testbed).await?;
-    let ana = visit(testbed, &site, ("Ana", of_host), &site.address).await?;
-    let link = ana.browser().address().await?;
-    ana.add("tea").await?;
-    ana.add("jam").await?;
-    let ben = visit(testbed, &site, ("Ben", other), &link).await?;
-    ben.wait_for_status("2 here").await?;
-    ben.press("jam", "Up").await?;
-    ben.add("oil").await?;
-    ben.add("rice").await?;
-    ana.press("rice", "Up").await?;
-    ana.browser().click(Role::Checkbox, "oil").await?;
-    ben.press("tea", "Remove").await?;
-    let items = ["jam", "rice", "✓ oil"];
-    for list in [&ana, &ben] {
-        list.wait_for_items(&items).await?;
-        list.wait_for_status(ON_SERVER).await?;
-        check_no_error(list).await?;
-    }
-    ana.browser().kill()?;
-    ben.browser().kill()?;
-    for newcomer in [("Cat", of_host), ("Dan", other)] {
-        let list = visit(testbed, &site, newcomer, &link).await?;
-        list.wait_for_items(&items).await?;
-        check_no_error(&list).await?;
-        list.browser().kill()?;
-    }
-    Ok(())
+/// What the released page says about a piece in today's format.
+const UNREADABLE: &str = "another version of this page";
+
+/// Ana's tab of the release hosts the list, and stays open while today's page is deployed.
+#[test]
+fn a_released_tab_that_hosts_locks_no_new_page_out_and_nobody_loses_an_edit() -> Result<()> {
+    run_test(async |testbed| {
+        let site = serve_with_store(testbed).await?;
+        let ana = visit(testbed, &site, ("Ana", RELEASED), &site.address).await?;
+        let link = ana.browser().address().await?;
+        ana.add("tea").await?;
+        ana.add("jam").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+
+        // Two new pages find each other beside the released host. The removal replaces all pieces that Ana can read.
+        let ben = visit(testbed, &site, ("Ben", TODAY), &link).await?;
+        let cat = visit(testbed, &site, ("Cat", TODAY), &link).await?;
+        ben.wait_for_status("2 here").await?;
+        ben.add("oil").await?;
+        ben.press("jam", "Remove").await?;
+        cat.wait_for_items(&["tea", "oil"]).await?;
+        for list in [&ben, &cat] {
+            list.wait_for_status(ON_SERVER).await?;
+            check_no_error(list).await?;
+            list.browser().kill()?;
+        }
+
+        // Only the server has Ben's edits while Ana writes to it.
+        ana.browser().click(Role::Checkbox, "tea").await?;
+        ana.wait_for_error(UNREADABLE).await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        ana.wait_for_items(&["✓ tea", "jam"]).await?;
+        let dan = visit(testbed, &site, ("Dan", TODAY), &link).await?;
+        dan.wait_for_items(&["✓ tea", "oil"]).await?;
+        check_no_error(&dan).await?;
+
+        ana.add("rice").await?;
+        ana.press("rice", "Up").await?;
+        ana.press("rice", "Up").await?;
+        ana.wait_for_items(&["rice", "✓ tea", "jam"]).await?;
+        ana.browser().reload().await?;
+        check_build(&ana, TODAY).await?;
+        for list in [&ana, &dan] {
+            list.wait_for_status("2 here").await?;
+            list.wait_for_items(&["rice", "✓ tea", "oil"]).await?;
+            check_no_error(list).await?;
+        }
+        Ok(())
+    })
 }
 
+/// The two tabs share the browser's database, and the server keeps no rooms.
 #[test]
-fn a_page_of_today_edits_the_list_of_a_released_page() -> Result<()> {
-    run_test(async |testbed| share_a_list(testbed, RELEASED, TODAY).await)
+fn a_released_tab_and_a_new_tab_of_one_browser_lose_no_edit() -> Result<()> {
+    run_test(async |testbed| {
+        let site = Site::serve(testbed, EXAMPLE, RELEASED, &[]).await?;
+        let ana = visit(testbed, &site, ("Ana", RELEASED), &site.address).await?;
+        let link = ana.browser().address().await?;
+        ana.add("tea").await?;
+        ana.add("jam").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+
+        site.deploy(TODAY)?;
+        ana.browser().new_tab().await?;
+        ana.open(&link).await?;
+        check_build(&ana, TODAY).await?;
+        ana.add("oil").await?;
+        ana.press("jam", "Remove").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        ana.browser().switch_tab().await?;
+        check_build(&ana, RELEASED).await?;
+        ana.browser().click(Role::Checkbox, "tea").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        until_page(&ana, "document.querySelector('[role=alert]')").await?;
+        ana.browser().quit().await?;
+
+        let ana = visit(testbed, &site, ("Ana", TODAY), &link).await?;
+        ana.wait_for_items(&["✓ tea", "oil"]).await
+    })
 }
 
+/// The released page can't join today's host.
 #[test]
-fn a_released_page_edits_the_list_of_a_page_of_today() -> Result<()> {
-    run_test(async |testbed| share_a_list(testbed, TODAY, RELEASED).await)
+fn a_released_page_that_comes_late_says_so_and_changes_nothing() -> Result<()> {
+    run_test(async |testbed| {
+        let site = serve_with_store(testbed).await?;
+        let ana = visit(testbed, &site, ("Ana", TODAY), &site.address).await?;
+        let link = ana.browser().address().await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+
+        let ben = visit(testbed, &site, ("Ben", RELEASED), &link).await?;
+        ben.wait_for_error(UNREADABLE).await?;
+        ana.add("jam").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        check_no_error(&ana).await?;
+        ana.browser().kill()?;
+
+        site.deploy(TODAY)?;
+        ben.browser().reload().await?;
+        ben.wait_for_items(&["tea", "jam"]).await?;
+        check_no_error(&ben).await
+    })
 }
 
 /// The server keeps no rooms, and the browser is restarted, so the list can only come from IndexedDB.
 #[test]
-fn the_database_of_each_build_opens_whole_with_the_other() -> Result<()> {
+fn the_released_database_opens_whole_and_outlasts_a_rollback() -> Result<()> {
     run_test(async |testbed| {
         let site = Site::serve(testbed, EXAMPLE, RELEASED, &[]).await?;
         let mut link = site.address.clone();
-        let mut items = Vec::new();
         let mut members = Vec::new();
-        for (build, item) in [(RELEASED, "tea"), (TODAY, "jam"), (RELEASED, "oil")] {
+        let visits: [(_, _, &[_]); 4] = [
+            (RELEASED, "tea", &["✓ tea"]),
+            (TODAY, "jam", &["✓ tea", "✓ jam"]),
+            // The released page can't read what today's has written, and leaves it alone.
+            (RELEASED, "oil", &["✓ oil"]),
+            (TODAY, "rice", &["✓ jam", "✓ oil", "✓ rice", "✓ tea"]),
+        ];
+        for (build, item, expected) in visits {
             let ana = visit(testbed, &site, ("Ana", build), &link).await?;
             link = ana.browser().address().await?;
             until_page(&ana, MEMBER).await?;
@@ -101,9 +170,12 @@ fn the_database_of_each_build_opens_whole_with_the_other() -> Result<()> {
             ana.add("a mistake").await?;
             ana.press("a mistake", "Remove").await?;
             ana.browser().click(Role::Checkbox, item).await?;
-            items.push(format!("✓ {item}"));
-            ana.wait_for_items(&Vec::from_iter(items.iter().map(String::as_str))).await?;
             ana.wait_for_status(ON_DEVICE).await?;
+
+            // The order of rows whose authors did not see each other depends on their random ids.
+            let items = BTreeSet::from_iter(ana.items().await?);
+            let expected = BTreeSet::from_iter(expected.iter().map(ToString::to_string));
+            ensure!(items == expected, "the page of {build} shows {items:?}");
             ana.browser().quit().await?;
         }
         ensure!(members.iter().all(|it| *it == members[0]), "Ana has become a new member");
