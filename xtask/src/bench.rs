@@ -33,7 +33,7 @@ pub(crate) struct Options {
     #[arg(long)]
     record: bool,
     /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show`, `phone` and `players` measure
-    /// in turns with this one
+    /// in turns with this one. For `library`, it is another build of `bench/library`
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
     /// Let these six measure only the cases that have a goal, and each of them once
@@ -145,6 +145,9 @@ impl Measurement {
                 progress::step("the two pages", |step| {
                     library::build_for(step, workspace, &mut program)
                 })?;
+                if let Some(folder) = &options.beside {
+                    program.arg(folder.canonicalize()?);
+                }
                 program
             }
             Self::Show

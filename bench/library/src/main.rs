@@ -65,7 +65,12 @@ fn Items() -> Html {
     let short = add(10);
     let long = add(1_000);
     let tick = room.edit_callback(Shopping::tick);
+    let reader = room.clone();
     let burst = move |_| {
+        if added.borrow().is_empty() {
+            // An earlier page has made the list.
+            added.replace(reader.read(|list| list.items.ids().collect()));
+        }
         for _ in 0..40 {
             tick.emit(added.borrow()[random(length)]);
         }

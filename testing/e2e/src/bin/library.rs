@@ -13,10 +13,15 @@
 // - **Removals.** Each of 100 edits inserts 1,000 rows at random places, and removes random rows until 20 are left. Our
 //   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
 // - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
+// - **Beside another build** of our page, whose `dist` folder is the argument. That build is measured with
+//   `--keep-rooms`, and it also makes lists which this build then ticks and opens.
+
+use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Device, Player, Testbed, example, percentile, print_table, run_scenario, wait::until_page, yjs,
+    Build, Comparison, Device, Player, Server, Testbed, copy_folder, example, percentile,
+    print_table, run_scenario, wait::until_page, yjs,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -87,11 +92,27 @@ const STORED: &str = "const result = request => new Promise((resolve, reject) =>
 #[derive(Default)]
 struct Side {
     home: String,
+    /// Where another build makes the lists.
+    upgrade: Option<Upgrade>,
     /// In the order of [`LISTS`].
     lists: [List; 2],
     from_page_start: Vec<f64>,
     from_code_start: Vec<f64>,
     bytes_after_churn: f64,
+}
+
+/// A site that has the files of two builds.
+struct Upgrade {
+    site: PathBuf,
+    from: PathBuf,
+    to: PathBuf,
+}
+
+impl Upgrade {
+    /// Copies a build's files into the site, whose page is then that of this build.
+    fn deploy(&self, dist: &Path) -> Result<()> {
+        copy_folder(dist, &self.site)
+    }
 }
 
 #[derive(Default)]
@@ -106,32 +127,64 @@ struct List {
 
 fn main() -> Result<()> {
     let (sides, bytes_of_return) = run_scenario("library", measure)?;
-    print(&sides, bytes_of_return);
+    let [with_store, without_store, yjs, others @ ..] = &sides[..] else {
+        unreachable!("these three are always measured")
+    };
+    print([with_store, without_store, yjs], bytes_of_return);
+    if let [other, upgraded] = others {
+        print_beside([other, with_store, upgraded]);
+    }
     Ok(())
 }
 
-/// Returns our sides with the server's store and without, and that of Yjs. The number is the bytes that Yjs exchanges
-/// with a peer that returns.
-async fn measure(testbed: &Testbed) -> Result<([Side; 3], f64)> {
-    let store = format!("--keep-rooms={}", testbed.path("rooms.db").display());
-    let with_store = example::serve(testbed, &[&store, "--no-stun"]).await?;
-    let without_store = example::serve(testbed, &["--no-stun"]).await?;
-    let mut sides = [with_store, without_store, yjs::serve(testbed).await?]
-        .map(|server| Side { home: server.address().to_owned(), ..Side::default() });
+/// Returns our sides with the server's store and without, and that of Yjs. Beside another build, its side follows, and
+/// then ours with its lists.
+async fn serve(testbed: &Testbed) -> Result<Vec<Side>> {
+    let side = |server: &Server| Side { home: server.address().to_owned(), ..Side::default() };
+    let with_store = async |dist: &Path, file: &str| {
+        let store = format!("--keep-rooms={}", testbed.path(file).display());
+        let server = Build::Other(dist.into()).serve(testbed, &[&store, "--no-stun"]).await?;
+        anyhow::Ok(side(&server))
+    };
+
+    let ours = example::dist()?;
+    let mut sides = vec![
+        with_store(&ours, "rooms.db").await?,
+        side(&*example::serve(testbed, &["--no-stun"]).await?),
+        side(&*yjs::serve(testbed).await?),
+    ];
+    if let Some(Build::Other(other)) = Comparison::from_arguments().builds.first() {
+        sides.push(with_store(other, "other.db").await?);
+        let upgrade = Upgrade { site: testbed.path("site"), from: other.clone(), to: ours };
+        upgrade.deploy(&upgrade.to)?;
+        let upgraded = with_store(&upgrade.site, "upgraded.db").await?;
+        sides.push(Side { upgrade: Some(upgrade), ..upgraded });
+    }
+    Ok(sides)
+}
+
+/// Returns the sides of [`serve`], and the bytes that Yjs exchanges with a peer that returns.
+async fn measure(testbed: &Testbed) -> Result<(Vec<Side>, f64)> {
+    let mut sides = serve(testbed).await?;
     let [ana, ben] = testbed.players(["Ana", "Ben"]).await?;
     ana.browser().add_preload_script(WATCH).await?;
     // This comes first, while Ben's storage is empty.
     for side in &mut sides {
         side.bytes_after_churn = churn(&ana, &ben, &side.home).await?;
     }
+    let mut bytes_of_return = 0.0;
     for _ in 0..TURNS {
         for (index, size) in LISTS.into_iter().enumerate() {
             for side in &mut sides {
-                side.lists[index].tick([&ana, &ben], &side.home, size).await?;
+                let address = side.make_list([&ana, &ben], size).await?;
+                side.lists[index].address = address;
+                side.lists[index].tick([&ana, &ben]).await?;
+                if let Some(bytes) = run(&ana, "return window.bytesOfReturn?.()").await? {
+                    bytes_of_return = bytes;
+                }
             }
         }
     }
-    let bytes_of_return = run(&ana, "return bytesOfReturn()").await?;
     leave(&ben).await?;
     for _ in 0..OPENINGS {
         for side in &mut sides {
@@ -153,16 +206,35 @@ async fn measure(testbed: &Testbed) -> Result<([Side; 3], f64)> {
     Ok((sides, bytes_of_return))
 }
 
-impl List {
-    /// Makes the list in a new room with both pages, and ticks its rows on the first page.
-    async fn tick(&mut self, pages: [&Player; 2], home: &str, size: (&str, usize)) -> Result<()> {
+impl Side {
+    /// Makes a list in a new room with both pages, and returns its address.
+    async fn make_list(&self, pages: [&Player; 2], size: (&str, usize)) -> Result<String> {
         let [ana, ben] = pages;
         let (button, rows) = size;
-        create(ana, home).await?;
-        self.address = join(ana, ben).await?;
+        if let Some(upgrade) = &self.upgrade {
+            upgrade.deploy(&upgrade.from)?;
+        }
+        create(ana, &self.home).await?;
+        let address = join(ana, ben).await?;
         ana.browser().script::<()>(&asynchronous(FILL), vec![button.into(), rows.into()]).await?;
         until_length(ben, rows).await?;
         settle(pages).await?;
+
+        if let Some(upgrade) = &self.upgrade {
+            upgrade.deploy(&upgrade.to)?;
+            leave(ben).await?;
+            open(ana, &address, rows).await?;
+            join(ana, ben).await?;
+            settle(pages).await?;
+        }
+        Ok(address)
+    }
+}
+
+impl List {
+    /// Ticks rows on the first page.
+    async fn tick(&mut self, pages: [&Player; 2]) -> Result<()> {
+        let [ana, ben] = pages;
         self.calls.extend(run::<Vec<f64>>(ana, BURSTS).await?);
         settle(pages).await?;
         let unticked: String = run(ana, &format!("return {}", boxes("!box.checked"))).await?;
@@ -273,10 +345,28 @@ fn asynchronous(body: &str) -> String {
     format!("return (async () => {{ {body} }})()")
 }
 
-fn print(sides: &[Side; 3], bytes_of_return: f64) {
+/// Prints the figures of another build, of this one, and of this one with the other's lists.
+fn print_beside(sides: [&Side; 3]) {
+    let row = |name: &str, samples: fn(&Side) -> &[f64]| {
+        let [other, this, upgraded] = sides.map(|side| percentile(samples(side), 50));
+        json!([name, other, this, upgraded, this / other, upgraded / other])
+    };
+    print_table(
+        &["10,000 rows, in ms", "other", "this", "with its lists", "ratio", "ratio with its lists"],
+        &[
+            row("a tick's call", |side| &side.lists[1].calls),
+            row("a tick with all that follows", |side| &side.lists[1].work[0]),
+            row("a tick on the other page", |side| &side.lists[1].work[1]),
+            row("the opening, from the page's start", |side| &side.from_page_start),
+            row("the opening, from the code's start", |side| &side.from_code_start),
+        ],
+    );
+}
+
+fn print(sides: [&Side; 3], bytes_of_return: f64) {
     let median = |samples: &[f64]| percentile(samples, 50);
     let row = |name: &str, figure: &dyn Fn(&Side) -> f64| {
-        let [with_store, without_store, theirs] = sides.each_ref().map(figure);
+        let [with_store, without_store, theirs] = sides.map(figure);
         json!([
             name,
             with_store,

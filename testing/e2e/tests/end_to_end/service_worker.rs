@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use e2e::{
-    Device, Player, Role, Testbed, run_test,
+    Device, Player, Role, Testbed, copy_folder, run_test,
     wait::{Poll, until},
 };
 
@@ -232,18 +232,4 @@ impl Build {
         }
         Ok(())
     }
-}
-
-pub(crate) fn copy_folder(from: &Path, to: &Path) -> Result<()> {
-    fs::create_dir_all(to)?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let copy = to.join(entry.file_name());
-        if entry.file_type()?.is_dir() {
-            copy_folder(&entry.path(), &copy)?;
-        } else {
-            fs::copy(entry.path(), copy)?;
-        }
-    }
-    Ok(())
 }

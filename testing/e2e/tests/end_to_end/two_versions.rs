@@ -8,9 +8,7 @@ mod nodes;
 use std::{env, fs, path::PathBuf};
 
 use anyhow::{Context, Result};
-use e2e::{Build, Player, Testbed, wait::until_page};
-
-use crate::service_worker::copy_folder;
+use e2e::{Build, Player, Testbed, copy_folder, wait::until_page};
 
 const RELEASED: &str = "released";
 const TODAY: &str = "today";
