@@ -29,10 +29,9 @@ pub(crate) fn is_needed_by_others(shown: &Shown) -> bool {
 #[cfg(test)]
 mod tests {
     use core::time::Duration;
-    use game::Admission;
     use std::rc::Rc;
 
-    use game::{Phase, Snapshot};
+    use game::{Admission, Phase, Snapshot};
     use seesaw_protocol::id::PlayerId;
 
     use super::*;

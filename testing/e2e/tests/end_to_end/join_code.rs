@@ -185,9 +185,11 @@ fn a_wrong_code_for_a_television_is_corrected_in_the_televisions_form() -> Resul
 fn a_player_who_was_removed_by_mistake_gets_in_when_the_host_lets_her_in() -> Result<()> {
     run_test(async |testbed| {
         let [ana, cleo] = &testbed.game(["Ana", "Cleo"]).await?;
-        let code = ana.lobby().await?.code().await?;
-        ana.lobby().await?.remove("Cleo").await?;
+        ana.lobby().await?.manage("Cleo").await?;
+        ana.browser().click(Role::Button, "Remove").await?;
+        ana.browser().close_sheets().await?;
         cleo.failure().await?.wait_for_heading("You were removed").await?;
+        let code = ana.lobby().await?.code().await?;
 
         cleo.open_landing_page().await?.enter_code("Cleo", &code).await?;
         ana.browser().click(Role::Button, "Let in").await?;
