@@ -83,6 +83,10 @@ pub const REVEAL_AFTER: Duration = Duration::from_millis(1_500);
 /// How long the host waits for seals after the end of a round.
 pub const TALLY: Duration = Duration::from_secs(3);
 
+/// How long after the end of a round a host may take to forward the seals through a full uplink. With the commitments
+/// that they need, those of a hundred players are 1.5 MB. What is left then goes at once, with the result.
+pub(crate) const FORWARDING: Duration = Duration::from_secs(20);
+
 /// For how long a result stays provisional for a connected player whose count is missing. By then a stalled link has
 /// recovered or was closed ([`RELAYED_TIMEOUT`]). Without this bound one player could withhold every result.
 #[doc(alias = "FINAL_TIMEOUT")]

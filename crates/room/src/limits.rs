@@ -144,7 +144,7 @@ pub(crate) const BEHIND: Duration = Duration::from_millis(100);
 /// The longest queueing delay that counts. With rarer messages, a player could no longer follow a race.
 pub(crate) const LONGEST_DELAY: Duration = Duration::from_millis(700);
 
-/// The guest of a crowd adds its longest recent queueing delay this many times to [`PING_TIMEOUT`]. A full uplink drops
+/// The guest of a crowd adds its longest lasting queueing delay this many times to [`PING_TIMEOUT`]. A full uplink drops
 /// packets, and a link then carries nothing until a retransmission gets through. With a queue of 0.3 s, the second one
 /// comes after about three seconds.
 pub(crate) const DELAYS_IN_TIMEOUT: u32 = 6;
@@ -159,9 +159,9 @@ pub(crate) const THROTTLE_STEP: Duration = Duration::from_millis(100);
 /// The time constant with which the throttle's delay falls: by a thirtieth in each step, and by half in two seconds.
 pub(crate) const RECOVERY: Duration = Duration::from_secs(3);
 
-/// While a host is behind, the time for each byte of its control messages before further ones that can wait are sent.
-/// That is 800 kbit/s, about the uplink of slow 4G.
-pub(crate) const TIME_PER_BYTE: Duration = Duration::from_micros(10);
+/// How many bytes of control messages a host sends in each queueing delay, before those that can wait are held back.
+/// The rate thus settles at that of the line: 2 Mbit/s at a delay of 128 ms, and 370 kbit/s at [`LONGEST_DELAY`].
+pub(crate) const BYTES_PER_DELAY: u32 = 32_000;
 
 // Links through the server's relay. TCP holds back everything behind a lost packet, for 0.2, 0.6, 1.4, 3 or 6.2 s as
 // its retransmissions are lost too. A host sends a thousand messages a second on one socket. If a tenth of all packets

@@ -215,7 +215,7 @@ impl Room {
             Input::PathChanged { link, is_relayed } => {
                 // A peer can cause changes at will, so they count against its rate limit.
                 match self.peers.charge_message(now, link, &self.connections) {
-                    Ok(()) => self.peers.set_relayed(link, is_relayed),
+                    Ok(()) => self.peers.set_relayed(now, link, is_relayed),
                     Err(reason) => self.refuse(app, link, reason),
                 }
             }

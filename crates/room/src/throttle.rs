@@ -5,12 +5,14 @@
 //! of the players have, so that no minority can slow it down.
 //!
 //! The [`Throttle`] follows a rising delay at once, and a falling one gradually. The sender of each kind of repeated
-//! message adds that delay to its interval. A host that is [behind](limits::BEHIND) also sends the control messages that
-//! can wait at [a low rate](limits::TIME_PER_BYTE).
+//! message adds that delay to its interval. A host also sends the control messages that can wait at
+//! [a rate that falls as the delay rises](limits::BYTES_PER_DELAY).
 //!
 //! A crowd can fill a queue so quickly that the measurements are held back too. There the delay is never less than the
 //! time by which a guest's next pong is overdue, or the host's next tick. A smaller room keeps its pace if a pong is
 //! lost, or if a hidden page gets few ticks.
+
+mod meter;
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -20,67 +22,7 @@ use seesaw_protocol::time::Instant;
 use crate::limits;
 use crate::stall::StallDetector;
 
-/// The recent round trips of one link.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct DelayMeter {
-    /// The last two round trips, the newer one first.
-    latest: [Duration; 2],
-    recorded_at: Option<Instant>,
-    /// The range of round trips in the present [`limits::DELAY_WINDOW`], and in the window before it.
-    windows: Option<[Range; 2]>,
-    window_ends_at: Instant,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Range {
-    shortest: Duration,
-    longest: Duration,
-}
-
-impl DelayMeter {
-    pub(crate) fn record(&mut self, now: Instant, round_trip: Duration) {
-        self.latest = [round_trip, self.latest[0]];
-        self.recorded_at = Some(now);
-
-        let only_this = Range { shortest: round_trip, longest: round_trip };
-        let [present, previous] = self.windows.get_or_insert([only_this; 2]);
-        if now >= self.window_ends_at {
-            self.window_ends_at = now + limits::DELAY_WINDOW;
-            *previous = *present;
-            *present = only_this;
-        }
-        present.shortest = present.shortest.min(round_trip);
-        present.longest = present.longest.max(round_trip);
-    }
-
-    /// The queueing delay of the last round trip.
-    pub(crate) fn last(&self) -> Duration {
-        self.delay_of(self.latest[0])
-    }
-
-    /// The longest recent queueing delay.
-    pub(crate) fn longest(&self) -> Duration {
-        let Some([present, previous]) = self.windows else { return Duration::ZERO };
-        self.delay_of(present.longest.max(previous.longest))
-    }
-
-    /// The queueing delay that both of the last two round trips had. One late answer does not show a queue.
-    fn sustained(&self) -> Duration {
-        self.delay_of(self.latest[0].min(self.latest[1]))
-    }
-
-    /// By how much the next round trip is overdue.
-    fn overdue(&self, now: Instant) -> Duration {
-        let Some(at) = self.recorded_at else { return Duration::ZERO };
-        now.saturating_since(at + limits::CLOCK_INTERVAL + limits::JITTER)
-    }
-
-    fn delay_of(&self, round_trip: Duration) -> Duration {
-        let Some([present, previous]) = self.windows else { return Duration::ZERO };
-        let base = present.shortest.min(previous.shortest);
-        round_trip.saturating_sub(base + limits::JITTER).min(limits::LONGEST_DELAY)
-    }
-}
+pub(crate) use meter::DelayMeter;
 
 /// How much this page holds its messages back.
 #[derive(Clone, Debug, Default)]
@@ -140,7 +82,7 @@ impl Throttle {
     /// Follows the queueing delay of the link to the host, if there is one.
     pub(crate) fn update_as_guest(&mut self, host: Option<&DelayMeter>, is_crowd: bool) {
         self.set_role(false);
-        let measured = host.map_or(Duration::ZERO, DelayMeter::sustained);
+        let measured = host.map_or(Duration::ZERO, DelayMeter::lasting);
         let overdue = match host {
             Some(host) if is_crowd => host.overdue(self.now),
             _ => Duration::ZERO,
@@ -185,8 +127,9 @@ impl Throttle {
 
     /// Records that a control message was sent. However large it is, it holds others back for a bounded time.
     pub(crate) fn record_control_message(&mut self, bytes: usize) {
-        if self.is_behind() {
-            let share = limits::TIME_PER_BYTE * u32::try_from(bytes).unwrap_or(u32::MAX);
+        if self.is_host {
+            let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
+            let share = self.delay * bytes / limits::BYTES_PER_DELAY;
             let busy_until = self.busy_until.max(self.now) + share;
             self.busy_until = busy_until.min(self.now + limits::LONGEST_DELAY);
         }

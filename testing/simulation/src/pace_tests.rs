@@ -171,13 +171,16 @@ impl Attendance {
     }
 }
 
-/// How long the players wait in the first round.
+/// How long the players wait in the first round, and how full the host's line gets.
 #[derive(Debug)]
 struct Delays {
     /// From a press until another guest shows it, as a median.
     press: Duration,
     /// From the end of the round until the last page has its result.
     result: Duration,
+    /// The longest time that the host's line needs for all that waits for it, in the whole match. In a browser, a pong
+    /// can wait that long.
+    backlog: Duration,
 }
 
 /// Measures the [`Delays`].
@@ -190,6 +193,7 @@ struct Stopwatch {
     press_delays: Vec<Duration>,
     ends_at: Moment,
     result_at: BTreeMap<usize, Moment>,
+    backlog: Duration,
 }
 
 impl Stopwatch {
@@ -197,6 +201,9 @@ impl Stopwatch {
         let (tab, _) = observation.changed();
         let now = observation.now();
         let local = observation.scene().tabs[TabId::new(tab)].local(now);
+        if let Some(uplink) = observation.scene().env.network.uplink(TabId::new(HOST)) {
+            self.backlog = self.backlog.max(uplink.backlog(now));
+        }
         let Some(record) = session.state().stage() else { return };
         if record.round.round_no != 1 {
             return;
@@ -233,7 +240,11 @@ impl Stopwatch {
 
     fn delays(self) -> Delays {
         let last_result_at = self.result_at.into_values().max().expect("the round has a result");
-        Delays { press: median(self.press_delays), result: last_result_at.since(self.ends_at) }
+        Delays {
+            press: median(self.press_delays),
+            result: last_result_at.since(self.ends_at),
+            backlog: self.backlog,
+        }
     }
 }
 
@@ -260,6 +271,8 @@ fn thirty_players_stay_with_a_slow_host() {
 }
 
 mod slow {
+    use seesaw_room::limits::PING_TIMEOUT;
+
     use super::*;
 
     #[test]
@@ -283,6 +296,24 @@ mod slow {
     fn sixty_players_stay_together_behind_a_megabit() {
         for seed in 0..3 {
             Group::behind_narrow_line(60, 1_000, 300).play(seed);
+        }
+    }
+
+    #[test]
+    fn the_final_counts_of_a_hundred_players_hold_no_pong_back_behind_two_megabits() {
+        for (seed, queue_ms) in [(0, 300), (1, 1_000)] {
+            let delays = Group::behind_narrow_line(100, 2_000, queue_ms).play(seed);
+            assert!(delays.backlog < PING_TIMEOUT, "{delays:?}");
+            assert!(delays.result < 10 * SECOND, "{delays:?}");
+        }
+    }
+
+    /// The narrowest lines that RELIABILITY.md names.
+    #[test]
+    fn no_pong_waits_for_its_timeout_on_the_narrowest_lines() {
+        for (players, kbit_per_second) in [(8, 250), (16, 400), (30, 500), (60, 1_000)] {
+            let delays = Group::behind_narrow_line(players, kbit_per_second, 300).play(0);
+            assert!(delays.backlog < PING_TIMEOUT, "{delays:?} with {players} players");
         }
     }
 

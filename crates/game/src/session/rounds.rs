@@ -56,8 +56,6 @@ pub(super) struct Context<'a> {
     pub(super) role: Role,
     /// Whether the page woke up just now.
     pub(super) is_waking: bool,
-    /// See [`Room::is_behind`].
-    pub(super) is_behind: bool,
     /// Whether the signalling server is reached.
     pub(super) has_server: bool,
     pub(super) clock: &'a Clock,
@@ -70,7 +68,6 @@ impl<'a> Context<'a> {
     /// Borrows the context from `room` and `replication`, and returns it together with the room's outbox.
     pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
         let is_waking = room.is_waking();
-        let is_behind = room.is_behind();
         let has_server = room.has_server();
         let (View { now, identity, role, clock, peers, membership }, out) = room.split();
         let context = Self {
@@ -78,7 +75,6 @@ impl<'a> Context<'a> {
             identity,
             role,
             is_waking,
-            is_behind,
             has_server,
             clock,
             peers,

@@ -13,7 +13,7 @@
 //!
 //! A host that is [behind](limits::BEHIND) sends little and answers late, so it pings its successor unasked. And one new
 //! page with a hundred players can block a slow device for longer than the whole suspicion. So the successor of a crowd
-//! waits longer before it asks, by twice the longest recent [queueing delay](crate::throttle) of its own pings. It
+//! waits longer before it asks, by twice the longest lasting [queueing delay](crate::throttle) of its own pings. It
 //! also allows for the new page with which the application becomes urgent, because no earlier ping has measured that.
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait

@@ -62,17 +62,18 @@ impl Contact {
     }
 
     /// Records whether the other end is heard through the relay or directly.
-    pub(super) fn set_relayed(&mut self, is_relayed: bool) {
+    pub(super) fn set_relayed(&mut self, now: Instant, is_relayed: bool) {
         self.is_relayed = is_relayed;
         self.has_used_relay |= is_relayed;
         if let Some(peer) = self.peer_mut() {
-            peer.liveness.set_relayed(is_relayed);
+            peer.liveness.set_relayed(now, is_relayed);
         }
     }
 
     /// Ends the handshake, and makes `peer` the other end of the link.
     pub(super) fn establish(&mut self, mut peer: Peer) {
-        peer.liveness.set_relayed(self.is_relayed);
+        let now = peer.liveness.heard_at();
+        peer.liveness.set_relayed(now, self.is_relayed);
         self.progress = Progress::Established(Box::new(peer));
     }
 

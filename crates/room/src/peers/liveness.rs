@@ -95,8 +95,9 @@ impl Liveness {
         }
     }
 
-    pub(crate) const fn set_relayed(&mut self, is_relayed: bool) {
+    pub(crate) fn set_relayed(&mut self, now: Instant, is_relayed: bool) {
         self.is_relayed = is_relayed;
+        self.delays.set_relayed(now, is_relayed);
     }
 
     /// Whether the peer was last heard through the server's relay.

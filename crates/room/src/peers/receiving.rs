@@ -34,9 +34,9 @@ impl Peers {
         if contact.rate_limits.charge_message(now) { Ok(()) } else { Err(RefusalReason::Flood) }
     }
 
-    pub(crate) fn set_relayed(&mut self, id: LinkId, is_relayed: bool) {
+    pub(crate) fn set_relayed(&mut self, now: Instant, id: LinkId, is_relayed: bool) {
         if let Some(contact) = self.contacts.get_mut(&id) {
-            contact.set_relayed(is_relayed);
+            contact.set_relayed(now, is_relayed);
         }
     }
 

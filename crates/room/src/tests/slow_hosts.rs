@@ -45,10 +45,16 @@ fn one_late_tick_does_not_put_a_host_behind() {
     assert_eq!(pings(&mut script), [0, 0]);
 }
 
-/// The host answers its guest's next ping with this delay, and then falls silent.
-fn fall_silent_after_late_pong(script: &mut Script, delay: Duration) {
+/// The host answers some pings with this delay, one after the other, and then falls silent.
+fn fall_silent_after_late_pongs(script: &mut Script, pongs: usize, delay: Duration) {
+    script.silent.push(script.link(0));
+    for _ in 0..pongs {
+        answer_late(script, delay);
+    }
+}
+
+fn answer_late(script: &mut Script, delay: Duration) {
     let host = script.link(0);
-    script.silent.push(host);
     script.clear();
     let nonce = loop {
         script.pass(Duration::from_millis(5));
@@ -63,13 +69,13 @@ fn fall_silent_after_late_pong(script: &mut Script, delay: Duration) {
     script.clear();
 }
 
-/// After the application has been urgent for a while, and after a round trip with this delay, the host falls silent.
+/// After the application has been urgent for a while, and after two round trips with this delay, the host falls silent.
 /// Returns when its successor asks a witness.
 fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> Duration {
     let mut script = Script::guest(1, players).urgent();
     let witness = script.connect_guest(2);
     script.pass(urgent_for);
-    fall_silent_after_late_pong(&mut script, delay);
+    fall_silent_after_late_pongs(&mut script, 2, delay);
 
     let silent_from = script.now;
     while count!(script.sent(witness), Message::Suspect(_)) == 0 {
@@ -78,12 +84,12 @@ fn time_until_question(players: u64, urgent_for: Duration, delay: Duration) -> D
     script.now.saturating_since(silent_from)
 }
 
-/// After a round trip with this delay, the host falls silent. Returns when a guest closes the link.
-fn time_until_timeout(players: u64, delay: Duration) -> Duration {
+/// After some round trips with this delay, the host falls silent. Returns when a guest closes the link.
+fn time_until_timeout(players: u64, late_pongs: usize, delay: Duration) -> Duration {
     let mut script = Script::guest(5, players);
     let host = script.link(0);
     script.pass(2 * SECOND);
-    fall_silent_after_late_pong(&mut script, delay);
+    fall_silent_after_late_pongs(&mut script, late_pongs, delay);
 
     let silent_from = script.now;
     while script.is_open(host) {
@@ -97,20 +103,27 @@ fn time_until_timeout(players: u64, delay: Duration) -> Duration {
 fn the_guest_of_a_crowd_keeps_its_link_through_the_losses_of_a_full_uplink() {
     let full_queue = Duration::from_millis(300);
 
-    assert!(time_until_timeout(17, full_queue) > 7 * SECOND / 2);
-    assert!(time_until_timeout(17, 3 * SECOND / 2) < 8 * SECOND);
+    assert!(time_until_timeout(17, 2, full_queue) > 7 * SECOND / 2);
+    assert!(time_until_timeout(17, 2, 3 * SECOND / 2) < 8 * SECOND);
 }
 
 #[test]
 fn a_guest_gives_up_as_usual_on_a_punctual_host_or_in_a_small_room() {
     let usual = limits::PING_RETRY + limits::CLOCK_INTERVAL + limits::PING_TIMEOUT;
 
-    assert!(time_until_timeout(17, Duration::ZERO) < usual);
-    assert!(time_until_timeout(16, Duration::from_millis(300)) < usual);
+    assert!(time_until_timeout(17, 2, Duration::ZERO) < usual);
+    assert!(time_until_timeout(16, 2, Duration::from_millis(300)) < usual);
 }
 
 #[test]
-fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_recent_delay() {
+fn one_late_pong_does_not_lengthen_the_timeout_in_a_crowd() {
+    let usual = limits::PING_RETRY + limits::CLOCK_INTERVAL + limits::PING_TIMEOUT;
+
+    assert!(time_until_timeout(17, 1, Duration::from_millis(725)) < usual);
+}
+
+#[test]
+fn the_successor_of_a_crowd_excuses_its_host_for_twice_the_longest_lasting_delay() {
     let delay = Duration::from_millis(140);
     let usual = time_until_question(17, 2 * SECOND, Duration::ZERO);
     assert!(usual < SECOND / 2, "{usual:?}");
@@ -132,7 +145,7 @@ fn the_successor_of_a_crowd_lets_its_host_draw_the_first_urgent_page() {
 fn a_late_pong_that_the_host_reports_back_does_not_slow_its_guest_down() {
     let mut script = Script::guest(2, 3);
     script.pass(2 * SECOND);
-    fall_silent_after_late_pong(&mut script, Duration::from_millis(300));
+    fall_silent_after_late_pongs(&mut script, 1, Duration::from_millis(300));
 
     script.receive(script.link(0), Message::Ping { nonce: 0, round_trip_ms: Some(300) });
     script.pass(limits::THROTTLE_STEP);

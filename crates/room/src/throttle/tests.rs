@@ -110,7 +110,46 @@ fn jitter_costs_next_to_nothing() {
     }
 }
 
-/// All links move to the relay, the host changes to mobile data, or somebody else's upload keeps the queue full.
+#[test]
+fn links_that_move_to_a_slower_relay_are_no_queue_but_a_queue_on_the_relay_is() {
+    let mut host = Page::host(&[20; 7]);
+    for link in &mut host.links {
+        link.set_relayed(host.now, true);
+    }
+
+    // The first report through the relay is still that of the direct path.
+    host.measure(1, &[20; 7]);
+    assert_eq!(host.measure(16, &[300; 7]), Duration::ZERO);
+
+    assert!(host.measure(1, &[600; 7]) > ms(250));
+}
+
+#[test]
+fn a_link_that_returns_from_the_relay_still_shows_the_queue_of_its_direct_path() {
+    let mut host = Page::host(&[20; 7]);
+    for is_relayed in [true, false] {
+        for link in &mut host.links {
+            link.set_relayed(host.now, is_relayed);
+        }
+        host.measure(2, &[400; 7]);
+    }
+
+    assert!(host.throttle.delay() > ms(300), "{:?}", host.throttle.delay());
+}
+
+#[test]
+fn the_pongs_that_one_hiccup_holds_back_are_no_lasting_delay() {
+    let mut guest = Page::guest(20);
+    let link = &mut guest.links[0];
+
+    for round_trip in [745, 495, 245] {
+        link.record(guest.now, ms(round_trip));
+    }
+
+    assert_eq!(link.longest(), Duration::ZERO);
+}
+
+/// The host changes to mobile data, or somebody else's upload keeps the queue full.
 #[test]
 fn a_round_trip_that_stays_longer_is_forgotten() {
     for (longer_ms, most_ms) in [(120, 150), (2_000, 700)] {
@@ -173,7 +212,7 @@ fn a_host_slows_down_while_its_tick_waits_behind_messages_and_no_longer() {
 }
 
 #[test]
-fn control_messages_wait_in_proportion_to_their_size_while_the_host_is_behind() {
+fn control_messages_wait_in_proportion_to_their_size_and_to_the_delay() {
     let wait_after = |round_trip_ms, bytes| {
         let mut host = Page::host(&[20; 2]);
         for link in &mut host.links {
@@ -184,8 +223,9 @@ fn control_messages_wait_in_proportion_to_their_size_while_the_host_is_behind() 
         host.throttle.busy_until().map(|at| at.saturating_since(host.now))
     };
 
-    assert_eq!(wait_after(120, 1_000_000), None);
+    assert_eq!(wait_after(45, 1_000_000), None);
     assert_eq!(wait_after(245, 100), None);
-    assert_eq!(wait_after(245, 10_000), Some(ms(100)));
+    assert_eq!(wait_after(245, 16_000), Some(ms(100)));
+    assert_eq!(wait_after(445, 16_000), Some(ms(200)));
     assert_eq!(wait_after(245, 1_000_000), Some(limits::LONGEST_DELAY));
 }

@@ -101,8 +101,8 @@ impl Rounds {
         self.call(record?, context)
     }
 
-    /// As the host: calls the result once every connected player has sealed its count and the guests have been sent the
-    /// seals, or once [`limits::TALLY`] has passed.
+    /// As the host: calls the result once every connected player has sealed its count or [`limits::TALLY`] has passed,
+    /// and once the guests have been sent the seals or [`limits::FORWARDING`] has passed.
     pub(super) fn call_result_if_due(
         &mut self,
         span: Span,
@@ -115,16 +115,17 @@ impl Rounds {
 
         let record = context.state().stage()?;
         let now = context.game_time();
-        let deadline = self.sealing.deadline(span, limits::TALLY);
         let awaits_seals =
             !stages::unsealed_players(context.state(), context.presence()).is_empty();
-        // The result takes all unsent seals along at once, which would overflow a line that is full already.
-        let forwards_seals = context.is_behind && context.replication.has_unsent_seals();
+        // The result takes all unsent seals along at once. They would fill the line for seconds, and hold the pongs back.
+        let forwards_seals =
+            !out.queueing_delay().is_zero() && context.replication.has_unsent_seals();
+        let wait = if forwards_seals { limits::FORWARDING } else { limits::TALLY };
+        let deadline = self.sealing.deadline(span, wait);
         if now < deadline && (awaits_seals || forwards_seals) {
             out.wake_at(context.clock.local(deadline));
             return None;
         }
-
         let next_at = record.settings.pause().map(|pause| now + pause);
         self.call(StageRecord { next_at, stage: Stage::Result, ..record.clone() }, context)
     }

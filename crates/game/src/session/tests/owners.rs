@@ -42,7 +42,6 @@ impl Owners {
             identity,
             role,
             is_waking: false,
-            is_behind: false,
             has_server: true,
             clock,
             peers,
