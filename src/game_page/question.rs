@@ -24,11 +24,10 @@ pub(super) fn confirm(
             (words.replace_the_link().into(), words.cancel(), words.replace_it())
         }
         Control::Remove(id) if let Some(player) = snapshot.player(id) => {
-            let template = if player.total_presses > 0 {
-                words.remove_player_with_presses()
-            } else {
-                words.remove_player_without_presses()
-            };
+            // Even without presses, a player counts in the score of a team.
+            let has_played = player.total_presses > 0 || player.team.is_some();
+            let template =
+                if has_played { words.remove_scored_player() } else { words.remove_player() };
             let prompt = text::fill(template, &[&text::name(words, snapshot, player)]);
             (prompt, words.cancel(), words.remove_now())
         }

@@ -38,8 +38,8 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let can_end = is_host
         && (page == Page::Playing || matches!(snapshot.phase, Phase::Result { last: false, .. }))
         && view_model::lack(snapshot).is_none();
-    let others = snapshot.players.iter().filter(|it| it.id != snapshot.me);
-    let can_manage = is_host && page != Page::Playing && snapshot.players.len() > 1;
+    let others = snapshot.players.iter().filter(|it| it.id != snapshot.me && !it.is_removed);
+    let can_manage = is_host && page != Page::Playing && others.clone().next().is_some();
     let managed = can_manage.then(|| {
         let sheets = others.map(|player| manage(words, snapshot, player, on_control));
         group(words.players(), html! { <div class="managed">{ for sheets }</div> })

@@ -109,6 +109,7 @@ fn player(bits: u64, name: &str, positive: u64, negative: u64) -> PlayerSnapshot
         total_balanced: balanced,
         is_proved: true,
         is_mechanical: false,
+        is_removed: false,
         total_presses: positive + negative,
         rank: 1,
     }
@@ -284,6 +285,22 @@ async fn a_removal_takes_a_confirmation() {
     lobby.click(&format!("{OPEN} button.alarm"));
     assert!(lobby.find(OPEN).is_none(), "it is answered");
     assert_eq!(*lobby.wanted.borrow(), [Control::Remove(PlayerId::from_random(1))]);
+}
+
+#[wasm_bindgen_test]
+async fn a_player_who_was_removed_on_the_podium_is_shown_but_can_not_be_managed() {
+    for is_removed in [false, true] {
+        let mut podium = snapshot(Phase::Podium { winners: vec![PlayerId::from_random(1)] });
+        let me = podium.me;
+        for guest in podium.players.iter_mut().filter(|player| player.id != me) {
+            guest.is_removed = is_removed;
+        }
+
+        let page = Shown::at(podium).await;
+
+        assert_eq!(page.text("h1"), "Ben wins the match");
+        assert_eq!(page.find(".managed").is_none(), is_removed);
+    }
 }
 
 #[wasm_bindgen_test]

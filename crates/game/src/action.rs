@@ -65,7 +65,7 @@ pub enum Control {
     React(Reaction),
     /// As the host, in the lobby: change the settings of the match.
     Settings(Settings),
-    /// As the host: remove a player, who cannot return.
+    /// As the host: remove a player, who cannot return. Unless the match is over, it is scored without that player.
     Remove(PlayerId),
     /// Change the player's own profile.
     Profile(Profile),

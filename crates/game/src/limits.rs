@@ -92,6 +92,9 @@ pub(crate) const FORWARDING: Duration = Duration::from_secs(20);
 #[doc(alias = "FINAL_TIMEOUT")]
 pub const FINAL_PATIENCE: Duration = Duration::from_secs(12);
 
+/// A correction that was shown for less than this, because the next round began, is shown again with the next result.
+pub(crate) const TIME_TO_READ: Duration = Duration::from_secs(2);
+
 /// The furthest that a round's start may lie in the future: the countdown, plus a margin for the difference of two
 /// clocks. A host whose page was reloaded may not know how long it was away.
 pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);

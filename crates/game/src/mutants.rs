@@ -9,6 +9,14 @@ pub enum Mutant {
     Merge,
     /// A player seals its count while the round still runs.
     Seal,
+    /// A removal changes a match that is over.
+    Podium,
+    /// A player without presses is a head of its team only if it has sealed its count.
+    Heads,
+    /// A page says nothing when a final result changes.
+    Correction,
+    /// A reloaded page forgets that its scores are final.
+    Declaration,
     /// Every player that loses the host claims its place, whether it is first in the line of succession or not.
     Successor,
     /// A clock treats the host's reading as the time at which the ping was sent.
@@ -29,9 +37,9 @@ mod chosen {
     pub fn choose(mutant: Mutant) {
         CHOSEN.store(mutant as u8, Ordering::Relaxed);
         seesaw_room::mutants::choose(match mutant {
-            Mutant::Merge | Mutant::Seal => None,
             Mutant::Successor => Some(seesaw_room::mutants::Mutant::Successor),
             Mutant::Clock => Some(seesaw_room::mutants::Mutant::Clock),
+            _ => None,
         });
     }
 

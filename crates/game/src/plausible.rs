@@ -9,8 +9,11 @@ use crate::stage::{Stage, StageRecord};
 /// Whether an honest host could have called this stage. `now` is the game's time. If it is unknown, the stage's times
 /// are not checked.
 pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<RoomTime>) -> bool {
-    let is_within_bounds =
-        record.round.match_no > 0 && record.teams.len() <= PLAYERS && record.wins.len() <= PLAYERS;
+    let is_within_bounds = record.round.match_no > 0
+        && record.teams.len() <= PLAYERS
+        && record.idle.len() <= PLAYERS
+        && record.excluded.len() <= limits::MEMBERS
+        && record.wins.len() <= PLAYERS;
     if !is_within_bounds {
         return false;
     }
@@ -111,6 +114,19 @@ mod tests {
 
         assert!(is_possible(&lobby(PLAYERS)));
         assert!(!is_possible(&lobby(PLAYERS + 1)));
+    }
+
+    #[test]
+    fn a_podium_lists_no_more_idle_or_excluded_players_than_a_game_can_have() {
+        let podium = |idle, excluded| StageRecord {
+            idle: players(idle).into_iter().map(|player| (player, 2)).collect(),
+            excluded: players(excluded),
+            ..record(1, 1, Stage::Podium { last: 1 })
+        };
+
+        assert!(is_possible(&podium(PLAYERS, limits::MEMBERS)));
+        assert!(!is_possible(&podium(PLAYERS + 1, 0)));
+        assert!(!is_possible(&podium(0, limits::MEMBERS + 1)));
     }
 
     #[test]

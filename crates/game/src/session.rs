@@ -61,7 +61,7 @@ impl Session {
         let me = config.player();
         config.saved = config.saved.map(saved::upgrade);
         let (mut room, game) = Room::open(config, application_id(), now, |saved| {
-            Game::new(me, saved.map(saved::state).as_ref(), now)
+            Game::new(me, saved.map(saved::decode), now)
         });
         game.sign_saved_commitments(&mut room);
         Self { room, game }

@@ -129,7 +129,7 @@ impl Snapshot {
 pub struct Caveats {
     /// The players whose last presses have not arrived: those of the round, or on the podium of any round.
     pub missing: Vec<PlayerId>,
-    /// The rounds whose counts have changed since this page showed them as final, with their new outcomes. They are
+    /// The rounds whose results have changed since this page showed them as final, with their new outcomes. They are
     /// listed until the next round begins.
     pub corrected: Vec<(RoundId, Outcome)>,
 }
@@ -183,6 +183,8 @@ pub struct PlayerSnapshot {
     pub host: bool,
     /// Whether the player is connected to the host, or is the host.
     pub connected: bool,
+    /// Whether the host has removed the player. Only the podium of a match that was over by then lists such a player.
+    pub is_removed: bool,
     /// The last round trip between the player and the host, as this session has measured it or the
     /// host has reported it; `None` for the host itself.
     pub round_trip: Option<Duration>,

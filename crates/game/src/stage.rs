@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::invitation::{InviteCode, InviteCodes};
+use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
 use serde::{Deserialize, Serialize};
@@ -75,6 +76,11 @@ pub struct StageRecord {
     /// The team of each player who has played in this match, if the match has teams. In a lobby: the teams proposed
     /// from the last match's scores, listed from the strongest player to the weakest.
     pub teams: Vec<(PlayerId, Team)>,
+    /// The players who were called to a round of a match with teams, and had no presses at its result. Bit `n` stands
+    /// for round `n`. They count as heads of their teams, whether they are connected or not.
+    pub idle: Vec<(PlayerId, u16)>,
+    /// On the podium: the players who were removed before it. A later removal does not change the match.
+    pub excluded: Vec<PlayerId>,
     /// How many earlier matches of the game each player has won.
     pub wins: Vec<(PlayerId, u8)>,
     /// All presses of the match's rounds that have a result, as the host knew them when it called the stage.
@@ -116,6 +122,8 @@ impl StageRecord {
             invite_codes: InviteCodes::new(InviteCode::from_random(0)),
             next_at: None,
             teams: Vec::new(),
+            idle: Vec::new(),
+            excluded: Vec::new(),
             wins: Vec::new(),
             presses: 0,
             stage,
@@ -166,6 +174,29 @@ impl StageRecord {
         let is_broken_off = matches!(self.stage, Stage::Podium { last } if round.round_no > last);
         self.is_over(round) && !is_broken_off
     }
+
+    /// The players who were [idle](Self::idle) in a round.
+    pub fn idle_in(&self, round_no: u8) -> impl Iterator<Item = PlayerId> {
+        let idle = self.idle.iter().filter(move |&&(_, rounds)| rounds & bit_of(round_no) != 0);
+        idle.map(|&(player, _)| player)
+    }
+
+    /// Records that a player was [idle](Self::idle) in a round, if the player has a team.
+    pub(crate) fn mark_idle(&mut self, player: PlayerId, round_no: u8) {
+        if !self.teams.iter().any(|&(other, _)| other == player) {
+            return;
+        }
+        if let Some((_, rounds)) = self.idle.iter_mut().find(|(other, _)| *other == player) {
+            *rounds |= bit_of(round_no);
+        } else if self.idle.len() < PLAYERS {
+            self.idle.push((player, bit_of(round_no)));
+        }
+    }
+}
+
+/// The bit of a round in [`StageRecord::idle`]. A number that no round can have has none.
+fn bit_of(round_no: u8) -> u16 {
+    1_u16.checked_shl(round_no.into()).unwrap_or(0)
 }
 
 #[cfg(test)]

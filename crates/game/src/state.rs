@@ -24,7 +24,7 @@ use crate::commitment::{Commitment, SealHash};
 use crate::delta::{Count, Delta, RoundDelta};
 use crate::limits::{self, ROUNDS};
 use crate::rules::Tally;
-use crate::stage::{RoundId, StageRecord};
+use crate::stage::{RoundId, Stage, StageRecord};
 use round::{Merged, Round};
 
 mod deltas;
@@ -109,6 +109,31 @@ impl GameState {
     #[must_use]
     pub fn is_removed(&self, player: PlayerId) -> bool {
         self.room.is_removed(player)
+    }
+
+    /// Whether the player counts in the scores of the match. A removed player does not, unless the match was over by
+    /// then.
+    #[must_use]
+    pub fn is_scored(&self, player: PlayerId) -> bool {
+        let is_on_podium = |record: &StageRecord| {
+            matches!(record.stage, Stage::Podium { .. }) && !record.excluded.contains(&player)
+        };
+        self.is_member(player) || (self.remembers(player) && self.stage().is_some_and(is_on_podium))
+    }
+
+    /// The players who are [scored](Self::is_scored), in order of arrival.
+    pub(crate) fn scored_players(&self) -> Vec<PlayerId> {
+        let keys = self.room.member_keys();
+        let scored = keys.iter().copied().filter(|&player| self.is_scored(player));
+        let mut seats: Vec<_> =
+            scored.filter_map(|player| Some((self.member(player)?.seat, player))).collect();
+        seats.sort_unstable();
+        seats.into_iter().map(|(_, player)| player).collect()
+    }
+
+    /// The players who were removed.
+    pub(crate) fn removed_players(&self) -> Vec<PlayerId> {
+        self.room.member_keys().iter().copied().filter(|&player| self.is_removed(player)).collect()
     }
 
     /// The entry of a player who has ever been a member.
@@ -210,7 +235,7 @@ impl GameState {
         self.rounds.get(&round).into_iter().flat_map(Round::contradicted)
     }
 
-    /// The tallies of a round, for every member that has a count in it.
+    /// The tallies of a round, for every [scored](Self::is_scored) player that has a count in it.
     #[must_use]
     pub fn tallies(&self, round: RoundId) -> LiteMap<PlayerId, Tally> {
         let mut tallies = LiteMap::<PlayerId, Tally>::new();
@@ -224,10 +249,10 @@ impl GameState {
         tallies
     }
 
-    /// Whether the presses of a replica in a round count: its player is a member, and it has not contradicted itself.
+    /// Whether the presses of a replica in a round count: its player is scored, and it has not contradicted itself.
     pub(crate) fn is_counted(&self, round: RoundId, replica: Replica) -> bool {
         let round = self.rounds.get(&round);
-        self.is_member(replica.player) && !round.is_some_and(|round| round.is_contradicted(replica))
+        self.is_scored(replica.player) && !round.is_some_and(|round| round.is_contradicted(replica))
     }
 
     /// The rounds in which anybody has made a commitment, in order.

@@ -121,6 +121,7 @@ fn decode_player(id: PlayerId, line: &str) -> Option<(PlayerSnapshot, bool, bool
         total_balanced: positive.min(negative),
         is_proved: true,
         is_mechanical: is_mechanical == 1,
+        is_removed: false,
         total_presses: positive + negative,
         rank: rank.try_into().ok()?,
     };

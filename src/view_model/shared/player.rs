@@ -188,6 +188,7 @@ pub(crate) mod tests {
             balanced,
             is_proved: true,
             is_mechanical: false,
+            is_removed: false,
             value: 0,
             points: 0,
             total_balanced: balanced,

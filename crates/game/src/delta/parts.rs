@@ -56,7 +56,7 @@ fn players_in(record: &StageRecord) -> usize {
         Stage::Round { roster, .. } => roster.len(),
         Stage::Lobby | Stage::Result | Stage::Podium { .. } => 0,
     };
-    roster + record.teams.len() + record.wins.len()
+    roster + record.teams.len() + record.idle.len() + record.excluded.len() + record.wins.len()
 }
 
 fn entries_of(round: &RoundDelta) -> usize {

@@ -14,6 +14,7 @@ use seesaw_room::{
 
 use super::game::Game;
 use super::rounds::Rounds;
+use super::saved;
 use crate::action::Control;
 use crate::admission::Admission;
 use crate::delta::Delta;
@@ -135,7 +136,7 @@ impl Application for Game {
 
     fn save(&mut self, _: Instant) -> (RoomDelta, Vec<u8>) {
         let state = self.replication.state().to_save();
-        let data = peer::plain_bytes(&state);
+        let data = saved::encode(&state, &self.rounds.finality().save());
         (state.room, data)
     }
 

@@ -14,7 +14,7 @@ use seesaw_room::{Command, Ending, LinkId, Outbox, Output, Room};
 use super::attendance::Attendance;
 use super::rate_limits::RateLimits;
 use super::replication::Replication;
-use super::rounds::{self, Rounds};
+use super::rounds::{self, Declaration, Rounds};
 use crate::action::{Action, Control};
 use crate::delta::Delta;
 use crate::event::GameEvent;
@@ -37,10 +37,13 @@ pub(crate) struct Game {
 
 impl Game {
     /// A game that begins with a saved state.
-    pub(super) fn new(me: PlayerId, saved: Option<&Delta>, now: Instant) -> Self {
+    pub(super) fn new(me: PlayerId, saved: Option<(Delta, Declaration)>, now: Instant) -> Self {
+        let (state, declaration) = saved.unzip();
+        let mut rounds = Rounds::new(now);
+        rounds.finality_mut().restore(declaration.unwrap_or_default());
         Self {
-            replication: Replication::new(me, saved, now),
-            rounds: Rounds::new(now),
+            replication: Replication::new(me, state.as_ref(), now),
+            rounds,
             attendance: Attendance::default(),
             rate_limits: RateLimits::default(),
             has_chosen_to_leave: false,

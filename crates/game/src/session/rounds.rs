@@ -33,6 +33,7 @@ use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
 use crate::{limits, rules};
+pub(super) use finality::Declaration;
 use finality::Finality;
 use gestures::Gestures;
 use log::MatchLog;
@@ -183,7 +184,7 @@ impl Rounds {
         let since_start = game_time.saturating_since(span.starts_at);
         let late_start = party::late_start(record.settings, span.round.round_no);
         let awaits_late_start =
-            since_start < late_start && stages::leads_alone(record, &Scores::of(state), me);
+            since_start < late_start && stages::leads_alone(state, &Scores::of(state), me);
         let is_in_time = (span.starts_at..span.ends_at).contains(&game_time);
         if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;

@@ -164,7 +164,7 @@ impl View<'_> {
             _ => return false,
         };
         since_start < party::late_start(record.settings, record.round.round_no)
-            && stages::leads_alone(record, scores, self.me())
+            && stages::leads_alone(self.state(), scores, self.me())
     }
 
     /// The teams of the match. In the lobby, the teams that would be dealt now.
@@ -176,7 +176,7 @@ impl View<'_> {
             }
             _ => {
                 let teams = record.teams.iter().copied();
-                teams.filter(|&(player, _)| self.state().is_member(player)).collect()
+                teams.filter(|&(player, _)| self.state().is_scored(player)).collect()
             }
         }
     }
@@ -246,11 +246,11 @@ impl View<'_> {
         }
     }
 
-    /// These members in order of arrival.
+    /// These players in order of arrival.
     fn sorted_by_seat(&self, players: &[PlayerId]) -> Vec<PlayerId> {
-        let mut members = self.state().members();
-        members.retain(|player| players.contains(player));
-        members
+        let mut sorted = self.state().scored_players();
+        sorted.retain(|player| players.contains(player));
+        sorted
     }
 
     /// The players to show: those who are connected, and those who have counts or points in the
@@ -267,12 +267,17 @@ impl View<'_> {
         let record = self.state().stage();
         let proved_tallies =
             record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
+        // Without presses, an absent player still lowers the score of its team.
+        let is_head = |player: &PlayerId| {
+            participants.contains(player) && teams.iter().any(|(other, _)| other == player)
+        };
         let is_shown = |player: &PlayerId| {
             let takes_part = self.presence().contains(*player)
                 || *player == self.me()
                 || self.away.players.contains(player)
                 || tallies.contains_key(player)
-                || standings.contains_key(player);
+                || standings.contains_key(player)
+                || is_head(player);
             takes_part && !self.state().room().is_display(*player)
         };
 
@@ -288,6 +293,7 @@ impl View<'_> {
                 colour: profile.colour,
                 host: self.state().host_term().is_some_and(|term| term.host.player == id),
                 connected: self.presence().contains(id),
+                is_removed: self.state().is_removed(id),
                 round_trip: self.room.round_trip(id),
                 participation: profile.participation,
                 plays: participants.contains(&id),
@@ -310,13 +316,13 @@ impl View<'_> {
             })
         };
 
-        let players = self.state().members().into_iter().filter(is_shown);
+        let players = self.state().scored_players().into_iter().filter(is_shown);
         ranked(players.filter_map(snapshot).collect(), phase)
     }
 
     /// The players of the round that is shown: in the lobby those of the first round, and on the podium those of the
-    /// match. At a result, a player is included if it has a count or a seal in the round. A player can appear more than
-    /// once.
+    /// match. At a result, a player is included if it has a count or a seal in the round, or was idle in it. A player
+    /// can appear more than once.
     fn participants(
         &self,
         phase: &Phase,
@@ -325,19 +331,23 @@ impl View<'_> {
     ) -> Vec<PlayerId> {
         let round = self.state().stage().map(|record| record.round);
         let sealed = |round| self.state().sealed(round);
+        let idle = |round: RoundId| {
+            self.state().stage().into_iter().flat_map(move |record| record.idle_in(round.round_no))
+        };
+        let finished = |round| sealed(round).chain(idle(round));
         match phase {
             Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
                 // After two groups have met, the roster may lack this player and those who have already finished.
                 let me = self.replication.own_span().map(|_| self.me());
-                let finished = round.into_iter().flat_map(sealed);
-                self.state().roster().iter().copied().chain(me).chain(finished).collect()
+                let sealed = round.into_iter().flat_map(sealed);
+                self.state().roster().iter().copied().chain(me).chain(sealed).collect()
             }
             Phase::Result { .. } => {
-                tallies.keys().copied().chain(round.into_iter().flat_map(sealed)).collect()
+                tallies.keys().copied().chain(round.into_iter().flat_map(finished)).collect()
             }
             Phase::Podium { .. } => {
-                standings.keys().copied().chain(self.state().rounds().flat_map(sealed)).collect()
+                standings.keys().copied().chain(self.state().rounds().flat_map(finished)).collect()
             }
         }
     }

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::profile::Participation;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
 use crate::party::{self, Lights, RoundKind, Signal};
@@ -55,7 +56,9 @@ impl Snapshot {
         };
         let by = party::late_start(self.settings, round);
         let left = by.saturating_sub(self.since_start().unwrap_or_default());
-        let players = self.sole_leaders();
+        let mut players = self.sole_leaders();
+        // Nobody sees a leader wait who has left since the round was called.
+        players.retain(|&id| id == self.me || self.player(id).is_some_and(|it| it.connected));
         if left.is_zero() || players.is_empty() {
             return None;
         }
@@ -110,10 +113,18 @@ impl Snapshot {
         has_opponent && others.all(is_beaten)
     }
 
-    /// The player who alone leads the match, or the players of the team that does. Empty if the lead is tied.
+    /// The player who alone leads among those of the round, or the players of the team that does. Empty if the lead is
+    /// tied. At a result, the round is the next one.
     fn sole_leaders(&self) -> Vec<PlayerId> {
+        let is_in_round = |player: &&PlayerSnapshot| match self.phase {
+            Phase::Result { .. } => {
+                player.connected && player.participation == Participation::Player
+            }
+            _ => player.plays,
+        };
+        let players = || self.players.iter().filter(is_in_round);
         let players_where = |leads: &dyn Fn(&PlayerSnapshot) -> bool| -> Vec<PlayerId> {
-            self.players.iter().filter(|player| leads(player)).map(|player| player.id).collect()
+            players().filter(|player| leads(player)).map(|player| player.id).collect()
         };
         if let Some(teams) = self.teams {
             let [left, right] = teams.map(|team| team.match_per_head);
@@ -121,7 +132,7 @@ impl Snapshot {
             return players_where(&|player| left != right && player.team == Some(leading));
         }
 
-        let top_points = self.players.iter().map(|player| player.points).max().unwrap_or(0);
+        let top_points = players().map(|player| player.points).max().unwrap_or(0);
         let leaders = players_where(&|player| player.points == top_points && top_points > 0);
         if leaders.len() == 1 { leaders } else { Vec::new() }
     }

@@ -46,6 +46,8 @@ fn every_part_fits_into_a_message() {
         },
         stage: Some(StageRecord {
             teams: players().map(|player| (player, Team::ALL[1])).collect(),
+            idle: players().map(|player| (player, u16::MAX)).collect(),
+            excluded: crowd().collect(),
             wins: players().map(|player| (player, u8::MAX)).collect(),
             ..record
         }),

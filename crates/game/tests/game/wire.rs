@@ -50,6 +50,8 @@ fn stage() -> StageRecord {
     StageRecord {
         next_at: Some(RoomTime::from_micros(5)),
         teams: vec![(PLAYER, Team::Right)],
+        idle: vec![(PLAYER, 2)],
+        excluded: vec![PLAYER],
         wins: vec![(PLAYER, 4)],
         presses: 300,
         ..StageRecord::new(ROUND, TERM, 1, settings, stage)
@@ -82,7 +84,8 @@ fn golden() -> Vec<(Message, String)> {
     let roots = ["44".repeat(8), "55".repeat(8), "66".repeat(8)].concat();
     let codes = "00".repeat(32);
     let whole = format!(
-        "010102 02{P}03 01 030f010800 0101 0000 00 {codes} 0105 01{P}01 01{P}04 ac02 01ac0201{P} \
+        "010102 02{P}03 01 030f010800 0101 0000 00 {codes} 0105 01{P}01 01{P}02 01{P} 01{P}04 \
+         ac02 01ac0201{P} \
          010102 01{P}03ac02{roots}{signed} 01{P}0302c801{counted} 01{P}0362{sealed}"
     );
     let report = Report {

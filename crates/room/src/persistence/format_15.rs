@@ -56,14 +56,15 @@ impl StoredProfile {
 }
 
 impl Saved {
-    /// Converts a session of format 14 or 15 that has entries of the application to the present format. `encode` turns
-    /// the two fields with those entries into [`data`](Self::data). Returns `None` for any other bytes.
+    /// Converts a session of format 14 or 15 that has entries of the application to the present format. `encode` gets
+    /// the room's state and the two fields with those entries, and makes the [`data`](Self::data). Returns `None` for any
+    /// other bytes.
     pub fn upgrade<A: DeserializeOwned, B: DeserializeOwned>(
         bytes: &[u8],
-        encode: impl FnOnce(A, B) -> Option<Vec<u8>>,
+        encode: impl FnOnce(&RoomDelta, A, B) -> Option<Vec<u8>>,
     ) -> Option<Vec<u8>> {
         let (saved, first_entries, last_entries) = decode(bytes)?;
-        let data = encode(first_entries, last_entries)?;
+        let data = encode(&saved.state, first_entries, last_entries)?;
         Some(Self { format: FORMAT, data, ..saved }.encode())
     }
 }

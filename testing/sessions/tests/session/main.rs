@@ -2,6 +2,7 @@
 //! network of `practice`, which depends on `game`, so they have a package of their own.
 
 mod absences;
+mod announced;
 mod attacks;
 mod away;
 mod away_host;

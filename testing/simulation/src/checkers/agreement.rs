@@ -313,15 +313,16 @@ impl Scores {
         let mut scores = Self::default();
         let Some(record) = state.stage() else { return scores };
         let Stage::Podium { last } = record.stage else { return scores };
+        let is_scored = |player| !(state.is_removed(player) && record.excluded.contains(&player));
         let counts = |round: &RoundId| round.match_no == match_no && round.round_no <= last;
         for round in state.rounds().filter(counts) {
             let mut sums = BTreeMap::<PlayerId, (u64, u64)>::new();
-            for player in state.sealed(round).filter(|&player| state.is_member(player)) {
+            for player in record.idle_in(round.round_no).filter(|&player| is_scored(player)) {
                 sums.entry(player).or_default();
             }
             let contradicted: Vec<Replica> = state.contradicted(round).collect();
             let members = |(replica, _): &(Replica, _)| {
-                state.is_member(replica.player) && !contradicted.contains(replica)
+                is_scored(replica.player) && !contradicted.contains(replica)
             };
             for (replica, (positive, negative)) in state.counts(round).filter(members) {
                 let sum = sums.entry(replica.player).or_default();

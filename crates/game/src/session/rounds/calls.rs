@@ -126,8 +126,8 @@ impl Rounds {
             out.wake_at(context.clock.local(deadline));
             return None;
         }
-        let next_at = record.settings.pause().map(|pause| now + pause);
-        self.call(StageRecord { next_at, stage: Stage::Result, ..record.clone() }, context)
+
+        self.call(stages::result(context.state(), record, now), context)
     }
 
     /// As the host: stamps a stage with the present term, the next step, the invite codes and the total of presses.

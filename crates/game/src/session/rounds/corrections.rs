@@ -4,44 +4,78 @@ use alloc::vec::Vec;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
+use seesaw_protocol::time::Instant;
 
 use super::scores::Scores;
-use crate::rules::{Outcome, Tally};
+use crate::limits;
+use crate::rules::{Outcome, Tally, TeamScore};
 use crate::stage::RoundId;
 use crate::state::GameState;
 
 /// The final results of a match, as this page has last shown them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Corrections {
-    shown: Vec<(RoundId, LiteMap<PlayerId, Tally>)>,
+    shown: Vec<RoundResult>,
     corrected: Vec<(RoundId, Outcome)>,
+    /// Since when the page shows the `corrected` rounds. `None` while it shows no result.
+    told_since: Option<Instant>,
+}
+
+/// All that decides the points and the teams' scores of a round.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct RoundResult {
+    round: RoundId,
+    tallies: LiteMap<PlayerId, Tally>,
+    outcome: Outcome,
+    teams: [TeamScore; 2],
+    /// Whether the Party rules apply, and graded shares. A partitioned group may have played by other rules.
+    sharing: (bool, bool),
 }
 
 impl Corrections {
-    /// Records the scores of `state` as shown and final. A round whose tallies differ from those shown before is listed
-    /// as corrected until [`dismiss`](Self::dismiss). Returns the rounds that this call has found changed.
-    pub(super) fn record(&mut self, state: &GameState) -> Vec<RoundId> {
+    /// Records the scores of `state` as shown and final. A round whose result differs from the one shown before is
+    /// listed as corrected until [`dismiss`](Self::dismiss). Returns the rounds that this call has found changed.
+    pub(super) fn record(&mut self, now: Instant, state: &GameState) -> Vec<RoundId> {
         let mut changed = Vec::new();
+        let Some(record) = state.stage() else { return changed };
+        let sharing = (record.settings.party(), record.settings.graded());
+        let scores = Scores::of(state);
         let before = core::mem::take(self);
-        for (round, outcome) in Scores::of(state).outcomes {
-            let tallies = state.tallies(round);
-            let has_changed =
-                before.shown.iter().any(|(id, shown)| *id == round && *shown != tallies);
+        self.told_since = Some(now);
+
+        for ((round, outcome), teams) in scores.outcomes.into_iter().zip(scores.teams) {
+            let result =
+                RoundResult { round, tallies: state.tallies(round), outcome, teams, sharing };
+            let has_changed = before.is_contradicted_by(&result);
             if has_changed {
                 changed.push(round);
             }
             let was_corrected = before.corrected.iter().any(|(id, _)| *id == round);
             if has_changed || was_corrected {
-                self.corrected.push((round, outcome));
+                self.corrected.push((round, result.outcome.clone()));
             }
-            self.shown.push((round, tallies));
+            self.shown.push(result);
         }
         changed
     }
 
-    /// Forgets the corrections. Called when the match goes on, by which time the player has seen them.
-    pub(super) fn dismiss(&mut self) {
-        self.corrected.clear();
+    fn is_contradicted_by(&self, result: &RoundResult) -> bool {
+        if let Some(shown) = self.shown.iter().find(|shown| shown.round == result.round) {
+            return shown != result;
+        }
+        // All presses of a round arrive late if only a partitioned group has played it.
+        let is_later = |shown: &RoundResult| {
+            shown.round.match_no == result.round.match_no && shown.round > result.round
+        };
+        !result.tallies.is_empty() && self.shown.iter().any(is_later)
+    }
+
+    /// Called while the match goes on. Forgets the corrections, unless the player has had no time to read them.
+    pub(super) fn dismiss(&mut self, now: Instant) {
+        let Some(told_since) = self.told_since.take() else { return };
+        if now >= told_since + limits::TIME_TO_READ {
+            self.corrected.clear();
+        }
     }
 
     /// The corrected rounds, with their new outcomes.

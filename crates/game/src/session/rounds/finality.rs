@@ -8,6 +8,8 @@
 //! knows, or is gone. Players who vanished count as gone only if they are a minority and the host is not cut off
 //! itself. If such a player returns with presses, the host declares the new scores. Until then the scores have
 //! [gaps](super::gaps), and afterwards [corrections](super::corrections).
+//!
+//! A page saves the last [`Declaration`], so final scores are still final when it comes back and finds nobody.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -15,6 +17,7 @@ use core::time::Duration;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::plain_bytes;
 use seesaw_protocol::time::Instant;
+use serde::{Deserialize, Serialize};
 
 use super::corrections::Corrections;
 use super::gaps::Gaps;
@@ -41,6 +44,15 @@ pub(crate) struct Finality {
     declared_hash: Option<SealHash>,
 }
 
+/// What a host has last declared.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Declaration {
+    /// The hash of the final scores.
+    hash: Option<SealHash>,
+    /// The counts that are complete without a seal.
+    complete: Vec<(RoundId, PlayerId)>,
+}
+
 /// A summary of the scores that are shown, cached for one version of the state.
 #[derive(Clone, Debug)]
 struct ShownScores {
@@ -58,6 +70,15 @@ struct ShownScores {
 }
 
 impl Finality {
+    pub(crate) fn save(&self) -> Declaration {
+        Declaration { hash: self.declared_hash, complete: self.gaps.complete_counts().to_vec() }
+    }
+
+    pub(crate) fn restore(&mut self, saved: Declaration) {
+        self.declared_hash = saved.hash;
+        self.gaps.record_complete(saved.complete);
+    }
+
     /// Remembers who played a round that has just ended, because the stage of its result has no roster.
     pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
         self.gaps.record_roster(round, roster);
@@ -71,8 +92,12 @@ impl Finality {
     }
 
     /// As a guest: records that the host has declared the scores with this hash final.
-    pub(crate) const fn record_declaration(&mut self, hash: SealHash) {
-        self.declared_hash = Some(hash);
+    pub(crate) fn record_declaration(&mut self, hash: SealHash, out: &mut Outbox) {
+        // The host repeats its declaration with each report of who is there.
+        if self.declared_hash != Some(hash) {
+            self.declared_hash = Some(hash);
+            out.mark_unsaved();
+        }
     }
 
     /// Whether a result or the podium is shown, and its scores are not known to be final.
@@ -81,8 +106,11 @@ impl Finality {
     }
 
     /// As a guest: stores the host's list of the counts that are complete without a seal.
-    pub(crate) fn record_complete(&mut self, counts: Vec<(RoundId, PlayerId)>) {
-        self.gaps.record_complete(counts);
+    pub(crate) fn record_complete(&mut self, counts: Vec<(RoundId, PlayerId)>, out: &mut Outbox) {
+        if self.gaps.complete_counts() != counts {
+            self.gaps.record_complete(counts);
+            out.mark_unsaved();
+        }
     }
 
     /// The messages that declare the shown scores final to a guest. Empty unless the scores are final.
@@ -133,7 +161,7 @@ impl Finality {
             |record: &&StageRecord| matches!(record.stage, Stage::Result | Stage::Podium { .. });
         let Some(record) = context.state().stage().filter(has_scores) else {
             self.shown = None;
-            self.corrections.dismiss();
+            self.corrections.dismiss(context.now);
             return None;
         };
         let version = context.replication.version();
@@ -158,7 +186,7 @@ impl Finality {
         // From here on, the scores are final.
         if self.corrections_hash != Some(hash) {
             self.corrections_hash = Some(hash);
-            let corrected = self.corrections.record(context.state());
+            let corrected = self.corrections.record(context.now, context.state());
             for &round in &corrected {
                 log.result_is_corrected(context.now, round);
             }
@@ -171,7 +199,11 @@ impl Finality {
         let has_new_complete_counts = self.gaps.mark_complete(context);
         let must_notify_guests =
             context.role.is_host() && (was_provisional || has_new_complete_counts);
-        must_notify_guests.then_some(Event::Declared)
+        if !must_notify_guests {
+            return None;
+        }
+        out.mark_unsaved();
+        Some(Event::Declared)
     }
 
     /// Summarises the scores at a result or on the podium, and updates the list of unsealed counts in `gaps`.

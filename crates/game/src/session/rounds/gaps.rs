@@ -100,6 +100,11 @@ impl Gaps {
         self.complete = counts;
     }
 
+    /// The unsealed counts that are known to lack no presses.
+    pub(super) fn complete_counts(&self) -> &[(RoundId, PlayerId)] {
+        &self.complete
+    }
+
     /// As the host: the message that lists the complete counts. `None` if no unsealed count is among them.
     pub(super) fn complete_counts_message(&self) -> Option<Message> {
         let is_needed = self.unsealed.iter().any(|count| self.complete.contains(count));

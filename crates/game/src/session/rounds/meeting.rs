@@ -130,8 +130,8 @@ fn is_played_out(record: &StageRecord) -> bool {
     [Stage::Result, Stage::Podium { last: record.settings.rounds() }].contains(&record.stage)
 }
 
-/// Copies into `record` the teams of the players who have played this match only in the `other` group. Nothing is
-/// copied if that group is still in the lobby, where teams are only a proposal.
+/// Copies into `record` the teams of the players who have played this match only in the `other` group, and who was
+/// idle there. Nothing is copied if that group is still in the lobby, where teams are only a proposal.
 fn add_teams(record: &mut StageRecord, other: &StageRecord) {
     let is_same_match = other.round.match_no == record.round.match_no;
     if !record.settings.teams() || !is_same_match || other.stage == Stage::Lobby {
@@ -141,6 +141,11 @@ fn add_teams(record: &mut StageRecord, other: &StageRecord) {
         let has_team = record.teams.iter().any(|&(known, _)| known == player);
         if !has_team && record.teams.len() < PLAYERS {
             record.teams.push((player, team));
+        }
+    }
+    for round_no in 1..=other.round.round_no {
+        for player in other.idle_in(round_no) {
+            record.mark_idle(player, round_no);
         }
     }
 }

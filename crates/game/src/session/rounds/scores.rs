@@ -17,7 +17,7 @@ pub(crate) struct Scores {
     pub(crate) outcomes: Vec<(RoundId, Outcome)>,
     pub(crate) standings: LiteMap<PlayerId, Standing>,
     /// The teams' scores in these rounds.
-    teams: Vec<[TeamScore; 2]>,
+    pub(super) teams: Vec<[TeamScore; 2]>,
 }
 
 impl Scores {
@@ -88,8 +88,7 @@ impl Scores {
     }
 }
 
-/// The teams' scores in one round. A member counts for its team if it is in the roster, has pressed a key or has sealed
-/// its count.
+/// The teams' scores in one round. A player is a head of its team if it was called to the round or has presses in it.
 pub(crate) fn team_scores(
     state: &GameState,
     record: &StageRecord,
@@ -98,9 +97,10 @@ pub(crate) fn team_scores(
 ) -> [TeamScore; 2] {
     let plays = |player: PlayerId| {
         let is_in_roster = round == record.round && state.roster().contains(&player);
-        let takes_part =
-            is_in_roster || tallies.contains_key(&player) || state.is_sealed(round, player);
-        takes_part && state.is_member(player)
+        let takes_part = is_in_roster
+            || tallies.contains_key(&player)
+            || record.idle_in(round.round_no).any(|idle| idle == player);
+        takes_part && state.is_scored(player)
     };
     let players = record.teams.iter().filter(|&&(player, _)| plays(player));
     let tally = |player| tallies.get(player).copied().unwrap_or_default();

@@ -73,7 +73,7 @@ pub(super) fn after_pause(
     let record = state.stage()?;
     match record.stage {
         Stage::Result if record.round.round_no >= record.settings.rounds() => {
-            Some(podium(record, record.round.round_no))
+            Some(podium(state, record, record.round.round_no))
         }
         Stage::Lobby | Stage::Result => next_round(state, presence, record, now),
         Stage::Podium { .. } => rematch(state, presence, record.settings, now),
@@ -247,17 +247,32 @@ fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
     state.profile(player)?.team()
 }
 
+/// The result of the round of `record`, called at `now`.
+pub(super) fn result(state: &GameState, record: &StageRecord, now: RoomTime) -> StageRecord {
+    let next_at = record.settings.pause().map(|pause| now + pause);
+    let mut result = StageRecord { next_at, stage: Stage::Result, ..record.clone() };
+    // A result has no roster, so only their counts would show who has played.
+    let tallies = state.tallies(record.round);
+    for &player in state.roster() {
+        if !tallies.contains_key(&player) {
+            result.mark_idle(player, record.round.round_no);
+        }
+    }
+    result
+}
+
 /// The podium of the match of `record`, in which the rounds up to number `last` count.
-fn podium(record: &StageRecord, last: u8) -> StageRecord {
-    StageRecord { next_at: None, stage: Stage::Podium { last }, ..record.clone() }
+fn podium(state: &GameState, record: &StageRecord, last: u8) -> StageRecord {
+    let excluded = state.removed_players();
+    StageRecord { excluded, next_at: None, stage: Stage::Podium { last }, ..record.clone() }
 }
 
 /// The podium that ends the match now. A running round does not count. `None` if no match is under way.
 pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
     let record = state.stage()?;
     match record.stage {
-        Stage::Round { .. } => Some(podium(record, record.round.round_no.saturating_sub(1))),
-        Stage::Result => Some(podium(record, record.round.round_no)),
+        Stage::Round { .. } => Some(podium(state, record, record.round.round_no.saturating_sub(1))),
+        Stage::Result => Some(podium(state, record, record.round.round_no)),
         Stage::Lobby | Stage::Podium { .. } => None,
     }
 }
@@ -273,6 +288,8 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     Some(StageRecord {
         round,
         teams: proposed_teams(state, &scores, scores.standings.keys()),
+        idle: Vec::new(),
+        excluded: Vec::new(),
         wins: wins(record, &scores),
         next_at: None,
         stage: Stage::Lobby,
@@ -310,15 +327,17 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
     wins
 }
 
-/// Whether a player, or its team, alone leads the match. `scores` are those of the rounds before.
-pub(crate) fn leads_alone(record: &StageRecord, scores: &Scores, player: PlayerId) -> bool {
-    let leaders = scores.leaders(record);
-    let is_tied = if record.settings.teams() {
-        rules::teams_won(scores.per_head()) == [true, true]
-    } else {
-        leaders.len() > 1
-    };
-    leaders.contains(&player) && !is_tied
+/// Whether a player alone leads among the players of the running round, or its team does. `scores` are those of the
+/// rounds before.
+pub(crate) fn leads_alone(state: &GameState, scores: &Scores, player: PlayerId) -> bool {
+    let Some(record) = state.stage() else { return false };
+    if record.settings.teams() {
+        let is_tied = rules::teams_won(scores.per_head()) == [true, true];
+        return !is_tied && scores.leaders(record).contains(&player);
+    }
+    let points = |player| scores.standings.get(&player).map_or(0, |standing| standing.points);
+    let mut others = state.roster().iter().filter(|&&other| other != player);
+    points(player) > 0 && others.all(|&other| points(other) < points(player))
 }
 
 /// The lobby with these settings and no deadline. `None` outside the lobby, or if the settings are unchanged.

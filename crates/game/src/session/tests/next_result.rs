@@ -119,7 +119,8 @@ fn a_result_misses_the_players_of_the_last_call_of_its_own_round() {
         finish_round(&mut script);
     }
 
-    for (round, missing) in [(ROUND, &[player(2)][..]), (NEXT_ROUND, &[])] {
+    // Neither the scripted host nor player 2 has sealed a count.
+    for (round, missing) in [(ROUND, &[player(0), player(2)][..]), (NEXT_ROUND, &[])] {
         script.skip_to(round, Stage::Result);
         declare_scores(&mut script);
         assert_eq!(script.session.caveats().missing, missing);

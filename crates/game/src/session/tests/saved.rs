@@ -28,7 +28,7 @@ fn a_session_in_format_14_opens_whole() {
 
     let (saved, ana) = open(bytes);
 
-    let state = saved::state(&saved);
+    let (state, _) = saved::decode(&saved);
     let name = |player| saved.state.profiles.iter().find(|(of, _)| *of == player);
     let counts = state.rounds.iter().flat_map(|round| &round.counts);
     let counts = counts.map(|count| {
