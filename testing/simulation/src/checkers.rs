@@ -2,6 +2,7 @@
 //! which it remembers what it saw at earlier steps.
 
 mod agreement;
+mod announcements;
 mod clocks;
 mod forgeries;
 mod input;
@@ -15,7 +16,7 @@ mod step;
 pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
 
-use game::{GameEvent, LinkId};
+use game::{GameEvent, LinkId, Session};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Channel;
@@ -27,6 +28,7 @@ use crate::time::Moment;
 use crate::violation::Violation;
 
 use agreement::AgreementChecker;
+use announcements::AnnouncementChecker;
 use clocks::ClockChecker;
 use forgeries::ForgeryChecker;
 use messages::MessageChecker;
@@ -42,6 +44,7 @@ pub(crate) struct Checkers {
     steps: StepChecker,
     stages: StageChecker,
     results: ResultChecker,
+    announcements: AnnouncementChecker,
     messages: MessageChecker,
     order: OrderChecker,
     refusals: RefusalChecker,
@@ -56,6 +59,7 @@ impl Checkers {
             steps: StepChecker::new(tabs),
             stages: StageChecker::new(tabs),
             results: ResultChecker::default(),
+            announcements: AnnouncementChecker::default(),
             messages: MessageChecker::new(tabs),
             order: OrderChecker::default(),
             refusals: RefusalChecker::default(),
@@ -69,12 +73,14 @@ impl Checkers {
     pub(crate) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         self.stages.forget(tab);
         self.messages.page_opened(tab);
+        self.announcements.page_opened(scene, tab)?;
         self.steps.page_opened(scene, tab)
     }
 
     /// The session in `tab` holds nothing of what it held before.
     pub(crate) fn forget(&mut self, tab: TabId) {
         self.steps.forget(tab);
+        self.announcements.forget(tab);
         self.stages.forget(tab);
     }
 
@@ -83,7 +89,13 @@ impl Checkers {
         self.forgeries.note_seal(&scene.tabs[tab], scene.env.now());
         self.steps.check(scene, tab)?;
         self.stages.check(scene, tab)?;
-        self.results.check(scene, tab)
+        self.results.check(scene, tab)?;
+        self.announcements.check(scene, tab)
+    }
+
+    /// The user of a session orders the removal of a player.
+    pub(crate) fn removes(&mut self, session: &Session, player: PlayerId) {
+        self.announcements.note_removal(session, player);
     }
 
     /// The session in `tab` sends a message.
@@ -99,6 +111,7 @@ impl Checkers {
             self.clocks.note_sent(scene.env.now(), tab, bytes);
         } else if !scene.tabs[tab].is_byzantine() {
             self.order.note_sent(&scene.tabs[tab], link, bytes);
+            self.results.note_sent(&scene.tabs[tab], bytes);
         }
         self.stages.note_sent(scene.tabs[tab].replica(), bytes);
         self.messages.check(scene, tab, link, bytes)
@@ -115,6 +128,7 @@ impl Checkers {
     ) -> Result<(), Violation> {
         if channel == Channel::Control {
             self.stages.note_received(&scene.tabs[tab], bytes);
+            self.results.note_received(tab, bytes);
             return self.order.check(&scene.tabs[tab], link, bytes);
         }
         self.clocks.note_received(scene, tab, link, bytes);

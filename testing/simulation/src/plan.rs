@@ -78,7 +78,7 @@ impl Plan {
     pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
         let plan = Self::new(rng).with_paths(seed).with_fast_players(seed);
         let plan = plan.with_late_outages(seed).with_stalled_pages(seed);
-        plan.with_sharing_host(seed).with_bottlenecks(seed)
+        plan.with_sharing_host(seed).with_bottlenecks(seed).with_threats_to_results(seed)
     }
 
     /// One round in which everybody presses twelve times a second, and one page is stalled for up to 8 s. Nothing else
@@ -270,6 +270,47 @@ impl Plan {
                 FaultKind::SlowPage { span, slowness }
             };
             self.faults.push(Fault { when, victim, kind });
+        }
+        self
+    }
+
+    /// The same plan. In a tenth of the runs each, a player of a team is also absent from a round and returns later, the
+    /// host removes a player on the podium, or a page is reloaded there. These draws have a stream of their own too.
+    pub(crate) fn with_threats_to_results(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(48) ^ 1 << 58);
+        let players = self.players.len();
+        let round = self.settings.rounds();
+        let during = |phase: Phase, rng: &mut Rng| When::During {
+            phase,
+            round,
+            after: rng.millis(0, phase.length_ms()),
+        };
+        if rng.percent(10) {
+            self.settings = self.settings.with_teams(true);
+            let span = rng.millis(6_000, 16_000);
+            let kind = rng.pick(&[
+                FaultKind::Cache { span },
+                FaultKind::Freeze { span },
+                FaultKind::Close { back_after: Some(span) },
+            ]);
+            let when = during(Phase::Countdown, rng);
+            self.faults.push(Fault { when, victim: victim(rng, players), kind });
+        }
+        if rng.percent(10) {
+            let victim = Victim::Tab(TabId::new(rng.index(players)));
+            self.faults.push(Fault {
+                when: during(Phase::Podium, rng),
+                victim,
+                kind: FaultKind::Remove,
+            });
+        }
+        if rng.percent(10) {
+            let kind = FaultKind::Close { back_after: Some(rng.millis(200, 5_000)) };
+            self.faults.push(Fault {
+                when: during(Phase::Podium, rng),
+                victim: victim(rng, players),
+                kind,
+            });
         }
         self
     }

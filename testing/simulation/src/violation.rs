@@ -205,6 +205,28 @@ pub enum Violation {
         /// The guest's tab.
         lacks: TabId,
     },
+    /// A final result changed, although no presses came late and nobody was removed before the podium.
+    #[error("the final result that tab {tab} shows after {round:?} has changed without a reason")]
+    Overturned {
+        /// The tab that shows the result.
+        tab: TabId,
+        /// The round of its stage.
+        round: RoundId,
+    },
+    /// A final result changed, and the page does not say so.
+    #[error("the final result that tab {tab} shows after {round:?} has changed in silence")]
+    Unannounced {
+        /// The tab that shows the result.
+        tab: TabId,
+        /// The round of its stage.
+        round: RoundId,
+    },
+    /// A result was final, and is provisional after a reload.
+    #[error("tab {tab} was opened again, and its final result is no longer decided")]
+    Undecided {
+        /// The tab of both pages.
+        tab: TabId,
+    },
 }
 
 /// Something that no honest session may hold, whatever it was told.

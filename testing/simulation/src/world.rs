@@ -5,7 +5,7 @@
 use core::mem::take;
 
 use game::message::{self, Message};
-use game::{Action, Command, GameEvent, Session};
+use game::{Action, Command, Control, GameEvent, Session};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::term::Term;
 use seesaw_room::Input;
@@ -155,6 +155,9 @@ impl Shell for World<'_> {
         if let Some((round, direction)) = before.due() {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;
+        }
+        if let Action::Control(Control::Remove(player)) = action {
+            self.checkers.removes(session, player);
         }
         let former = followed_term(session);
         tabs[tab].act(env.now(), |session, now| session.act(now, action));

@@ -19,7 +19,7 @@ struct Edit {
     text: &'static str,
 }
 
-const EDITS: [Edit; 12] = [
+const EDITS: [Edit; 16] = [
     Edit {
         name: "Merge",
         file: "game/src/state/round.rs",
@@ -37,6 +37,30 @@ const EDITS: [Edit; 12] = [
         text: "if $on && context.game_time() >= span.starts_at {
             return self.close_count(span.round, context).or_else(|| self.reveal(None, context));
         } $0",
+    },
+    Edit {
+        name: "Podium",
+        file: "game/src/state.rs",
+        place: "!record.excluded.contains(&player)",
+        text: "$0 && !$on",
+    },
+    Edit {
+        name: "Heads",
+        file: "game/src/session/rounds/scores.rs",
+        place: "idle == player",
+        text: "$0 && (!$on || state.is_sealed(round, player))",
+    },
+    Edit {
+        name: "Correction",
+        file: "game/src/session/rounds/corrections.rs",
+        place: "before.is_contradicted_by(&result)",
+        text: "$0 && !$on",
+    },
+    Edit {
+        name: "Declaration",
+        file: "game/src/session/rounds/finality.rs",
+        place: "self.declared_hash = saved.hash;",
+        text: "if !$on { $0 }",
     },
     Edit {
         name: "Successor",

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use game::commitment::SealHash;
+use game::message::{self, Message};
 use game::rules::Outcome;
 use game::stage::{RoundId, Stage};
 use game::{Session, limits};
@@ -22,9 +24,36 @@ pub(super) struct ResultChecker {
     called_at: BTreeMap<RoundId, Moment>,
     /// The outcomes of a match that hosts have shown as final.
     declared: Vec<Vec<(RoundId, Outcome)>>,
+    /// The hashes of all scores that hosts have declared.
+    hashes: Vec<SealHash>,
+    /// The hashes that a host first declared in the step in which it began the next match, so that its state never showed
+    /// those scores. Each comes with the tabs that have received it.
+    fleeting: Vec<(SealHash, Vec<TabId>)>,
 }
 
 impl ResultChecker {
+    /// Records a declaration that the session of `page` sends.
+    pub(super) fn note_sent(&mut self, page: &Tab, bytes: &[u8]) {
+        let Ok(Message::FinalScores(hash)) = message::decode(bytes) else { return };
+        if self.hashes.contains(&hash) {
+            return;
+        }
+        self.hashes.push(hash);
+        let has_moved_on = page.session().is_some_and(|host| last_result(host).is_none());
+        if has_moved_on {
+            self.fleeting.push((hash, Vec::new()));
+        }
+    }
+
+    /// The session in `tab` gets a control message.
+    pub(super) fn note_received(&mut self, tab: TabId, bytes: &[u8]) {
+        for (hash, guests) in &mut self.fleeting {
+            if message::decode(bytes) == Ok(Message::FinalScores(*hash)) {
+                guests.push(tab);
+            }
+        }
+    }
+
     /// Checks the session in `tab` after a step. A byzantine player can make a page show anything as final.
     pub(super) fn check(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         let page = &scene.tabs[tab];
@@ -33,9 +62,7 @@ impl ResultChecker {
         let state = session.state();
         let Some(record) = state.stage() else { return Ok(()) };
         let is_shown = matches!(record.stage, Stage::Result | Stage::Podium { .. });
-        let Some(round) = state.rounds().filter(|&round| record.has_result(round)).last() else {
-            return Ok(());
-        };
+        let Some(round) = last_result(session) else { return Ok(()) };
         let called_at = *self.called_at.entry(round).or_insert(now);
         if session.is_result_provisional() || !(is_shown || session.is_host()) {
             self.seen.remove(&tab);
@@ -55,20 +82,14 @@ impl ResultChecker {
             return Ok(());
         }
         if !session.is_host() {
-            // A host may declare a result and begin the next match in one step, after which its state lacks the result.
-            let has_moved_on = |host: &Session| {
-                host.state().stage().is_some_and(|stage| stage.round.match_no > round.match_no)
+            // Each declaration of a host that moved on stands for one result, which the first guest to show it reveals.
+            let Some(index) = self.fleeting.iter().position(|(_, guests)| guests.contains(&tab))
+            else {
+                return Err(Violation::Undeclared { tab, round });
             };
-            if scene
-                .tabs
-                .iter()
-                .filter_map(Tab::session)
-                .filter(|it| it.is_host())
-                .any(has_moved_on)
-            {
-                return Ok(());
-            }
-            return Err(Violation::Undeclared { tab, round });
+            self.fleeting.remove(index);
+            self.declared.push(outcomes);
+            return Ok(());
         }
         self.declared.push(outcomes);
 
@@ -81,6 +102,12 @@ impl ResultChecker {
             None => Ok(()),
         }
     }
+}
+
+/// The last round of a session's match that has a result.
+fn last_result(session: &Session) -> Option<RoundId> {
+    let record = session.state().stage()?;
+    session.state().rounds().filter(|&round| record.has_result(round)).last()
 }
 
 /// Whether a host knows that a linked page has played a round, and does not hold all its presses.

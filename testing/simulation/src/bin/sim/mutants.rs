@@ -15,7 +15,16 @@ pub(crate) fn run(is_counter: bool, seeds: &Range<u64>) -> Result<()> {
         find_all::<Counters, _>(&Mutant::ALL, choose, seeds)
     } else {
         use simulation::mutants::{Mutant, choose};
-        let mutants = [Mutant::Merge, Mutant::Seal, Mutant::Successor, Mutant::Clock];
+        let mutants = [
+            Mutant::Merge,
+            Mutant::Seal,
+            Mutant::Podium,
+            Mutant::Heads,
+            Mutant::Correction,
+            Mutant::Declaration,
+            Mutant::Successor,
+            Mutant::Clock,
+        ];
         find_all::<Matches, _>(&mutants, choose, seeds)
     }
 }

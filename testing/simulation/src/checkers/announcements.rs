@@ -1,0 +1,180 @@
+//! What a page has announced stays true. A final result changes only if presses arrive late, or if the host removes a
+//! player before the podium, and the page then says so. The result is still final when the page is loaded again.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use game::rules::Outcome;
+use game::stage::{RoundId, Stage, StageRecord};
+use game::{Session, Snapshot};
+use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_protocol::term::Term;
+
+use crate::counts::Pair;
+use crate::ids::TabId;
+use crate::scene::Scene;
+use crate::tab::Tab;
+use crate::violation::Violation;
+
+#[derive(Debug, Default)]
+pub(super) struct AnnouncementChecker {
+    /// The last final result that the page in each tab has shown.
+    announced: BTreeMap<TabId, Announcement>,
+    /// The pages that showed a final result after their last step.
+    showing: BTreeMap<TabId, Replica>,
+    removed_on_podium: BTreeSet<PlayerId>,
+    /// The terms in which pages have hosted.
+    terms: BTreeSet<Term>,
+}
+
+/// A final result or podium, and what it was computed from.
+#[derive(Debug)]
+struct Announcement {
+    basis: Basis,
+    outcomes: Vec<(RoundId, Outcome)>,
+    points: BTreeMap<PlayerId, u64>,
+    teams: Option<[u64; 2]>,
+}
+
+/// The entries of a state on which a result can depend.
+#[derive(Debug, PartialEq)]
+struct Basis {
+    record: StageRecord,
+    members: Vec<PlayerId>,
+    removals: usize,
+    counts: Vec<(RoundId, Replica, Pair)>,
+    seals: usize,
+}
+
+impl AnnouncementChecker {
+    /// The user of a session orders a removal.
+    pub(super) fn note_removal(&mut self, session: &Session, player: PlayerId) {
+        if session.state().stage().is_some_and(is_podium) {
+            self.removed_on_podium.insert(player);
+        }
+    }
+
+    /// The session in `tab` holds nothing of what it held before.
+    pub(super) fn forget(&mut self, tab: TabId) {
+        self.announced.remove(&tab);
+    }
+
+    /// A new page must show a final result if the tab's last page did, unless that page crashed.
+    pub(super) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
+        self.forget(tab);
+        let was_final = self.showing.remove(&tab).is_some_and(|it| !scene.ledger.is_destroyed(it));
+        if was_final && scene.tabs[tab].session().is_some_and(Session::is_result_provisional) {
+            return Err(Violation::Undecided { tab });
+        }
+        Ok(())
+    }
+
+    /// Checks the session in `tab` after a step. A byzantine player can change a result by contradicting itself.
+    pub(super) fn check(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
+        let page = &scene.tabs[tab];
+        let Some(session) = page.session() else { return Ok(()) };
+        self.showing.remove(&tab);
+        self.terms.extend(session.state().host_term());
+        let has_result = |record: &&StageRecord| record.stage == Stage::Result || is_podium(record);
+        let Some(record) = session.state().stage().filter(has_result) else { return Ok(()) };
+        if session.is_result_provisional() || scene.tabs.iter().any(Tab::is_byzantine) {
+            return Ok(());
+        }
+        self.showing.insert(tab, session.replica());
+
+        let basis = Basis::of(session, record);
+        if self.announced.get(&tab).is_some_and(|before| before.basis == basis) {
+            return Ok(());
+        }
+        let snapshot = session.snapshot(page.local(scene.env.now()));
+        let before = self.announced.insert(tab, Announcement::new(basis, snapshot));
+        let after = &self.announced[&tab];
+        let Some(before) = before.filter(|before| before.is_contradicted_by(after)) else {
+            return Ok(());
+        };
+        if !self.may_change(&before, &after.basis) {
+            return Err(Violation::Overturned { tab, round: record.round });
+        }
+        if session.caveats().corrected.is_empty() {
+            return Err(Violation::Unannounced { tab, round: record.round });
+        }
+        Ok(())
+    }
+
+    /// Whether something has happened since an announcement that may change it.
+    fn may_change(&self, before: &Announcement, now: &Basis) -> bool {
+        let then = &before.basis;
+        let was_announced = |round| Some(round) <= before.last_round();
+        let has_late_presses =
+            now.counts.iter().any(|count| was_announced(count.0) && !then.counts.contains(count));
+
+        let mut removed = then.members.iter().filter(|player| !now.members.contains(player));
+        let has_had_rivals = self.terms.len() > 1;
+        has_late_presses
+            || removed.any(|player| !self.removed_on_podium.contains(player))
+            || (has_had_rivals && is_from_other_group(&then.record, now))
+    }
+}
+
+impl Announcement {
+    fn new(basis: Basis, snapshot: Snapshot) -> Self {
+        let scorers = snapshot.players.iter().filter(|player| player.points > 0);
+        Self {
+            points: scorers.map(|player| (player.id, player.points)).collect(),
+            teams: snapshot.teams.map(|teams| teams.map(|team| team.match_per_head)),
+            outcomes: snapshot.outcomes,
+            basis,
+        }
+    }
+
+    fn last_round(&self) -> Option<RoundId> {
+        self.outcomes.last().map(|&(round, _)| round)
+    }
+
+    /// Whether a later announcement says something else about the same rounds.
+    fn is_contradicted_by(&self, later: &Self) -> bool {
+        let is_replaced = |(round, outcome): &(RoundId, Outcome)| {
+            later.outcomes.iter().any(|(same, other)| same == round && other != outcome)
+        };
+        let are_totals_comparable =
+            self.last_round().is_some() && self.last_round() == later.last_round();
+        let have_teams_changed = self.teams.zip(later.teams).is_some_and(|(old, new)| old != new);
+        let have_totals_changed = self.points != later.points || have_teams_changed;
+        self.outcomes.iter().any(is_replaced) || (are_totals_comparable && have_totals_changed)
+    }
+}
+
+impl Basis {
+    fn of(session: &Session, record: &StageRecord) -> Self {
+        let state = session.state();
+        let counts_of = |round| state.counts(round).map(move |(of, count)| (round, of, count));
+        Self {
+            record: record.clone(),
+            members: state.members(),
+            removals: state.remembered() - state.members().len(),
+            counts: state.rounds().flat_map(counts_of).collect(),
+            seals: state.rounds().flat_map(|round| state.sealed(round)).count(),
+        }
+    }
+}
+
+/// Whether the present stage shows that a partitioned group has played the match in another way than the stage `then`
+/// says: by other settings, with other players, or to another end.
+fn is_from_other_group(then: &StageRecord, now: &Basis) -> bool {
+    let record = &now.record;
+    let has_other_idle = |round_no| !then.idle_in(round_no).eq(record.idle_in(round_no));
+    let has_other_removals = match (is_podium(then), is_podium(record)) {
+        (true, true) => then.excluded != record.excluded,
+        (true, false) => true,
+        // The other group's podium does not exclude a player who was removed only here.
+        (false, true) => then.term != record.term && now.removals != record.excluded.len(),
+        (false, false) => false,
+    };
+    then.settings != record.settings
+        || then.teams != record.teams
+        || (1..=then.round.round_no).any(has_other_idle)
+        || has_other_removals
+}
+
+const fn is_podium(record: &StageRecord) -> bool {
+    matches!(record.stage, Stage::Podium { .. })
+}
