@@ -233,7 +233,7 @@ mod slow {
     async fn an_idle_connection_is_not_logged_as_a_failure() {
         let mut server = LoggingServer::start(&[]).await;
         let _idle = Connection::open(server.address).await;
-        let line = server.next_with("DEBUG").await.expect("the server runs");
+        let line = server.next_with("DEBUG server::http").await.expect("the server runs");
         assert!(line.ends_with("closed an idle HTTP connection"), "{line}");
     }
 
