@@ -171,7 +171,7 @@ pub(crate) enum Command {
     Counter(CounterCommand),
     /// Back up or restore the kept rooms
     #[command(subcommand)]
-    Rooms(RoomsCommand),
+    Rooms(Box<RoomsCommand>),
     /// Check that the server in this container responds; the exit status is 1 if it does not
     #[cfg(target_os = "linux")]
     Health,
