@@ -33,7 +33,8 @@ pub(crate) struct Options {
     #[arg(long)]
     record: bool,
     /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show`, `phone` and `players` measure
-    /// in turns with this one. For `library`, it is another build of `bench/library`
+    /// in turns with this one. If that build speaks another protocol, copy its `seesaw-bot` into the folder. For
+    /// `library`, it is another build of `bench/library`
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
     /// Let these six measure only the cases that have a goal, and each of them once

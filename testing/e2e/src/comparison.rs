@@ -35,7 +35,7 @@ impl Comparison {
 pub enum Build {
     /// The app that the server contains.
     This,
-    /// The app in this folder.
+    /// The app in this folder. If it speaks another protocol, the folder also has its `seesaw-bot`.
     Other(PathBuf),
 }
 
@@ -54,6 +54,8 @@ impl Build {
         let mut options: Vec<String> = options.iter().map(|&option| option.into()).collect();
         if let Self::Other(folder) = self {
             options.push(format!("--dist={}", folder.display()));
+            let bot = folder.join("seesaw-bot");
+            testbed.bot.replace(bot.exists().then_some(bot));
         }
         testbed.start_server(&options).await
     }

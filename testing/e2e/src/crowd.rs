@@ -65,7 +65,9 @@ impl Crowd {
     /// # Errors
     /// If `SEESAW_BOT` does not name the program.
     pub fn start(testbed: &Testbed, link: &str, bots: usize, options: &[&str]) -> Result<Self> {
-        let program = env::var_os(PATH_VARIABLE)
+        let own = testbed.bot.borrow().clone();
+        let program = own
+            .or_else(|| env::var_os(PATH_VARIABLE).map(PathBuf::from))
             .with_context(|| format!("{PATH_VARIABLE} must name the program seesaw-bot"))?;
         let folder = tempfile::tempdir_in(testbed.path(""))?.keep();
         let report = folder.join("report");

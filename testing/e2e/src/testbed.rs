@@ -172,6 +172,8 @@ pub struct Testbed {
     server: Server,
     /// The URL of the landing page of further players.
     home: RefCell<String>,
+    /// The bot of the build that is served, if that build has its own.
+    pub(crate) bot: RefCell<Option<PathBuf>>,
     motion: Cell<Motion>,
     folder: TempDir,
     /// This test's share of [`PERMITS`], until the test ends or lets the next one begin.
@@ -190,6 +192,7 @@ impl Testbed {
             programs: RefCell::default(),
             server,
             home,
+            bot: RefCell::default(),
             motion: Cell::new(Motion::Reduced),
             folder,
             permits,
