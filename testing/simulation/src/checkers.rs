@@ -127,7 +127,7 @@ impl Checkers {
         bytes: &[u8],
     ) -> Result<(), Violation> {
         if channel == Channel::Control {
-            self.stages.note_received(&scene.tabs[tab], bytes);
+            self.stages.note_received(&scene.tabs[tab], link, bytes);
             self.results.note_received(tab, bytes);
             return self.order.check(&scene.tabs[tab], link, bytes);
         }

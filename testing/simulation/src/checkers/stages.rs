@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use game::message::{self, Message};
 use game::stage::{Stage, StageRecord};
-use game::{Session, limits};
+use game::{LinkId, Session, limits};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::Hello;
 use seesaw_protocol::peer::Message as RoomMessage;
@@ -35,6 +35,8 @@ pub(super) struct StageChecker {
     called: BTreeSet<StageRecord>,
     /// The pages that were greeted by a host with guests while they hosted themselves.
     rivals: BTreeSet<Replica>,
+    /// The unfinished handshakes in which such a host has greeted a page that did not host yet.
+    greetings: Vec<(Replica, LinkId)>,
 }
 
 impl StageChecker {
@@ -44,6 +46,7 @@ impl StageChecker {
             terms: vec![None; tabs],
             called: BTreeSet::new(),
             rivals: BTreeSet::new(),
+            greetings: Vec::new(),
         }
     }
 
@@ -62,12 +65,30 @@ impl StageChecker {
     }
 
     /// Notes the hello with which a host meets the host of another group.
-    pub(super) fn note_received(&mut self, page: &Tab, bytes: &[u8]) {
-        if page.session().is_some_and(Session::is_host)
-            && let Ok(Message::Room(RoomMessage::Hello(Hello { has_guests: true, .. }))) =
-                message::decode(bytes)
-        {
+    pub(super) fn note_received(&mut self, page: &Tab, link: LinkId, bytes: &[u8]) {
+        let Ok(Message::Room(RoomMessage::Hello(Hello { has_guests: true, .. }))) =
+            message::decode(bytes)
+        else {
+            return;
+        };
+        if page.session().is_some_and(Session::is_host) {
             self.rivals.insert(page.replica());
+        } else {
+            self.greetings.push((page.replica(), link));
+        }
+    }
+
+    /// Ends the greetings of a page on the links that are established. If the page hosts by now, it has met a rival.
+    fn end_greetings(
+        &mut self,
+        page: Replica,
+        is_host: bool,
+        is_established: impl Fn(LinkId) -> bool,
+    ) {
+        let before = self.greetings.len();
+        self.greetings.retain(|&(greeted, link)| greeted != page || !is_established(link));
+        if is_host && self.greetings.len() < before {
+            self.rivals.insert(page);
         }
     }
 
@@ -75,6 +96,8 @@ impl StageChecker {
     pub(super) fn check(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         let page = &scene.tabs[tab];
         let Some(session) = page.session() else { return Ok(()) };
+        let is_established = |link| session.linked_replica(link).is_some();
+        self.end_greetings(session.replica(), session.is_host(), is_established);
         let term = session.state().host_term();
         // In one step a session may call a stage, and then end or follow another host.
         let term_before = core::mem::replace(&mut self.terms[tab.index()], term);
@@ -200,6 +223,21 @@ mod tests {
         }
 
         assert_eq!(checker.called, [first, second].into());
+    }
+
+    #[test]
+    fn a_page_that_begins_to_host_during_its_handshake_with_another_host_has_met_a_rival() {
+        for hosts_at_the_end in [false, true] {
+            let page = called_by(0, Stage::Result).term.host;
+            let mut checker = StageChecker::new(0);
+            checker.greetings.push((page, LinkId(5)));
+
+            checker.end_greetings(page, false, |_| false);
+            checker.end_greetings(page, hosts_at_the_end, |_| true);
+            checker.end_greetings(page, true, |_| true);
+
+            assert_eq!(checker.rivals.contains(&page), hosts_at_the_end);
+        }
     }
 
     #[test]
