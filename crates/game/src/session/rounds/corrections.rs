@@ -16,6 +16,8 @@ use crate::state::GameState;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Corrections {
     shown: Vec<RoundResult>,
+    /// The last round that had a result. A round without any entries is not among those `shown`.
+    last_round: Option<RoundId>,
     corrected: Vec<(RoundId, Outcome)>,
     /// Since when the page shows the `corrected` rounds. `None` while it shows no result.
     told_since: Option<Instant>,
@@ -35,12 +37,18 @@ struct RoundResult {
 impl Corrections {
     /// Records the scores of `state` as shown and final. A round whose result differs from the one shown before is
     /// listed as corrected until [`dismiss`](Self::dismiss). Returns the rounds that this call has found changed.
-    pub(super) fn record(&mut self, now: Instant, state: &GameState) -> Vec<RoundId> {
+    pub(super) fn record(
+        &mut self,
+        now: Instant,
+        last_round: Option<RoundId>,
+        state: &GameState,
+    ) -> Vec<RoundId> {
         let mut changed = Vec::new();
         let Some(record) = state.stage() else { return changed };
         let sharing = (record.settings.party(), record.settings.graded());
         let scores = Scores::of(state);
         let before = core::mem::take(self);
+        self.last_round = last_round;
         self.told_since = Some(now);
 
         for ((round, outcome), teams) in scores.outcomes.into_iter().zip(scores.teams) {
@@ -64,10 +72,9 @@ impl Corrections {
             return shown != result;
         }
         // All presses of a round arrive late if only a partitioned group has played it.
-        let is_later = |shown: &RoundResult| {
-            shown.round.match_no == result.round.match_no && shown.round > result.round
-        };
-        !result.tallies.is_empty() && self.shown.iter().any(is_later)
+        let includes_round =
+            |last: RoundId| last.match_no == result.round.match_no && last >= result.round;
+        !result.tallies.is_empty() && self.last_round.is_some_and(includes_round)
     }
 
     /// Called while the match goes on. Forgets the corrections, unless the player has had no time to read them.

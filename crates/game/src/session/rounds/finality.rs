@@ -186,7 +186,7 @@ impl Finality {
         // From here on, the scores are final.
         if self.corrections_hash != Some(hash) {
             self.corrections_hash = Some(hash);
-            let corrected = self.corrections.record(context.now, context.state());
+            let corrected = self.corrections.record(context.now, shown.last_round, context.state());
             for &round in &corrected {
                 log.result_is_corrected(context.now, round);
             }

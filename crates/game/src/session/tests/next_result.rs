@@ -81,6 +81,18 @@ fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     assert!(!script.session.is_result_provisional());
 }
 
+#[test]
+fn a_final_result_without_any_entries_is_corrected_by_the_first_presses() {
+    let mut script = Script::guest(1, 3);
+    script.skip_to(ROUND, Stage::Result);
+    declare_scores(&mut script);
+
+    script.merge(&presses(ROUND, 2, 4));
+    declare_scores(&mut script);
+
+    assert_eq!(script.session.caveats().corrected.len(), 1);
+}
+
 /// The host declares the scores that its guest shows final.
 fn declare_scores(script: &mut Script) {
     let hash = script.session.game.rounds.finality().shown_hash().expect("scores are shown");
