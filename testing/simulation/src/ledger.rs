@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use game::delta::{Count, Delta, LiveCount, RoundDelta};
 use game::message::{self, Message};
 use game::stage::{RoundId, Stage, StageTag};
-use game::{Direction, LinkId, Session};
+use game::{Direction, GameState, LinkId, Session};
 use seesaw_proof::chain::Element;
-use seesaw_protocol::id::Replica;
+use seesaw_protocol::id::{PlayerId, Replica};
 
 use crate::counts::{Entry, Pair};
 use crate::ids::TabId;
@@ -75,6 +75,18 @@ impl Ledger {
     /// A new page was opened in a tab: it has received nothing.
     pub(crate) fn forget_received(&mut self, tab: TabId) {
         self.received.remove(&tab);
+    }
+
+    /// A host has refused a player's counts as too fast for its own round, which may have begun later than the player's.
+    /// So of that player's counts it has received only those in its `state`.
+    pub(crate) fn refuse(&mut self, tab: TabId, player: PlayerId, state: &GameState) {
+        let Some(received) = self.received.get_mut(&tab) else { return };
+        for (&(round, replica), count) in received {
+            if replica.player == player {
+                let (positive, negative) = state.count(round, replica);
+                *count = (count.0.min(positive), count.1.min(negative));
+            }
+        }
     }
 
     /// The highest count that any of these tabs has received.
@@ -162,4 +174,24 @@ fn live_counts(
     };
     let counts = counts.iter().filter_map(count).collect();
     Some(RoundDelta { counts, ..RoundDelta::new(record.round) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_count_that_the_host_has_refused_was_not_received() {
+        let round = RoundId { match_no: 1, round_no: 1 };
+        let [fast, other] =
+            [1, 2].map(|bits| Replica { player: PlayerId::from_random(bits), incarnation: 0 });
+        let host = TabId::new(0);
+        let mut ledger = Ledger::default();
+        ledger.received.insert(host, [((round, fast), (9, 9)), ((round, other), (2, 3))].into());
+
+        ledger.refuse(host, fast.player, &GameState::default());
+
+        assert_eq!(ledger.received([host].into_iter(), (round, fast)), (0, 0));
+        assert_eq!(ledger.received([host].into_iter(), (round, other)), (2, 3));
+    }
 }

@@ -5,7 +5,7 @@
 use core::mem::take;
 
 use game::message::{self, Message};
-use game::{Action, Command, Control, GameEvent, Session};
+use game::{Action, Command, Control, GameEvent, RefusalReason, Session};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::term::Term;
 use seesaw_room::Input;
@@ -208,6 +208,15 @@ impl Shell for World<'_> {
             GameEvent::StartedOver => self.note_start_over(tab),
             GameEvent::Room(seesaw_room::Event::HostChanged { .. }) => {
                 self.scene.env.tally.host_changes += 1;
+            }
+            &GameEvent::Room(seesaw_room::Event::Refused {
+                player: Some(player),
+                reason: RefusalReason::TooFast,
+                ..
+            }) => {
+                if let Some(session) = self.scene.tabs[tab].session() {
+                    self.scene.ledger.refuse(tab, player, session.state());
+                }
             }
             _ => {}
         }
