@@ -122,13 +122,15 @@ fn a_host_who_started_too_early_ends_the_round_for_a_friend_who_knocks() -> Resu
 #[test]
 fn the_next_round_waits_for_the_answer_to_a_friend_who_knocks() -> Result<()> {
     run_test(async |testbed| {
-        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
+        let [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
         let cid = testbed.player("Cid", Device::Phone).await?;
         let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.choose(2, round_length::FEW_PRESSES).await?;
+        ana.lobby().await?.choose_more("8 s").await?;
         cid.open_landing_page().await?.enter_code("Cid", &code).await?;
         ana.wait_for_text("Cid wants to join").await?;
 
-        start_match(players, 2, round_length::FEW_PRESSES).await?;
+        ana.lobby().await?.start().await?;
         until_page(ana, r"/Next round in \d\d/.test(document.body.innerText)").await?;
         ana.browser().click(Role::Button, "Let in").await?;
 
