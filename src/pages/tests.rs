@@ -7,7 +7,8 @@ use std::rc::Rc;
 use game::settings::{Settings, Twist};
 use game::team::Team;
 use game::{
-    Admission, Connection, Control, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
+    Admission, Connection, Control, GameProfile, Phase, PlayerSnapshot, Snapshot, StartGate,
+    TeamSnapshot,
 };
 use gloo::timers::future::TimeoutFuture;
 use seesaw_protocol::id::{PlayerId, RoomId};
@@ -416,7 +417,7 @@ async fn a_player_without_a_choice_sees_the_team_that_it_is_dealt_and_can_change
     assert_eq!(lobby.text("[aria-label='Team Owl'] .name"), "Ana");
     lobby.press("Change team");
     let [Control::Profile(profile)] = &lobby.wanted.borrow()[..] else { panic!("no choice") };
-    assert_eq!(profile.team, Some(Team::Left));
+    assert_eq!(profile.team(), Some(Team::Left));
 }
 
 #[wasm_bindgen_test]
