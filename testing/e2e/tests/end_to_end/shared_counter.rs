@@ -63,7 +63,8 @@ fn browsers_count_together_through_the_relay() -> Result<()> {
 #[test]
 fn a_duplicated_tab_is_another_member_and_a_damaged_address_makes_no_room() -> Result<()> {
     run_test(async |testbed| {
-        let server = example::serve(testbed, &[]).await?;
+        let keep = format!("--keep-rooms={}", testbed.path("rooms").display());
+        let server = example::serve(testbed, &[&keep]).await?;
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         let invitation = enter(ana, server.address()).await?;
         click(ana, "+", 2).await?;
@@ -100,7 +101,9 @@ fn the_game_and_another_application_refuse_each_others_invitations() -> Result<(
         example::open(ben, &format!("{}{invitation}", site.address())).await?;
         wait_for_status(ben, "this invitation belongs to another application").await?;
 
-        let invitation = fragment(&enter(cat, site.address()).await?).context("as before")?;
+        // Only the short keys in old links look like the invitation to a game.
+        let invitation = "#0123456789abcdefghjkmnpq";
+        enter(cat, &format!("{}{invitation}", site.address())).await?;
         ben.request_to_join(&format!("{game}{invitation}")).await?;
         until_page(ben, "document.body.textContent.includes('This is not a game of Seesaw')")
             .await?;

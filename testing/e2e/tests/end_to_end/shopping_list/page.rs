@@ -47,12 +47,17 @@ fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
         ana.browser().click(Role::Button, "Undo").await?;
         ben.wait_for_items(&["✓ tea", SENTENCE, "milk"]).await?;
         ana.add("oil").await?;
-        ben.browser().click(Role::Checkbox, "oil").await?;
-        ana.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil"]).await?;
+        ben.wait_for_items(&["✓ tea", SENTENCE, "milk", "oil"]).await?;
         ana.browser().click(Role::Button, "Undo").await?;
         ben.wait_for_items(&["✓ tea", SENTENCE, "milk"]).await?;
         ana.browser().click(Role::Button, "Redo").await?;
-        ben.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil"]).await?;
+        ben.browser().click(Role::Checkbox, "oil").await?;
+        ana.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil"]).await?;
+
+        // An undo spares a row that Ben has written to. The next row shows that it has reached him.
+        ana.browser().click(Role::Button, "Undo").await?;
+        ana.add("rice").await?;
+        ben.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil", "rice"]).await?;
 
         ana.browser().open("about:blank").await?;
         ana.browser().open(&link[..link.len() - 1]).await?;
