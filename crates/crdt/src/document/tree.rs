@@ -214,7 +214,7 @@ impl Tree {
     }
 
     fn is_removed(&self, dot: Dot) -> bool {
-        dot != Dot::ROOT && self.nodes.get(dot).is_none() && self.seen.contains(dot)
+        dot != Dot::ROOT && self.seen.contains(dot) && self.nodes.get(dot).is_none()
     }
 
     fn insert(&mut self, node: &Node) {

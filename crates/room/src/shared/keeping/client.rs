@@ -311,8 +311,10 @@ impl<D: State> StoreClient<D> {
 
     /// The content of a new piece, which must contain everything in the pieces that it replaces.
     fn join(&self, replaced: &[PieceId], changes: Option<&D>) -> D {
-        let mut joined = D::default();
-        for piece in replaced.iter().filter_map(|&id| self.index.delta::<D>(id)) {
+        // The first piece is the largest, so starting from it saves the most work.
+        let mut pieces = replaced.iter().filter_map(|&id| self.index.delta::<D>(id));
+        let mut joined = pieces.next().unwrap_or_default();
+        for piece in pieces {
             joined.merge(&piece);
         }
         if let Some(changes) = changes {
