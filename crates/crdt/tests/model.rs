@@ -179,24 +179,24 @@ impl Subject for GCounter<u8> {
 }
 
 #[derive(Clone, Debug)]
-enum Change {
+enum Count {
     Up(u64),
     Down(u64),
 }
 
 impl Subject for PnCounter<u8> {
-    type Operation = Change;
+    type Operation = Count;
     type Reading = (BTreeMap<u8, u64>, BTreeMap<u8, u64>, [i128; 3]);
 
     fn fresh() -> Self {
         Self::new()
     }
 
-    fn apply(&mut self, replica: u8, change: &Change) {
+    fn apply(&mut self, replica: u8, count: &Count) {
         let (right, left) = self.counts(&replica);
-        match change {
-            Change::Up(by) => assert_eq!(self.increment(replica, *by), sum(right, *by)),
-            Change::Down(by) => assert_eq!(self.decrement(replica, *by), sum(left, *by)),
+        match count {
+            Count::Up(by) => assert_eq!(self.increment(replica, *by), sum(right, *by)),
+            Count::Down(by) => assert_eq!(self.decrement(replica, *by), sum(left, *by)),
         }
     }
 
@@ -210,14 +210,14 @@ impl Subject for PnCounter<u8> {
         (side(|(replica, p, _)| (*replica, p)), side(|(replica, _, n)| (*replica, n)), sums)
     }
 
-    fn expected(known: &[(u8, Change)]) -> Self::Reading {
-        let positive = plain_counts(known.iter().filter_map(|(replica, change)| match change {
-            Change::Up(by) => Some((*replica, *by)),
-            Change::Down(_) => None,
+    fn expected(known: &[(u8, Count)]) -> Self::Reading {
+        let positive = plain_counts(known.iter().filter_map(|(replica, count)| match count {
+            Count::Up(by) => Some((*replica, *by)),
+            Count::Down(_) => None,
         }));
-        let negative = plain_counts(known.iter().filter_map(|(replica, change)| match change {
-            Change::Down(by) => Some((*replica, *by)),
-            Change::Up(_) => None,
+        let negative = plain_counts(known.iter().filter_map(|(replica, count)| match count {
+            Count::Down(by) => Some((*replica, *by)),
+            Count::Up(_) => None,
         }));
         let p = total(&positive);
         let n = total(&negative);
@@ -364,7 +364,7 @@ proptest! {
 
     #[test]
     fn pncounter_equals_plain_addition(
-        events in events(prop_oneof![step().prop_map(Change::Up), step().prop_map(Change::Down)]),
+        events in events(prop_oneof![step().prop_map(Count::Up), step().prop_map(Count::Down)]),
     ) {
         replay::<PnCounter<u8>>(events)?;
     }
