@@ -70,7 +70,7 @@ impl<T: Shared> List<T> {
             match &instances {
                 Some(it) if !self.was_sorted && it.position(writer.tree) == position => {}
                 Some(_) => {
-                    writer.assign(parents, Kind::Move as u32, Form::Value, &position.encode())
+                    writer.assign(parents, Kind::Move as u32, Form::Value, &position.encode());
                 }
                 None => {
                     let bytes = position.encode().into();
