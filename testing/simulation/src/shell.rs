@@ -218,7 +218,6 @@ pub(crate) trait Shell {
             Command::Save(bytes) => tabs[tab].save(bytes),
             command @ (Command::Sign { .. } | Command::Verify { .. }) => {
                 let Some(answer) = IDEAL.answer(tabs[tab].key(), &command) else { return };
-                let answer = answer.try_into().expect("a signature is an input of the room");
                 let life = tabs[tab].lives();
                 let input = Box::new(answer);
                 let after = Duration::from_micros(env.rng.below(SIGNATURE_US));

@@ -107,7 +107,7 @@ impl Application for Game {
                 });
             }
             Change::Signed(statement, signed_by) => {
-                self.attach_signature(room, statement, signed_by)
+                self.attach_signature(room, statement, signed_by);
             }
             Change::Stopping => self.reveal_hidden_presses(room, None),
             Change::Leaving(link) => {

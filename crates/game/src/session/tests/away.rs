@@ -14,8 +14,7 @@ use crate::stage::RoundId;
 const LOBBY: RoundId = RoundId { round_no: 0, ..ROUND };
 
 fn away(script: &Script) -> Vec<PlayerId> {
-    let players = script.snapshot().away.players;
-    players
+    script.snapshot().away.players
 }
 
 #[test]
