@@ -65,7 +65,7 @@ use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Keep, Store, StoreRequest, Upload};
-use logical_clock::{Announce, LogicalClock};
+use logical_clock::{Audience, LogicalClock};
 use people::People;
 use roster::Roster;
 #[doc(hidden)]
@@ -196,18 +196,18 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
     }
 
     /// Tells peers the reading of the application's clock. Readings travel only with deltas, so it sends an empty one.
-    fn announce_clock(&mut self, announce: Announce, from: Source) {
-        match (announce, from) {
-            (Announce::ToOthers, _) => {
+    fn announce_clock(&mut self, audience: Audience, from: Source) {
+        match (audience, from) {
+            (Audience::Others, _) => {
                 self.is_unsaved = true;
                 self.queue_for_links(&T::default(), from);
             }
-            (Announce::ToSender, Source::Link(id)) => {
+            (Audience::Sender, Source::Link(id)) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     link.stream.queue(&T::default());
                 }
             }
-            (Announce::ToSender | Announce::ToNobody, _) => {}
+            (Audience::Sender | Audience::Nobody, _) => {}
         }
     }
 
@@ -238,8 +238,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
             Frame::Part { bytes } => self.receive_part(room, id, bytes, false),
             Frame::LastPart { reading, bytes } => {
                 let is_host = room.role().host_link() == Some(id);
-                let announce = self.logical_clock.observe(room.view().now, reading, is_host);
-                self.announce_clock(announce, Source::Link(id));
+                let audience = self.logical_clock.observe(room.view().now, reading, is_host);
+                self.announce_clock(audience, Source::Link(id));
                 self.receive_part(room, id, bytes, true)
             }
             Frame::People(_) if !link.stream.is_subscribed_to_peer() => {
@@ -393,16 +393,16 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Application for Shared<
     ) -> Result<(), RefusalReason> {
         match message {
             Message::Data(bytes) => {
-                self.receive_frame(room, link, channel, Frame::decode(bytes)?)?
+                self.receive_frame(room, link, channel, Frame::decode(bytes)?)?;
             }
             Message::Delta(delta, _) => self.receive_roster(room, link, delta),
             // Each guest sends a digest periodically. Reply with the list of connected players, because the guest has
             // ignored this host's earlier lists if it followed another host for a while.
-            Message::Digest(..) if room.role().is_host() => {
-                // A postponed report goes to all guests soon, after the entries of the players that it lists.
-                if !room.view().presence().is_report_postponed() {
-                    room.send_presence(self, link);
-                }
+            // A postponed report goes to all guests soon anyway, after the entries of the players that it lists.
+            Message::Digest(..)
+                if room.role().is_host() && !room.view().presence().is_report_postponed() =>
+            {
+                room.send_presence(self, link);
             }
             _ => {}
         }

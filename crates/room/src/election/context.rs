@@ -173,7 +173,7 @@ impl Context<'_> {
         let room = self.room;
         if step == DiscoveryStep::DialFurther {
             return (1..limits::HOST_ADDRESSES)
-                .map(|index| Address::Host { room: room, index })
+                .map(|index| Address::Host { room, index })
                 .collect();
         }
 
@@ -183,9 +183,9 @@ impl Context<'_> {
             && host.player != self.me.player
             && self.peers.with_player(host.player).is_none()
         {
-            addresses.push(Address::Player { room: room, player: host.player });
+            addresses.push(Address::Player { room, player: host.player });
         }
-        addresses.push(Address::Host { room: room, index: 0 });
+        addresses.push(Address::Host { room, index: 0 });
         addresses
     }
 }

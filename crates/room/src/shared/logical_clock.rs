@@ -47,12 +47,12 @@ pub(super) struct LastChange {
 
 /// Who must be told this page's reading, without waiting for the next change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Announce {
-    ToNobody,
+pub(super) enum Audience {
+    Nobody,
     /// The peer has a clock that must follow this one.
-    ToSender,
+    Sender,
     /// This clock has moved.
-    ToOthers,
+    Others,
 }
 
 impl LogicalClock {
@@ -92,7 +92,7 @@ impl LogicalClock {
     }
 
     /// Records stored changes whose timestamps are at most `time`.
-    pub(super) fn record_stored_change(&mut self, now: Instant, time: RoomTime) -> Announce {
+    pub(super) fn record_stored_change(&mut self, now: Instant, time: RoomTime) -> Audience {
         self.record_change(LastChange { time: time.min(LATEST_TIME), has_run_since: false });
         self.advance_to(now, self.last_change.time)
     }
@@ -112,7 +112,7 @@ impl LogicalClock {
     }
 
     /// Takes in the reading that came with a peer's delta.
-    pub(super) fn observe(&mut self, now: Instant, theirs: Reading, is_host: bool) -> Announce {
+    pub(super) fn observe(&mut self, now: Instant, theirs: Reading, is_host: bool) -> Audience {
         let theirs = theirs.bounded();
         if theirs.source == self.source {
             // The reading was delayed on its way, so only one that is ahead says anything new.
@@ -121,11 +121,11 @@ impl LogicalClock {
         }
 
         match theirs.last_change.cmp(&self.reading(now).bounded().last_change) {
-            Ordering::Less => Announce::ToSender,
-            Ordering::Equal if !is_host => Announce::ToNobody,
+            Ordering::Less => Audience::Sender,
+            Ordering::Equal if !is_host => Audience::Nobody,
             Ordering::Equal | Ordering::Greater => {
                 self.follow(now, theirs);
-                Announce::ToOthers
+                Audience::Others
             }
         }
     }
@@ -139,12 +139,12 @@ impl LogicalClock {
         self.highest_micros.fetch_max(change.time.as_micros(), Relaxed);
     }
 
-    fn advance_to(&mut self, now: Instant, time: RoomTime) -> Announce {
+    fn advance_to(&mut self, now: Instant, time: RoomTime) -> Audience {
         let jump = time.saturating_since(self.offset.to_room(now));
         if !jump.is_zero() {
             self.offset = Offset::between(now, time);
         }
-        if jump > MAX_UNANNOUNCED_CLOCK_JUMP { Announce::ToOthers } else { Announce::ToNobody }
+        if jump > MAX_UNANNOUNCED_CLOCK_JUMP { Audience::Others } else { Audience::Nobody }
     }
 
     fn follow(&mut self, now: Instant, leader: Reading) {

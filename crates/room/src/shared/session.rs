@@ -12,7 +12,7 @@ use seesaw_protocol::time::Instant;
 use super::error::Error;
 use super::frame::{self, Ephemeral};
 use super::keeping::{Kept, Store, StoreRequest, StoreUpdate};
-use super::logical_clock::Announce;
+use super::logical_clock::Audience;
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{EphemeralMessage, Origin, Shared, Source, limits};
 use crate::session::Session;
@@ -248,7 +248,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
         let gap = elapsed.saturating_sub(now.saturating_since(measured_at));
         if gap > limits::MIN_SLEEP {
             shared.logical_clock.skip(now, gap);
-            shared.announce_clock(Announce::ToOthers, Source::Tab);
+            shared.announce_clock(Audience::Others, Source::Tab);
         }
     }
 
@@ -329,8 +329,8 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Session<Shared<T, M, V>
             }
 
             let from = Source::Store(store);
-            let announce = shared.logical_clock.record_stored_change(now, timestamp);
-            shared.announce_clock(announce, from);
+            let audience = shared.logical_clock.record_stored_change(now, timestamp);
+            shared.announce_clock(audience, from);
             let Some(delta) = delta else { return };
             if let Err(error) = shared.merge_incoming(now, &delta, bytes, from) {
                 shared.keeping.mark_unreadable(store);

@@ -128,7 +128,7 @@ impl Page {
             match output {
                 Output::Command(command) => self.commands.push(command),
                 Output::Input(Input::PathChanged { is_relayed, .. }) => {
-                    self.is_relayed = is_relayed
+                    self.is_relayed = is_relayed;
                 }
                 Output::Input(input) => self.inputs.push(input),
                 Output::Frame { socket, .. } => self.frames.push(socket),

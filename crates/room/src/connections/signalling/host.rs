@@ -37,7 +37,7 @@ impl HostSockets {
             room,
             registered: None,
             has_first_address: false,
-            pending: Some(client.open(Address::Host { room: room, index: 0 }, now)),
+            pending: Some(client.open(Address::Host { room, index: 0 }, now)),
             retry_at: None,
             failures: 0,
             beacons: Default::default(),
