@@ -64,7 +64,11 @@ fn Page(props: &PageProps) -> Html {
             }
         }
         Phase::Podium { .. } => html! {
-            <Podium {snapshot} reaction_switch={Some(reaction_switch)} challenge={Html::default()} {on_control} />
+            <>
+                <Podium {snapshot} reaction_switch={Some(reaction_switch.clone())} challenge={Html::default()}
+                    {on_control} />
+                <GameMenu {snapshot} {reaction_switch} {on_control} />
+            </>
         },
         _ => {
             let canvas = Canvas::default();
