@@ -320,7 +320,10 @@ mod tests {
         assert_eq!(pause_end(words, &snapshot), None);
         snapshot.phase = Phase::Podium { winners };
         let over = news(words, News::MatchOver { won: true }, &snapshot, GameMode::Online);
-        assert_eq!(over, "Ana wins the match. You have 7 points, place 1.");
+        assert_eq!(
+            over,
+            "Ana wins the match. You have 7 points, place 1. Standings: Ana 7, Ben 0."
+        );
         snapshot.players[0].points = 1;
         for (code, expected) in [("en", " 1 point,"), ("de", " 1 Punkt,"), ("es", " 1 punto,")] {
             let over =
