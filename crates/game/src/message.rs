@@ -10,7 +10,8 @@
 //    `session/rate_limits.rs`. Set a limit on anything that the message makes its receiver store or send.
 // 3. Send it with `Message::send`, and handle it in `Game::route_message` (`session/messages.rs`).
 // 4. Pages of the last release skip the message. If they could then come to another result, raise `PROTOCOL_VERSION`.
-// 5. Test what happens when a player sends it without the right to do so. Then run `cargo xtask sim`.
+// 5. Add it to `testing/simulation/src/checkers/messages.rs` and `testing/fuzz/tests/targets/session.rs`.
+// 6. Test what happens when a player sends it without the right to do so. Then run `cargo xtask sim`.
 
 use alloc::vec::Vec;
 use core::mem::take;
@@ -156,7 +157,19 @@ impl Message {
                 Channel::Live
             }
             Self::Room(message) => message.channel().unwrap_or(Channel::Control),
-            _ => Channel::Control,
+            Self::Delta(_)
+            | Self::Checksum(_)
+            | Self::Digest(_)
+            | Self::Pull { .. }
+            | Self::Push { .. }
+            | Self::Presence(_)
+            | Self::Vote { .. }
+            | Self::CountClosed { .. }
+            | Self::Reveal { .. }
+            | Self::FinalScores(_)
+            | Self::CompleteCounts(_)
+            | Self::GoingAway
+            | Self::Unknown => Channel::Control,
         }
     }
 
@@ -173,7 +186,15 @@ impl Message {
             Self::Vote { .. } | Self::Gesture(_) | Self::CountClosed { .. } => {
                 sender == Relation::Guest
             }
-            _ => true,
+            Self::Delta(_)
+            | Self::Checksum(_)
+            | Self::Digest(_)
+            | Self::Pull { .. }
+            | Self::Push { .. }
+            | Self::Counts { .. }
+            | Self::GoingAway
+            | Self::Room(_)
+            | Self::Unknown => true,
         }
     }
 

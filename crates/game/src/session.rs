@@ -46,12 +46,9 @@ pub fn application_id() -> ApplicationId {
     ApplicationId::named("seesaw")
 }
 
-/// A player's session in a game. See the [crate]'s example.
+/// A player's session in a game: a [`seesaw_room::Session`] whose application is the game. See the [crate]'s example.
 #[derive(Clone, Debug)]
-pub struct Session {
-    room: Room,
-    game: Game,
-}
+pub struct Session(seesaw_room::Session<Game>);
 
 impl Session {
     /// A session that begins at `now`: it opens its address at the signalling server, and then
@@ -60,23 +57,25 @@ impl Session {
     pub fn new(mut config: Config, now: Instant) -> Self {
         let me = config.player();
         config.saved = config.saved.map(saved::upgrade);
-        let (mut room, game) = Room::open(config, application_id(), now, |saved| {
+        let mut session = seesaw_room::Session::new(config, application_id(), now, |saved| {
             Game::new(me, saved.map(saved::decode), now)
         });
-        game.sign_saved_commitments(&mut room);
-        Self { room, game }
+        let (game, room) = session.parts_mut();
+        game.sign_saved_commitments(room);
+        Self(session)
     }
 
     /// Handles what the player did at `now`. A session that has ended ignores it.
     pub fn act(&mut self, now: Instant, action: Action) {
-        self.room.act(&mut self.game, now, |game, room| game.act(room, action));
+        self.0.act(now, |game, room| game.act(room, action));
     }
 
     /// From now on, a match that this player hosts begins only with [`Control::Start`](crate::Control::Start) or
     /// [`Control::Rematch`](crate::Control::Rematch). Otherwise the players' votes begin it too, which suits a host
     /// without a person, such as a bot.
     pub const fn require_start(&mut self) {
-        self.game.rounds.require_start();
+        let (game, _) = self.0.parts_mut();
+        game.rounds.require_start();
     }
 
     /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
@@ -84,7 +83,15 @@ impl Session {
     #[doc(alias = "poll_timeout")]
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
-        self.room.next_wake()
+        self.0.next_wake()
+    }
+
+    const fn room(&self) -> &Room {
+        self.0.room()
+    }
+
+    const fn game(&self) -> &Game {
+        self.0.application()
     }
 }
 
@@ -93,12 +100,13 @@ impl Driven for Session {
 
     #[inline]
     fn handle_input(&mut self, now: Instant, input: Input) {
-        self.room.handle_input(&mut self.game, now, input);
+        self.0.handle_input(now, input);
     }
 
     #[inline]
     fn poll_task(&mut self) -> Option<Task<GameEvent>> {
-        self.game.poll_task(&mut self.room)
+        let (game, room) = self.0.parts_mut();
+        game.poll_task(room)
     }
 
     fn next_wake(&self) -> Option<Instant> {
@@ -107,7 +115,7 @@ impl Driven for Session {
 
     #[inline]
     fn is_behind(&self) -> bool {
-        self.room.is_behind()
+        self.room().is_behind()
     }
 }
 
@@ -116,14 +124,13 @@ impl Session {
     /// The data to show at `now`.
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
-        let Game { replication, rounds, .. } = &self.game;
-        let room = seesaw_room::View { now, ..self.room.view() };
+        let Game { replication, rounds, .. } = self.game();
+        let room = seesaw_room::View { now, ..self.room().view() };
         // A returning host would otherwise see an empty lobby, until it has its place and its guests back.
-        let is_returning = self.room.is_returning_host() && self.room.ending().is_none();
-        let connection =
-            if is_returning { Connection::Reconnecting } else { self.room.connection(&self.game) };
-        let players = self.game.away_players(&self.room);
-        let host = self.game.away_host(&self.room, &players);
+        let is_returning = self.room().is_returning_host() && self.room().ending().is_none();
+        let connection = if is_returning { Connection::Reconnecting } else { self.0.connection() };
+        let players = self.game().away_players(self.room());
+        let host = self.game().away_host(self.room(), &players);
         let away = Away { players, host };
         snapshot::View { room, connection, replication, rounds, away: &away }.snapshot()
     }
@@ -131,52 +138,52 @@ impl Session {
     /// The replicated state.
     #[must_use]
     pub fn state(&self) -> &GameState {
-        self.game.replication.state()
+        self.game().replication.state()
     }
 
     /// This replica: the player and its incarnation.
     #[must_use]
     pub fn replica(&self) -> Replica {
-        self.room.view().identity.me
+        self.room().view().identity.me
     }
 
     /// This replica's own entries of a round, if it plays or has played that round. The entries may include presses
     /// that the state still lacks ([`crate::limits::HIDDEN_FINISH`]).
     #[must_use]
     pub fn writer(&self, round: RoundId) -> Option<&Writer> {
-        self.game.rounds.writer(round)
+        self.game().rounds.writer(round)
     }
 
     /// The start and end of the running round for this player; `None` if the player only watches. They differ from the
     /// stage's times only after two partitioned groups have met that began the same round at different times.
     #[must_use]
     pub fn playing_time(&self) -> Option<core::ops::Range<RoomTime>> {
-        self.game.replication.own_span().map(|span| span.starts_at..span.ends_at)
+        self.game().replication.own_span().map(|span| span.starts_at..span.ends_at)
     }
 
-    /// The game's time, as this session estimates it.
+    /// The room's time, as this session estimates it.
     #[must_use]
     pub fn game_time(&self, now: Instant) -> RoomTime {
-        self.room.view().clock.shared(now)
+        self.room().view().clock.shared(now)
     }
 
     /// Whether this player hosts.
     #[must_use]
     pub fn is_host(&self) -> bool {
-        self.room.view().role.is_host()
+        self.room().view().role.is_host()
     }
 
     /// Whether the result or the podium of the [snapshot](Self::snapshot) may differ from what other pages show,
     /// because this page has not heard that these scores are final. A page should name no winner meanwhile.
     #[must_use]
     pub fn is_result_provisional(&self) -> bool {
-        self.game.rounds.finality().is_provisional()
+        self.game().rounds.finality().is_provisional()
     }
 
     /// The missing presses and the corrections to show beside a final result or podium. Empty at other times.
     #[must_use]
     pub fn caveats(&self) -> Caveats {
-        let finality = self.game.rounds.finality();
+        let finality = self.game().rounds.finality();
         self.state().stage().map(|record| finality.caveats(record)).unwrap_or_default()
     }
 
@@ -184,7 +191,7 @@ impl Session {
     #[must_use]
     pub fn lights(&self) -> Option<Lights> {
         let record = self.state().stage()?;
-        Lights::of(self.room.view().identity.room, record.settings, record.round)
+        Lights::of(self.room().view().identity.room, record.settings, record.round)
     }
 
     /// This player's presses on red, if it plays or has played the final that is shown.
@@ -195,20 +202,20 @@ impl Session {
             return None;
         }
         let round = self.state().stage()?.round;
-        self.game.rounds.fouls(round)
+        self.game().rounds.fouls(round)
     }
 
     /// This session's knowledge of who hosts.
     #[must_use]
     pub fn leadership(&self) -> Leadership<'_> {
-        self.room.leadership()
+        self.room().leadership()
     }
 
     /// Whether a player of this name has told this page that they are leaving, and has not come back.
     #[must_use]
     pub fn has_said_goodbye(&self, name: &Name) -> bool {
         let state = self.state();
-        let presence = self.room.view().membership.presence();
+        let presence = self.room().view().membership.presence();
         let has_name = |player| state.profile(player).is_some_and(|profile| profile.name == *name);
         state.members().into_iter().any(|player| presence.has_left(player) && has_name(player))
     }
@@ -216,19 +223,19 @@ impl Session {
     /// Whether there is an established link with a replica.
     #[must_use]
     pub fn is_linked_with(&self, replica: Replica) -> bool {
-        self.room.view().peers.iter().any(|(_, peer)| peer.replica() == replica)
+        self.room().view().peers.iter().any(|(_, peer)| peer.replica() == replica)
     }
 
     /// The replica at the other end of an established link.
     #[must_use]
     pub fn linked_replica(&self, link: LinkId) -> Option<Replica> {
-        self.room.view().peers.get(link).map(Peer::replica)
+        self.room().view().peers.get(link).map(Peer::replica)
     }
 
     /// The statistics at `now`.
     #[must_use]
     pub fn statistics(&self, now: Instant) -> SessionStatistics {
-        let is_congested = |link| self.game.replication.is_congested(link);
-        self.room.statistics(now, self.state().room(), &is_congested)
+        let is_congested = |link| self.game().replication.is_congested(link);
+        self.room().statistics(now, self.state().room(), &is_congested)
     }
 }

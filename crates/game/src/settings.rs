@@ -5,9 +5,10 @@
 // 1. Add a field to `Settings` and to `Fields`, and the expected bytes to the test `crates/game/tests/game/wire.rs`.
 //    Pages of the last release can't decode such a stage, so raise `PROTOCOL_VERSION`. A saved session holds a stage
 //    too, so add a format version as `CONTRIBUTING.md` describes.
-// 2. Add the setting to the form in `src/components/lobby/settings.rs`, and to the simulated matches in
-//    `testing/simulation/src/plan.rs`. If the setting changes who wins, add it to `rules.rs` too.
-// 3. Test the setting with a newcomer and with a change of host. Then run `cargo xtask sim`.
+// 2. Add the setting to the form in `src/components/lobby/settings.rs`, with its label (`src/text.rs`), and to what the
+//    device remembers in `src/storage/match_settings.rs`.
+// 3. Add it to the simulated matches in `testing/simulation/src/plan.rs`. If it changes who wins, add it to `rules.rs`.
+// 4. Test the setting with a newcomer and with a change of host. Then run `cargo xtask sim`.
 
 use core::ops::RangeInclusive;
 use core::time::Duration;

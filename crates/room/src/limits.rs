@@ -284,7 +284,7 @@ pub(crate) const BRIEF_SLEEP: Duration = Duration::from_secs(5);
 pub(crate) const LOBBY_RETURN: Duration = Duration::from_secs(5);
 
 /// A host that is lost again so soon after it got its place back has no [`SHORT_ABSENCE`] to return in. Otherwise a bad
-/// network would change the host again and again during a match. This limits neither the hand-back after a reload, nor
+/// network would change the host again and again. This limits neither the hand-back after a reload, nor
 /// that in a lobby, whose host may go to a chat several times in a minute.
 pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);
 

@@ -72,7 +72,7 @@ pub struct Room {
 
 impl Room {
     /// Creates the two parts of a session; see [`Session::new`](crate::Session::new).
-    pub fn open<A: Application>(
+    pub(crate) fn open<A: Application>(
         config: Config,
         id: ApplicationId,
         now: Instant,
@@ -152,7 +152,7 @@ impl Room {
     }
 
     /// Handles an input that happened at `now`. The time must not decrease from one call to the next.
-    pub fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
+    pub(crate) fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
         if self.ending().is_some() {
             return;
         }
@@ -172,7 +172,7 @@ impl Room {
     }
 
     /// Lets the page's user act; see [`Session::act`](crate::Session::act).
-    pub fn act<A: Application, T>(
+    pub(crate) fn act<A: Application, T>(
         &mut self,
         app: &mut A,
         now: Instant,

@@ -182,7 +182,7 @@ fn the_successor_of_a_slow_host_begins_at_the_full_pace() {
 }
 
 #[test]
-fn a_lost_pong_does_not_hold_the_presses_of_a_small_room_back() {
+fn a_lost_pong_does_not_hold_the_changes_of_a_small_room_back() {
     let mut guest = Page::guest(20);
     assert_eq!([(); 20].map(|()| guest.step()), [Duration::ZERO; 20]);
 }

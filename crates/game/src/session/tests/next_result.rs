@@ -95,7 +95,7 @@ fn a_final_result_without_any_entries_is_corrected_by_the_first_presses() {
 
 /// The host declares the scores that its guest shows final.
 fn declare_scores(script: &mut Script) {
-    let hash = script.session.game.rounds.finality().shown_hash().expect("scores are shown");
+    let hash = script.session.game().rounds.finality().shown_hash().expect("scores are shown");
     script.receive(script.link(0), Message::FinalScores(hash));
 }
 

@@ -73,7 +73,7 @@ fn a_repeated_vote_is_not_reported_again() {
 fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
     let Script { session, .. } = Script::host(1);
     assert_eq!(session.state().stage().unwrap().next_at, None);
-    assert!(!session.game.rounds.is_pause_on_hold(session.state()));
+    assert!(!session.game().rounds.is_pause_on_hold(session.state()));
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn a_guest_that_its_host_does_not_report_is_not_connected_yet() {
 fn a_guest_allows_a_player_that_it_meets_for_the_first_time_no_presses_from_elsewhere() {
     let Script { session, .. } = Script::guest(1, 3).in_round();
     let span = session.state().round_span().unwrap();
-    assert_eq!(session.game.replication.away(player(2), span), Duration::ZERO);
+    assert_eq!(session.game().replication.away(player(2), span), Duration::ZERO);
 }
 
 #[test]

@@ -128,6 +128,7 @@ impl Play for Script {
     }
 
     fn replication(&mut self) -> &mut Replication {
-        &mut self.session.game.replication
+        let (game, _) = self.session.0.parts_mut();
+        &mut game.replication
     }
 }

@@ -358,7 +358,8 @@ fn a_host_without_spare_capacity_still_compares_its_state() {
             );
         }
         for _ in 0..50 {
-            script.session.room.outbox().send(guests[0], RoomMessage::Data(filler.clone()));
+            let (_, room) = script.session.0.parts_mut();
+            room.outbox().send(guests[0], RoomMessage::Data(filler.clone()));
         }
         script.pass(SECOND / 4);
     };
@@ -369,7 +370,8 @@ fn a_host_without_spare_capacity_still_compares_its_state() {
 
     for _ in 0..20 {
         load_line(&mut script, 500);
-        assert!(!script.session.room.outbox().poll_capacity());
+        let (_, room) = script.session.0.parts_mut();
+        assert!(!room.outbox().poll_capacity());
     }
 
     assert!(count!(script.sent(guests[2]), Message::Digest(_) | Message::Checksum(_)) > 0);
