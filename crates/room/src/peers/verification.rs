@@ -21,11 +21,13 @@ pub(crate) struct Context<'a> {
     pub(crate) now: Instant,
     pub(crate) room: RoomId,
     pub(crate) state: &'a RoomState,
-    /// Adds the signatures of the application's own entries in a delta.
-    pub(crate) add_checks: &'a dyn Fn(&[u8], &mut Checks<'_>) -> Result<(), RefusalReason>,
+    pub(crate) add_checks: &'a AddChecks<'a>,
     /// How many guests this player has.
     pub(crate) guests: usize,
 }
+
+/// Adds the signatures of the application's own entries in a delta.
+type AddChecks<'a> = dyn Fn(&[u8], &mut Checks<'_>) -> Result<(), RefusalReason> + 'a;
 
 /// The signatures that a message carries, and the cost of checking the message, counted in signatures. Signed messages
 /// come on the control channel only.

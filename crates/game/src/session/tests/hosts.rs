@@ -17,7 +17,7 @@ use crate::session::rounds::Rounds;
 use crate::{Control, Direction, GameEvent, Opening, limits};
 
 fn may_call_automatically(script: &mut Script) -> bool {
-    let crate::Session { game, room } = &mut script.session;
+    let (game, room) = script.session.0.parts_mut();
     game.with_rounds(room, Rounds::may_call_automatically)
 }
 

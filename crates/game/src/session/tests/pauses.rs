@@ -53,7 +53,7 @@ fn neither_the_podium_nor_the_lobby_is_called_with_the_deadline_of_a_result() {
     let mut script = Script::host(2);
     play_round(&mut script, Control::Start);
     assert!(deadline(&script).is_some());
-    let Session { game, room } = &mut script.session;
+    let (game, room) = script.session.0.parts_mut();
     for control in [Control::EndMatch, Control::ToLobby] {
         let events =
             game.with_rounds(room, |it, context, out| it.handle_control(&control, context, out));

@@ -34,11 +34,12 @@ impl Subject for Session {
     }
 
     fn room(&self) -> &Room {
-        &self.room
+        self.0.room()
     }
 
     fn parts(&mut self) -> (&mut dyn Application, &mut Room) {
-        (&mut self.game, &mut self.room)
+        let (game, room) = self.0.parts_mut();
+        (game, room)
     }
 
     fn wrap(message: Message) -> (Channel, peer::Message) {
@@ -50,7 +51,8 @@ impl Subject for Session {
     }
 
     fn merge(&mut self, delta: &Delta) {
-        self.game.merge_delta(&mut self.room, delta, None);
+        let (game, room) = self.0.parts_mut();
+        game.merge_delta(room, delta, None);
     }
 
     fn presence(players: Vec<Present>) -> Message {

@@ -87,7 +87,7 @@ fn only_live_messages_wait_for_the_next_broadcast() {
     press(&mut script);
 
     let due = script.now + limits::LIVE_INTERVAL;
-    let crate::Session { game, room } = &mut script.session;
+    let (game, room) = script.session.0.parts_mut();
     let awaits = |now| {
         game.replication.awaits_broadcast(&View { now, ..room.view() }, room.requested_wake())
     };
