@@ -13,13 +13,13 @@ mod second_part;
 mod update_notice;
 mod view;
 
-use game::Opening;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::{self, JoinCode};
 use seesaw_protocol::profile::Profile;
+use seesaw_room::Opening;
 use yew::prelude::*;
 
 use self::content::Content;

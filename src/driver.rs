@@ -15,12 +15,12 @@ mod view;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Action, Config, Control, GameEvent, Session};
+use game::{Action, Control, GameEvent, Session};
 use gloo::events::EventListener;
 use seesaw_protocol::name::Name;
-use seesaw_room::Input;
 use seesaw_room::engine::{Engine, Queued, Transfer};
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Config, Input};
 use seesaw_yew::shell::platform::{self, Platform};
 use seesaw_yew::shell::queue::InputQueue;
 use yew::Callback;

@@ -33,10 +33,11 @@ mod window_state;
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, GameEvent, GameProfile};
+use game::{Control, GameEvent, GameProfile};
 use gloo::timers::callback::Timeout;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::profile::Profile;
+use seesaw_room::{Connection, Ending};
 use yew::prelude::*;
 
 use self::confirmation::Confirmation;

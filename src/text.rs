@@ -38,10 +38,10 @@ mod statistics;
 mod words;
 
 use game::party::Light;
-use game::{Connection, Direction, GameEvent, Phase, PlayerSnapshot, RefusalReason, Snapshot};
+use game::{Direction, GameEvent, Phase, PlayerSnapshot, Snapshot};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::DecodeError;
-use seesaw_room::Event;
+use seesaw_room::{Connection, Event, RefusalReason};
 
 use self::pause::waiting_in_pause;
 use crate::view_model::{self, GameMode, News};

@@ -1,11 +1,11 @@
 //! The state of a person who has opened a game's link and is asked for a name. If another tab of the browser already
 //! has a player in that game, the person can continue as that player, or join as a second player.
 
-use game::Opening;
 use gloo::events::EventListener;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Profile};
+use seesaw_room::Opening;
 use yew::Callback;
 
 use super::own_players::{OwnPlayers, Tab};

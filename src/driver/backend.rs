@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use game::{Config, Direction, GameEvent, Opening};
+use game::{Direction, GameEvent};
 use practice::Practice;
 use seesaw_protocol::id::{Address, PlayerId, RoomId};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::Task;
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Config, Input, Opening};
 use seesaw_yew::shell::net;
 use seesaw_yew::shell::platform::Platform;
 

@@ -1,8 +1,9 @@
 //! Reads a [`GameView`] from a session and its transport.
 
-use game::{Caveats, Connection, Session};
+use game::{Caveats, Session};
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
+use seesaw_room::Connection;
 use seesaw_room::engine::Engine;
 use seesaw_room::transport::{Transport, WebRtc};
 

@@ -99,7 +99,7 @@ mod tests {
                 (Duration::from_millis(480), Direction::Right),
             ],
         };
-        let encoded = encode_round(&round, &game::profile("Ana", colour).unwrap()).unwrap();
+        let encoded = encode_round(&round, &seesaw_room::profile("Ana", colour).unwrap()).unwrap();
         Ghost::decode(&encoded).unwrap()
     }
 

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Opening, Snapshot};
+use game::{Control, Snapshot};
 use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use seesaw_proof::ideal;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation, Profile};
+use seesaw_room::{Connection, Ending, Opening};
 use yew::Callback;
 
 use super::challenge::{self, Opposition};

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Snapshot};
+use game::{Control, Snapshot};
 use gloo::events::EventListener;
 use practice::Ghost;
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::profile::{Colour, Profile};
+use seesaw_room::{Connection, Ending};
 use yew::Callback;
 
 use super::hosted_lobby::HostedLobby;

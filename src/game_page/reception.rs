@@ -1,8 +1,9 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
+use game::Admission;
 use game::reception::{Keeper, Member, Situation};
-use game::{Admission, Connection};
 use seesaw_protocol::join_code::JoinCode;
+use seesaw_room::Connection;
 use yew::Callback;
 
 use super::playing::Playing;

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Snapshot, StartGate};
+use game::{Control, Snapshot, StartGate};
+use seesaw_room::{Connection, Ending};
 use yew::prelude::*;
 
 use super::controls::{friends_label, reactions, sound_offer};

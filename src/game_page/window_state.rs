@@ -1,7 +1,7 @@
 //! What a game page knows about its window and its device's network.
 
-use game::Connection;
 use gloo::events::EventListener;
+use seesaw_room::Connection;
 use yew::prelude::*;
 
 use crate::browser::{focus, online, reachable_origin};

@@ -3,7 +3,8 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Phase, Snapshot};
+use game::{Control, Phase, Snapshot};
+use seesaw_room::Connection;
 use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, after_result, end_match, rest, trouble};

@@ -7,8 +7,7 @@ use std::rc::Rc;
 use game::settings::{Settings, Twist};
 use game::team::Team;
 use game::{
-    Admission, Connection, Control, GameProfile, Phase, PlayerSnapshot, Snapshot, StartGate,
-    TeamSnapshot,
+    Admission, Control, GameProfile, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
 };
 use gloo::timers::future::TimeoutFuture;
 use seesaw_protocol::id::{PlayerId, RoomId};
@@ -16,6 +15,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation, Profile};
+use seesaw_room::Connection;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlDocument, HtmlElement, HtmlInputElement};

@@ -3,7 +3,8 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Phase, Snapshot};
+use game::{Phase, Snapshot};
+use seesaw_room::Connection;
 use yew::prelude::*;
 
 use super::round::round_on_tv;

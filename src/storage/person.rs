@@ -75,10 +75,10 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn a_colour_that_the_game_gave_is_not_remembered() {
-        remember(&game::profile("Ana", 3).unwrap());
-        let [given, renamed] = ["Ana", "Ann"].map(|name| game::profile(name, 5).unwrap());
+        remember(&seesaw_room::profile("Ana", 3).unwrap());
+        let [given, renamed] = ["Ana", "Ann"].map(|name| seesaw_room::profile(name, 5).unwrap());
         remember_change(&given, &renamed);
-        assert_eq!(suggestion(), game::profile("Ann", 3).unwrap());
+        assert_eq!(suggestion(), seesaw_room::profile("Ann", 3).unwrap());
         for key in [NAME_KEY, COLOUR_KEY] {
             Memory::Person.forget(key);
         }

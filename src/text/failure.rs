@@ -1,7 +1,7 @@
 //! Strings about failures, each with the ways out that the page offers.
 
 use game::reception::Answer;
-use game::{Connection, Ending};
+use seesaw_room::{Connection, Ending};
 
 use super::Words;
 use crate::view_model::Obstacle;

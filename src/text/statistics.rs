@@ -3,9 +3,10 @@
 use core::fmt::Display;
 use core::time::Duration;
 
-use game::{Connection, SessionStatistics, Snapshot};
+use game::Snapshot;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Channel;
+use seesaw_room::{Connection, SessionStatistics};
 
 use super::{Words, failure, fill};
 use crate::view_model::{Flow, Statistics, is_blind};
@@ -126,7 +127,7 @@ mod tests {
         let mut now = statistics_at(1_000);
         now.traffic.sends(Channel::Live, 20);
         now.frames = 60;
-        now.relayed = vec![game::LinkId(2)];
+        now.relayed = vec![seesaw_room::LinkId(2)];
         let lines = [
             "Connected",
             "You: Ben, incarnation 0",

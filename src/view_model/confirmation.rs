@@ -1,6 +1,7 @@
 //! Which controls ask the player first, because a match runs and they can't be taken back.
 
-use game::{Connection, Control};
+use game::Control;
+use seesaw_room::Connection;
 
 use super::effect::{GameMode, Shown};
 

@@ -6,13 +6,13 @@ use std::rc::Rc;
 use game::gesture::Reaction;
 use game::settings::Settings;
 use game::stage::RoundId;
-use game::{Connection, Ending, GameEvent, RefusalReason, Snapshot, StartGate};
+use game::{GameEvent, Snapshot, StartGate};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::DecodeError;
 use seesaw_protocol::profile::Colour;
-use seesaw_room::Event;
+use seesaw_room::{Connection, Ending, Event, RefusalReason};
 
 use super::game_view::GameView;
 use super::results::early_end::was_ended_early;

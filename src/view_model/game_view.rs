@@ -4,9 +4,10 @@ use std::rc::Rc;
 
 use game::rules::Outcome;
 use game::stage::RoundId;
-use game::{Connection, Phase, Snapshot};
+use game::{Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
+use seesaw_room::Connection;
 
 use super::results::scorecard::Scorecard;
 use super::shared::page::Page;

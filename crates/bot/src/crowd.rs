@@ -10,12 +10,13 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use game::limits::{FINAL_PATIENCE, INPUT_QUEUE};
+use game::limits::{FINAL_TIMEOUT, INPUT_QUEUE};
 use game::settings::Settings;
-use game::{Action, Control, Ending, Opening, Session};
+use game::{Action, Control, Session};
 use practice::random::Rng;
 use seesaw_room::engine::{Engine, Queued};
 use seesaw_room::transport::Transport;
+use seesaw_room::{Ending, Opening};
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
@@ -293,7 +294,7 @@ impl Crowd {
             }
             PlayerNews::Podium { is_settled } => {
                 if !std::mem::replace(&mut self.is_match_over, true) {
-                    self.settled_at = Some(Instant::now() + FINAL_PATIENCE);
+                    self.settled_at = Some(Instant::now() + FINAL_TIMEOUT);
                 }
                 if is_settled {
                     self.conclude(on_news);

@@ -1,6 +1,6 @@
 //! The messages that explain why a bot could not join a game, or has left it.
 
-use game::Ending;
+use seesaw_room::Ending;
 
 /// Describes an ending, in words that are printed after a bot's name.
 #[must_use]

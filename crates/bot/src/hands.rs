@@ -56,21 +56,21 @@ impl Hands {
             return None;
         };
         if self.round.replace(*round) != Some(*round) {
-            let starts = now + starts_at.saturating_since(session.game_time(now));
+            let starts = now + starts_at.saturating_since(session.room_time(now));
             let micros = u64::try_from(self.pause.as_micros()).unwrap_or(u64::MAX);
             self.press_at = Some(starts + MARGIN + Duration::from_micros(self.rng.below(micros)));
         }
         // A bot that has only just joined learns of the round before it has read the host's clock.
-        let countdown = starts_at.saturating_since(session.game_time(now));
+        let countdown = starts_at.saturating_since(session.room_time(now));
         if !countdown.is_zero() {
             self.press_at = self.press_at.map(|at| at.min(now + countdown + MARGIN + self.pause));
         }
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
-            if session.game_time(now) + MARGIN >= ends_at {
+            if session.room_time(now) + MARGIN >= ends_at {
                 self.press_at = None;
                 break;
             }
-            let since_start = session.game_time(at).saturating_since(starts_at);
+            let since_start = session.room_time(at).saturating_since(starts_at);
             if let Some(wait) = session.lights().and_then(|it| self.attention.wait(it, since_start))
             {
                 self.press_at = Some(at + wait);
@@ -80,7 +80,7 @@ impl Hands {
             let percent = u32::try_from(percent).expect("it is about a hundred");
             self.press_at = Some(at + self.pause * percent / 100);
             // The session may have learned only now that the round begins later.
-            if session.game_time(at) >= starts_at {
+            if session.room_time(at) >= starts_at {
                 self.last = match self.last {
                     Direction::Left => Direction::Right,
                     Direction::Right => Direction::Left,

@@ -2,11 +2,11 @@
 
 use core::time::Duration;
 
-use game::{Config, Opening};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::profile::Profile;
+use seesaw_room::{Config, Opening};
 
 use crate::keys::KeyPair;
 
@@ -36,7 +36,8 @@ impl Identity {
         let colour = u8::try_from(number % 256).expect("the remainder is a byte");
         Ok(Self {
             keys: KeyPair::new(private),
-            profile: game::profile(&format!("Bot {number}"), colour).expect("the name is visible"),
+            profile: seesaw_room::profile(&format!("Bot {number}"), colour)
+                .expect("the name is visible"),
             token: format!("{:032x}", u128::from_be_bytes(token)),
             secret: Secret(secret),
             seed: getrandom::u64()?,

@@ -1,9 +1,8 @@
 //! A player's key pair of Ed25519 (RFC 8032), which lives as long as the process.
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
-use game::Command;
 use seesaw_proof::key::{self, Check, PublicKey};
-use seesaw_room::Input;
+use seesaw_room::{Command, Input};
 
 /// A key pair.
 pub(crate) struct KeyPair(SigningKey);
@@ -46,9 +45,9 @@ fn is_valid(check: &Check) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use game::LinkId;
     use seesaw_proof::hash::Purpose;
     use seesaw_proof::key::Statement;
+    use seesaw_room::LinkId;
 
     #[test]
     fn a_signature_is_valid_for_its_own_statement_and_key_only() {

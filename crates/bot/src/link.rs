@@ -3,12 +3,12 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use game::{Action, LinkId};
+use game::Action;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::signalling::{Candidate, Description};
-use seesaw_room::Input;
 use seesaw_room::engine::Queued;
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Input, LinkId};
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::time::{Instant, sleep_until, timeout};

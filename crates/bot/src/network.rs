@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use game::{Command, LinkId, SocketId};
 use seesaw_protocol::peer::Channel;
-use seesaw_room::Input;
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Command, Input, LinkId, SocketId};
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
 use tracing::Instrument as _;

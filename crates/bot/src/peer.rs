@@ -6,11 +6,10 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use game::LinkId;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::signalling;
 use seesaw_protocol::transport::PACKET_BYTES;
-use seesaw_room::Input;
+use seesaw_room::{Input, LinkId};
 use str0m::change::{SdpAnswer, SdpOffer, SdpPendingOffer};
 use str0m::channel::{ChannelConfig, ChannelId, Reliability};
 use str0m::net::{Protocol, Receive, Transmit};

@@ -5,14 +5,11 @@ use std::mem::replace;
 use std::rc::Rc;
 
 use game::stage::RoundId;
-use game::{
-    Action, Connection, Control, Ending, LeadershipRole, Phase, Session, Snapshot, StartGate,
-    Writer,
-};
+use game::{Action, Control, Phase, Session, Snapshot, StartGate, Writer};
 use seesaw_protocol::profile::{COLOURS, Colour, Profile};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::{Engine, Queued, Task};
+use seesaw_room::{Connection, Ending, Input, LeadershipRole};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
 
@@ -230,7 +227,7 @@ impl Player {
 /// The round that the session plays at `now`; `None` outside of a round, and once the session has ended.
 fn running_round(session: &Session, now: Instant) -> Option<RoundId> {
     let has_ended = session.leadership().role == LeadershipRole::Ended;
-    if has_ended || !session.playing_time()?.contains(&session.game_time(now)) {
+    if has_ended || !session.playing_time()?.contains(&session.room_time(now)) {
         return None;
     }
     Some(session.state().stage()?.round)

@@ -4,14 +4,13 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use futures_util::{SinkExt, StreamExt};
-use game::SocketId;
 use seesaw_protocol::limits::SIGNAL_BYTES;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload, SERIALIZATION};
-use seesaw_room::Input;
 use seesaw_room::logging::server_text;
 use seesaw_room::transport::Incoming;
 use seesaw_room::transport::limits::SOCKET_BACKLOG_BYTES;
+use seesaw_room::{Input, SocketId};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio_tungstenite::tungstenite::Message;

@@ -2,10 +2,10 @@
 
 use std::ops::{AddAssign, Sub};
 
-use game::{Command, GameEvent, LeadershipRole, LinkId, Session};
+use game::{GameEvent, Session};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::Transfer;
+use seesaw_room::{Command, Input, LeadershipRole, LinkId};
 
 /// Messages, and the bytes in them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

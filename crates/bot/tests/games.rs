@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use bot::crowd::{CrowdError, Hosting, News, Options, play};
 use bot::{GameAddress, RoundReport};
-use game::Ending;
 use game::settings::Settings;
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
+use seesaw_room::Ending;
 use server::{Config, Server};
 use tokio::sync::Notify;
 use tokio::task::LocalSet;

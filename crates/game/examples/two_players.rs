@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{Action, Connection, Control, Direction, Phase, Session, Snapshot};
+use game::{Action, Control, Direction, Phase, Session, Snapshot};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::id::{Address, RoomId};
@@ -14,7 +14,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::signalling::{Description, Envelope, Kind};
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Task};
-use seesaw_room::{Command, Config, Input, LinkId, Opening, SocketId};
+use seesaw_room::{Command, Config, Connection, Input, LinkId, Opening, SocketId};
 
 const ADA: usize = 0;
 const BEN: usize = 1;
@@ -88,7 +88,7 @@ impl Relay {
             key: seesaw_proof::ideal::key(index as u64),
             incarnation: 0,
             token: format!("{name}'s secret"),
-            profile: game::profile(name, 0).expect("the name is visible"),
+            profile: seesaw_room::profile(name, 0).expect("the name is visible"),
             opening,
             saved: None,
             saved_age: Duration::ZERO,

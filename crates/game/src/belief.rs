@@ -32,7 +32,7 @@ pub(crate) struct HostDeltaFilter<'a> {
     /// The state before the delta.
     pub(crate) state: &'a GameState,
     /// The game's time, if this guest has compared its clock with anybody's.
-    pub(crate) game_time: Option<RoomTime>,
+    pub(crate) room_time: Option<RoomTime>,
     /// The time on this guest's own clock.
     pub(crate) now: Instant,
 }
@@ -80,7 +80,7 @@ impl HostDeltaFilter<'_> {
             return true;
         }
         let is_term_known = Some(record.term) <= highest_term;
-        if !plausible::is_stage_possible(record, self.game_time) || !is_term_known {
+        if !plausible::is_stage_possible(record, self.room_time) || !is_term_known {
             return false;
         }
         let known_match = known_stage.map(|stage| stage.round.match_no);
@@ -98,7 +98,7 @@ impl HostDeltaFilter<'_> {
     ) -> bool {
         let round = delta.round;
         // A guest that does not know the time assumes that the round has been played to its end.
-        let now = self.game_time.unwrap_or(RoomTime::from_micros(u64::MAX));
+        let now = self.room_time.unwrap_or(RoomTime::from_micros(u64::MAX));
         let playing_time = stage.and_then(|stage| {
             // A player may also have played this round in a partitioned group. A guest can't tell who has, so it allows
             // every player the presses of one extra round length.
@@ -166,7 +166,7 @@ mod tests {
             ..Delta::default()
         });
         let now = Instant::from_micros(0);
-        let filter = HostDeltaFilter { state: &state, game_time: None, now };
+        let filter = HostDeltaFilter { state: &state, room_time: None, now };
         let refused = filter.screen(&mut delta, &mut MatchRateLimit::new(now));
         (delta, refused)
     }
@@ -175,7 +175,7 @@ mod tests {
         let replicas = replicas.map(replica);
         let commitment = |replica| Commitment {
             replica,
-            most_presses: 0,
+            max_presses: 0,
             roots: Default::default(),
             signed_by: None,
         };

@@ -17,8 +17,7 @@ pub struct Commitment {
     /// The replica.
     pub replica: Replica,
     /// The most presses that the replica can make in the round.
-    #[doc(alias = "max_presses")]
-    pub most_presses: u32,
+    pub max_presses: u32,
     /// The roots of the chains, in the order of [`ChainKind::ALL`].
     pub roots: [Element; 3],
     /// The player's signature of [`statement`](Self::statement). `None` while signing is pending; the replica does not
@@ -32,14 +31,14 @@ impl Commitment {
     pub fn statement(&self, round: RoundId) -> Statement {
         let context = context(round, self.replica);
         let [positive, negative, seal] = self.roots.map(<[u8; 8]>::from);
-        let max_presses = self.most_presses.to_be_bytes();
+        let max_presses = self.max_presses.to_be_bytes();
         let parts: [&[u8]; 5] = [&context, &max_presses, &positive, &negative, &seal];
         Statement::new(Purpose::Commitment, &parts)
     }
 }
 
 /// The end of a replica's count in a round: its player adds nothing more. The final number of presses is
-/// [`Commitment::most_presses`] minus `unused`.
+/// [`Commitment::max_presses`] minus `unused`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Seal {
     /// The replica.

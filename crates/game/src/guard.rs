@@ -50,13 +50,13 @@ use core::time::Duration;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::RefusalReason;
 
 use crate::delta::{Count, Delta, RoundDelta};
 use crate::limits;
 use crate::stage::{RoundId, StageRecord};
 use crate::state::GameState;
 use crate::{pace, plausible};
-use seesaw_room::RefusalReason;
 
 /// How a guest's delta reached the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,7 +86,7 @@ pub struct Guard<'a> {
     pub held: &'a GameState,
     /// The host's own term.
     pub term: Term,
-    /// The game's time by the most advanced clock that the host has followed ([`Clock::latest`](crate::Clock::latest)).
+    /// The game's time by the most advanced clock that the host has followed ([`Clock::latest`](seesaw_room::Clock::latest)).
     pub now: RoomTime,
     /// The guest at the other end of the link.
     pub guest: Replica,

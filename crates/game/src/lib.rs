@@ -8,7 +8,8 @@
 //! are none:
 //!
 //! ```
-//! use game::{Action, Config, Control, Opening, Session};
+//! use game::{Action, Control, Session};
+//! use seesaw_room::{Config, Opening};
 //! use seesaw_proof::key::Secret;
 //! use seesaw_protocol::id::RoomId;
 //! use seesaw_protocol::invitation::Invitation;
@@ -21,7 +22,7 @@
 //!     key: seesaw_proof::ideal::key(2),
 //!     incarnation: 0,
 //!     token: "a secret of this tab".into(),
-//!     profile: game::profile("Ada", 0).expect("the name is visible"),
+//!     profile: seesaw_room::profile("Ada", 0).expect("the name is visible"),
 //!     opening: Opening::Create,
 //!     saved: None,
 //!     saved_age: core::time::Duration::ZERO,
@@ -93,10 +94,6 @@ pub use changes::{Changes, MergeOutcome};
 pub use event::GameEvent;
 pub use pace::max_presses;
 pub use profile::GameProfile;
-pub use seesaw_room::{
-    Clock, ClockJump, Command, Config, Connection, Ending, Keys, Leadership, LeadershipRole,
-    LinkId, LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
-};
 pub use session::{Session, application_id};
 pub use snapshot::{
     Away, Caveats, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,

@@ -8,13 +8,13 @@ use seesaw_protocol::limits::PLAYERS;
 pub(crate) use seesaw_room::limits::AWAY_TIME;
 pub use seesaw_room::limits::{
     ABSENT_RETRY, ANSWER_BYTES, BACKLOG, BACKOFF, BEACON_INTERVAL, BEACON_SOCKETS, BEACON_TIMEOUT,
-    BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_PATIENCE, CLAIMS, CLOCK_BURST,
+    BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_TIMEOUT, CLAIMS, CLOCK_BURST,
     CLOCK_BURST_INTERVAL, CLOCK_INTERVAL, CLOCK_RETRY, CLOCK_STEP, CONFIRMING_INTERVAL,
     CONFIRMING_PINGS, DIGESTS, DISCOVERY_RETRY, EARLY_MESSAGES, ENTRIES_PER_MESSAGE, EVENTS,
     FALSE_PROOFS, FIRST_TERM, FIRST_TIME, GUEST_QUIET, HAND_BACK_INTERVAL, HAND_BACK_PAUSE,
     HAND_BACK_TIME, HANDSHAKE_TIMEOUT, HOST_ADDRESS_RETRY, HOST_ADDRESSES, ICE_RESTART_AFTER,
     INCARNATION_JUMP, INPUT_QUEUE, LATE_MESSAGES as LATE_COUNTS, LATE_TICK, LATEST_TIME,
-    LINK_TIMEOUT, LINKS, LONE_WATCH_QUIET, LONGEST_STALL, MEMBERS, MESSAGES, NEW_HOST_PATIENCE,
+    LINK_TIMEOUT, LINKS, LONE_WATCH_QUIET, MAX_STALL, MEMBERS, MESSAGES, NEW_HOST_TIMEOUT,
     NEXT_HOST_ADDRESS_AFTER, NO_ROUTE_SWEEPS as NO_ROUTE_ROUNDS, OFFERS, OWN_TERM_COST, PING_RETRY,
     PING_TIMEOUT, PINGS, PULLS, REFUSALS, RELAYED_SUSPICION, RELAYED_TIMEOUT, RELOAD_TIME, Rate,
     SAVE_INTERVAL, SEATS, SERVER_ATTEMPTS, SHORT_ABSENCE, SIGNATURES, SILENCE_AT_CLAIM,
@@ -89,8 +89,7 @@ pub(crate) const FORWARDING: Duration = Duration::from_secs(20);
 
 /// For how long a result stays provisional for a connected player whose count is missing. By then a stalled link has
 /// recovered or was closed ([`RELAYED_TIMEOUT`]). Without this bound one player could withhold every result.
-#[doc(alias = "FINAL_TIMEOUT")]
-pub const FINAL_PATIENCE: Duration = Duration::from_secs(12);
+pub const FINAL_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// A correction that was shown for less than this, because the next round began, is shown again with the next result.
 pub(crate) const TIME_TO_READ: Duration = Duration::from_secs(2);
@@ -102,8 +101,7 @@ pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 // Pauses.
 
 /// How long the game waits for the host when all other players are ready to go on.
-#[doc(alias = "HOST_TIMEOUT")]
-pub const HOST_PATIENCE: Duration = Duration::from_secs(10);
+pub const HOST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a result waits for the host's answer to a newcomer who knocks. Anybody with the code can knock, so a pause
 /// waits only once.
@@ -117,7 +115,7 @@ pub(crate) const ARRIVAL_TIME: Duration = Duration::from_secs(8);
 pub const DEADLINE_AHEAD: Duration = Duration::from_secs(60 + 30);
 
 /// A deadline of a pause that passed this long ago was missed, and [`POSTPONED`] follows. A host
-/// may be late by [`NEW_HOST_PATIENCE`].
+/// may be late by [`NEW_HOST_TIMEOUT`].
 pub const DEADLINE_MISSED_AFTER: Duration = Duration::from_secs(4);
 
 /// How long a pause goes on after a missed deadline.

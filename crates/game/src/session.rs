@@ -163,7 +163,7 @@ impl Session {
 
     /// The room's time, as this session estimates it.
     #[must_use]
-    pub fn game_time(&self, now: Instant) -> RoomTime {
+    pub fn room_time(&self, now: Instant) -> RoomTime {
         self.room().view().clock.shared(now)
     }
 

@@ -54,7 +54,7 @@ impl Writer {
         let chains =
             ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, max_presses));
         let roots = chains.each_ref().map(Chain::root);
-        let commitment = Commitment { replica, most_presses: max_presses, roots, signed_by: None };
+        let commitment = Commitment { replica, max_presses, roots, signed_by: None };
         Self {
             round,
             chains,
@@ -243,6 +243,6 @@ impl Writer {
 
     /// How many more presses the commitment allows after these. `None` if these already exceed it.
     fn unused_presses(&self, positive: u32, negative: u32) -> Option<u32> {
-        self.commitment.most_presses.checked_sub(positive.checked_add(negative)?)
+        self.commitment.max_presses.checked_sub(positive.checked_add(negative)?)
     }
 }

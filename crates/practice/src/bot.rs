@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{Action, Config, Direction, GameEvent, Opening, Session};
+use game::{Action, Direction, GameEvent, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
@@ -11,8 +11,8 @@ use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};
+use seesaw_room::{Config, Input, Opening};
 
 use crate::attention::Attention;
 use crate::opponent::{Hands, Opponent};
@@ -122,7 +122,7 @@ impl Bot {
         let ends_at = starts_at + settings.round_length();
         if self.round != Some(round) {
             self.round = Some(round);
-            let starts = now + starts_at.saturating_since(self.session.game_time(now));
+            let starts = now + starts_at.saturating_since(self.session.room_time(now));
             self.press_at = self.hands.start_round().map(|wait| starts + wait);
             if let Some(pacer) = &mut self.pacer {
                 pacer.start_round();
@@ -131,14 +131,14 @@ impl Bot {
 
         // Each press keeps its scheduled time, so a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
-            let since_start = self.session.game_time(at).saturating_since(starts_at);
+            let since_start = self.session.room_time(at).saturating_since(starts_at);
             if let Some(lights) = self.session.lights()
                 && let Some(wait) = self.attention.wait(lights, since_start)
             {
                 self.press_at = Some(at + wait);
                 continue;
             }
-            if self.session.game_time(at) >= ends_at {
+            if self.session.room_time(at) >= ends_at {
                 self.press_at = None;
                 return;
             }

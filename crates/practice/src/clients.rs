@@ -24,7 +24,7 @@ use core::time::Duration;
 use std::collections::BTreeSet;
 
 use game::message::Message;
-use game::{Action, Config, Control, Direction, GameEvent, LinkId, Opening, Session, Snapshot};
+use game::{Action, Control, Direction, GameEvent, Session, Snapshot};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::ideal;
 use seesaw_proof::key::{PublicKey, Secret};
@@ -32,9 +32,9 @@ use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Queued};
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Config, Input, LinkId, Opening};
 
 use crate::loopback::Loopback;
 use crate::signatures::{IDEAL, Signatures};
@@ -72,7 +72,8 @@ pub fn config(index: usize, opening: Opening) -> Config {
         key: key(index),
         incarnation: 0,
         token: format!("token {index}"),
-        profile: game::profile(&format!("P{index}"), 0).expect("a letter and digits are a name"),
+        profile: seesaw_room::profile(&format!("P{index}"), 0)
+            .expect("a letter and digits are a name"),
         opening,
         saved: None,
         saved_age: Duration::ZERO,

@@ -7,7 +7,7 @@ use game::commitment::Commitment;
 use game::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
 use game::message::{self, Message};
 use game::stage::{RoundId, StageRecord};
-use game::{GameState, Opening, Writer};
+use game::{GameState, Writer};
 use seesaw_proof::chain::ELEMENT_BYTES;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{SignedBy, Statement};
@@ -15,6 +15,7 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::membership::{Member, Removal};
 use seesaw_protocol::profile::{Profile, StampedProfile};
 use seesaw_protocol::term::{Claim, Term};
+use seesaw_room::Opening;
 
 use crate::clients::{config, key, player};
 

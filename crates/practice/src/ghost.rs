@@ -97,7 +97,7 @@ impl Ghost {
     /// The same round with another name and colour. If `name` has no visible character, the ghost is unchanged.
     #[must_use]
     pub fn renamed(mut self, name: &str, colour: Colour) -> Self {
-        if let Ok(profile) = game::profile(name, colour.into()) {
+        if let Ok(profile) = seesaw_room::profile(name, colour.into()) {
             self.profile = profile;
         }
         self
@@ -191,7 +191,7 @@ impl Ghost {
         }
         let (name, presses) = rest.split_at_checked(name_len.into()).ok_or(GhostError::Damaged)?;
         let name = core::str::from_utf8(name).map_err(|_| GhostError::Damaged)?;
-        let profile = game::profile(name, colour).map_err(|_| GhostError::Damaged)?;
+        let profile = seesaw_room::profile(name, colour).map_err(|_| GhostError::Damaged)?;
         Self { profile, round_secs, presses: unpack(presses) }.checked()
     }
 }
@@ -274,7 +274,7 @@ mod tests {
     fn ghost(secs: u8, presses: &[(u64, bool)]) -> Result<Ghost, GhostError> {
         let presses =
             presses.iter().map(|&(millis, left)| (Duration::from_millis(millis), direction(left)));
-        Ghost::new(game::profile("Ana", 3).unwrap(), secs, presses)
+        Ghost::new(seesaw_room::profile("Ana", 3).unwrap(), secs, presses)
     }
 
     /// A round of `secs` seconds with `per_second` presses a second, left and right in turn.
@@ -297,7 +297,7 @@ mod tests {
                 (Duration::from_millis(at), direction(left))
             });
             let presses: Vec<_> = presses.take_while(|(at, _)| at.as_secs() < 60).collect();
-            let ghost = Ghost::new(game::profile(&name, colour).unwrap(), 60, presses).unwrap();
+            let ghost = Ghost::new(seesaw_room::profile(&name, colour).unwrap(), 60, presses).unwrap();
             prop_assert_eq!(Ghost::decode(&ghost.encode()), Ok(ghost.clone()));
             prop_assert_eq!(Ghost::decode(&ghost.encode().to_uppercase()), Ok(ghost));
         }

@@ -7,7 +7,8 @@
 //!
 //! ```
 //! use core::time::Duration;
-//! use game::{Action, Config, Control, Opening, Phase, Session};
+//! use game::{Action, Control, Phase, Session};
+//! use seesaw_room::{Config, Opening};
 //! use practice::{Opponent, Practice};
 //! use seesaw_proof::key::Secret;
 //! use seesaw_protocol::id::RoomId;
@@ -33,7 +34,7 @@
 //! let mut now = Instant::from_micros(0);
 //! let game = RoomId::from_random(1);
 //! let bots = ["Ben", "Cleo", "Dan"].into_iter().zip(1..);
-//! let profiles = bots.map(|(name, colour)| game::profile(name, colour).expect("a fine name"));
+//! let profiles = bots.map(|(name, colour)| seesaw_room::profile(name, colour).expect("a fine name"));
 //! let opponents = profiles.map(Opponent::Simulated);
 //! let key = seesaw_proof::ideal::key(2);
 //! let mut practice = Practice::new(game, key, opponents, 42, now);
@@ -42,7 +43,7 @@
 //!     key,
 //!     incarnation: 0,
 //!     token: String::new(),
-//!     profile: game::profile("Ada", 0).expect("a fine name"),
+//!     profile: seesaw_room::profile("Ada", 0).expect("a fine name"),
 //!     opening: Opening::Create,
 //!     saved: None,
 //!     saved_age: Duration::ZERO,

@@ -7,10 +7,9 @@
 
 use std::collections::VecDeque;
 
-use game::{Command, LinkId, SocketId};
 use seesaw_protocol::id::Address;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
-use seesaw_room::Input;
+use seesaw_room::{Command, Input, LinkId, SocketId};
 
 /// One client's end of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

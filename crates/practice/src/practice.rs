@@ -1,12 +1,12 @@
 //! A practice game: the bots around a player's session, and the network that connects them.
 
-use game::{Command, Direction};
+use game::Direction;
 use seesaw_proof::key::PublicKey;
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::Task;
+use seesaw_room::{Command, Input};
 
 use crate::bot::Bot;
 use crate::loopback::Loopback;

@@ -1,9 +1,8 @@
 //! Answers a session's commands to sign and to verify, for sessions that run in one process.
 
-use game::Command;
 use seesaw_proof::ideal;
 use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
-use seesaw_room::Input;
+use seesaw_room::{Command, Input};
 
 /// How the sessions of one process sign and verify.
 #[derive(Clone, Copy, Debug)]

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Action, Control, Direction, Opening, Phase, Session, Snapshot, StartGate};
+use game::{Action, Control, Direction, Phase, Session, Snapshot, StartGate};
 use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};
+use seesaw_room::{Input, Opening};
 
 /// A player's tab: a session in a practice, driven as the app's driver does it.
 struct Tab {
@@ -82,7 +82,7 @@ impl Tab {
 }
 
 fn simulated(bots: u8) -> impl Iterator<Item = Opponent> {
-    let profile = |index| game::profile(&format!("Bot {index}"), index).expect("a name");
+    let profile = |index| seesaw_room::profile(&format!("Bot {index}"), index).expect("a name");
     (0..bots).map(profile).map(Opponent::Simulated)
 }
 
@@ -114,7 +114,7 @@ fn adaptive_bots_make_a_close_round_for_a_child_and_for_a_fast_player() {
 
 #[test]
 fn the_partner_of_a_duel_counts_in_a_replica_of_its_own() {
-    let ben = game::profile("Ben", 1).expect("a name");
+    let ben = seesaw_room::profile("Ben", 1).expect("a name");
     let mut tab = Tab::of(|now| Practice::duel(GAME, key(0), ben, 5, now));
     tab.control(Control::Start);
     tab.pass(Duration::from_secs(4));
@@ -221,7 +221,7 @@ fn a_ghost_presses_in_every_round_as_the_person_did() {
         let direction = if n % 3 == 0 { Direction::Left } else { Direction::Right };
         (Duration::from_millis(n * 249), direction)
     });
-    let profile = game::profile("Ana", 1).expect("a name");
+    let profile = seesaw_room::profile("Ana", 1).expect("a name");
     let ghost = Ghost::new(profile, 15, presses).expect("a possible round");
     let mut tab = Tab::against([Opponent::Recorded(ghost)]);
     for control in [Control::Start, Control::Next] {

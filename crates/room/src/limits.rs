@@ -117,8 +117,7 @@ pub const LATE_TICK: Duration = Duration::from_millis(50);
 
 /// A page that has had no input at all for longer than this was not stalled, but has slept. Its timeouts are not
 /// extended, because its peers have given it up by then.
-#[doc(alias = "MAX_STALL")]
-pub const LONGEST_STALL: Duration = RELAYED_TIMEOUT;
+pub const MAX_STALL: Duration = RELAYED_TIMEOUT;
 
 /// The longest stall for which a page lets its peers' token buckets fill beyond their bursts. The user's input keeps
 /// the links of a stalled page open, and everything that the peers have sent meanwhile then arrives at once.
@@ -248,8 +247,7 @@ pub const ABSENT_RETRY: Duration = Duration::from_secs(5);
 pub const STANDBY_RETRY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
 /// How long the other guests wait for a successor's claim before it is the next one's turn.
-#[doc(alias = "CLAIM_TIMEOUT")]
-pub const CLAIM_PATIENCE: Duration = Duration::from_millis(1_500);
+pub const CLAIM_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// A player that takes the host's place closes its links with players who have not answered a ping for this
 /// long.
@@ -261,8 +259,7 @@ pub(crate) const OUTBID_PAUSE: Duration = Duration::from_secs(1);
 
 /// For how long a host that has just taken over, or was alone, waits for players who were connected before.
 /// Until then its application should take no decision that needs them.
-#[doc(alias = "NEW_HOST_TIMEOUT")]
-pub const NEW_HOST_PATIENCE: Duration = Duration::from_secs(3);
+pub const NEW_HOST_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A host that was lost gets its place back if its page is loaded again within this time.
 pub const HAND_BACK_TIME: Duration = Duration::from_secs(30);

@@ -356,7 +356,7 @@ impl Room {
     /// Lets the application send its unreplicated messages, and announces the players who have come or left.
     fn advance_announcements(&mut self, app: &mut dyn Application) {
         self.send_postponed_presence(app);
-        app.advance(self, Step::Audience);
+        app.advance(self, Step::Announce);
         self.membership.advance(self.now, app.state(), &mut self.outbox);
     }
 

@@ -24,7 +24,7 @@ pub struct StallDetector {
 impl StallDetector {
     /// Records an input of a page that had asked to be woken at `wake`. `is_timer_or_message` is
     /// [`Input::shows_listening`](crate::Input::shows_listening). Returns for how long the page was stalled since the
-    /// previous input. A gap beyond [`limits::LONGEST_STALL`] is a sleep, and counts as zero.
+    /// previous input. A gap beyond [`limits::MAX_STALL`] is a sleep, and counts as zero.
     pub fn record(
         &mut self,
         now: Instant,
@@ -42,7 +42,7 @@ impl StallDetector {
         self.stalled_from = if is_timer_or_message { None } else { Some(stalled_from.max(now)) };
 
         let span = now.saturating_since(stalled_from);
-        let has_slept = span > limits::LONGEST_STALL;
+        let has_slept = span > limits::MAX_STALL;
         if has_slept { Duration::ZERO } else { span }
     }
 

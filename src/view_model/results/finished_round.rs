@@ -7,11 +7,12 @@ use std::rc::Rc;
 
 use game::rules::Tally;
 use game::settings::Settings;
-use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
+use game::{Phase, PlayerSnapshot, Snapshot, StartGate};
 use seesaw_protocol::id::{PlayerId, RoomId};
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Participation};
+use seesaw_room::Connection;
 
 use super::progress::Progress;
 use crate::view_model::shared::player::winners;

@@ -2,7 +2,8 @@
 
 use core::time::Duration;
 
-use game::{Connection, PlayerSnapshot};
+use game::PlayerSnapshot;
+use seesaw_room::Connection;
 
 /// The history of the connection so far. It is complete when both the host and the server are
 /// reached.

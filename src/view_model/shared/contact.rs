@@ -4,9 +4,9 @@
 //! timeout takes seconds. When the browser reports a loss, the page therefore counts as out of touch until it hears
 //! somebody again, and the driver has the session test its connections at once.
 
-use game::{Connection, Ending, Snapshot};
-use seesaw_room::Input;
+use game::Snapshot;
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Connection, Ending, Input};
 
 use super::player::is_alone;
 

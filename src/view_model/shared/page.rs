@@ -1,6 +1,7 @@
 //! The pages, and which of them a snapshot asks for.
 
-use game::{Connection, Ending, Phase, Snapshot};
+use game::{Phase, Snapshot};
+use seesaw_room::{Connection, Ending};
 
 /// A page, which fills the window. Its name is the value of `data-page` of the `html` element.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

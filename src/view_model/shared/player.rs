@@ -1,9 +1,10 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
 use game::team::Team;
-use game::{Connection, Phase, PlayerSnapshot, Snapshot, StartGate};
+use game::{Phase, PlayerSnapshot, Snapshot, StartGate};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::{COLOURS, Colour, Participation};
+use seesaw_room::Connection;
 
 /// The winners of the round or the match that has just ended. Other phases have none.
 #[must_use]
@@ -160,12 +161,13 @@ pub(crate) mod tests {
     use core::time::Duration;
 
     use super::*;
+    use game::StartGate;
     use game::rules::Tally;
     use game::settings::Settings;
-    use game::{Connection, StartGate};
     use seesaw_protocol::id::RoomId;
     use seesaw_protocol::invitation::Invitation;
     use seesaw_protocol::name::Name;
+    use seesaw_room::Connection;
 
     /// A snapshot in which these players have this many balanced presses. The first one is this player
     /// and the host.

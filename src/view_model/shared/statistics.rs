@@ -1,10 +1,10 @@
 //! The statistics: what the driver counts and measures, and rates computed from it.
 
-use game::{GameEvent, LinkId, SessionStatistics};
+use game::GameEvent;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Transfer;
-use seesaw_room::{Command, Input};
+use seesaw_room::{Command, Input, LinkId, SessionStatistics};
 
 /// The number of messages and of their bytes, in one direction on one channel, since the session
 /// started.
@@ -86,10 +86,10 @@ impl Statistics {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use game::LinkStatistics;
     use seesaw_protocol::id::{PlayerId, Replica};
     use seesaw_protocol::term::Term;
     use seesaw_protocol::time::Offset;
+    use seesaw_room::LinkStatistics;
 
     /// Statistics at this millisecond, of a guest of the first player.
     pub(crate) fn statistics_at(millis: u64) -> Statistics {

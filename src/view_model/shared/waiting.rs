@@ -1,6 +1,7 @@
 //! A group that waits for a match, in the lobby or on the podium: who is away, and who waits for the host.
 
-use game::{Connection, Phase, PlayerSnapshot, Snapshot};
+use game::{Phase, PlayerSnapshot, Snapshot};
+use seesaw_room::Connection;
 
 use super::player::waited_for;
 

@@ -1,6 +1,7 @@
 //! Decides whether a game keeps the screen on. A phone whose screen sleeps drops out of the game.
 
-use game::{Connection, Snapshot};
+use game::Snapshot;
+use seesaw_room::Connection;
 
 use super::player::waited_for;
 use super::waiting::{guests, waiting_guests};

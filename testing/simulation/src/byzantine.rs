@@ -17,11 +17,11 @@ mod lies;
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::Writer;
 use game::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
 use game::gesture::{Gesture, REACTIONS, Reaction};
 use game::message::{self, Message, Vote};
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{LinkId, SocketId, Writer};
 use seesaw_proof::chain::Element;
 use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::id::{Address, PlayerId, Replica};
@@ -31,7 +31,7 @@ use seesaw_protocol::peer::{Channel, Hello, Refusal};
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
-use seesaw_room::Input;
+use seesaw_room::{Input, LinkId, SocketId};
 
 use crate::event::Delivery;
 use crate::ids::TabId;

@@ -16,10 +16,11 @@ mod step;
 pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
 
-use game::{GameEvent, LinkId, Session};
+use game::{GameEvent, Session};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Channel;
+use seesaw_room::LinkId;
 
 use crate::ids::TabId;
 use crate::report::Tally;

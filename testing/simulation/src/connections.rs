@@ -7,10 +7,9 @@ mod ends;
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use game::LinkId;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::signalling::{Candidate, Description};
-use seesaw_room::Input;
+use seesaw_room::{Input, LinkId};
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};

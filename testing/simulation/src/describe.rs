@@ -1,9 +1,8 @@
 //! Lines of the log, for a person who reads a replay.
 
-use game::Command;
 use seesaw_protocol::id::Address;
-use seesaw_room::Input;
 use seesaw_room::engine::Transfer;
+use seesaw_room::{Command, Input};
 
 use crate::ids::TabId;
 use crate::scene::Scene;

@@ -3,8 +3,8 @@
 
 use core::time::Duration;
 
-use game::Connection;
 use game::stage::Stage;
+use seesaw_room::Connection;
 
 use crate::ids::TabId;
 use crate::observation::{Change, Observation};

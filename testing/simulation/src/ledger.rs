@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use game::delta::{Count, Delta, LiveCount, RoundDelta};
 use game::message::{self, Message};
 use game::stage::{RoundId, Stage, StageTag};
-use game::{Direction, GameState, LinkId, Session};
+use game::{Direction, GameState, Session};
 use seesaw_proof::chain::Element;
 use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_room::LinkId;
 
 use crate::counts::{Entry, Pair};
 use crate::ids::TabId;

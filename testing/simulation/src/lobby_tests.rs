@@ -2,8 +2,9 @@
 
 use core::time::Duration;
 
-use game::{Connection, StartGate};
+use game::StartGate;
 use practice::random::Rng;
+use seesaw_room::Connection;
 
 use crate::fault::{Fault, FaultKind, Victim, When};
 use crate::ids::TabId;

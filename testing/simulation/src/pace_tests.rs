@@ -214,7 +214,7 @@ impl Stopwatch {
         };
 
         let ends_at = starts_at + record.settings.round_length();
-        let time_left = ends_at.saturating_since(session.game_time(local));
+        let time_left = ends_at.saturating_since(session.room_time(local));
         if tab == HOST && !time_left.is_zero() {
             self.ends_at = now + time_left;
         } else if tab == PRESSER

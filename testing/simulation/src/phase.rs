@@ -36,7 +36,7 @@ impl Phase {
         Some(match record.stage {
             Stage::Lobby => Self::Lobby,
             Stage::Round { starts_at, .. } => {
-                let game = session.game_time(now);
+                let game = session.room_time(now);
                 if game < starts_at {
                     Self::Countdown
                 } else if game < starts_at + record.settings.round_length() {

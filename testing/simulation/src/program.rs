@@ -2,11 +2,11 @@
 
 use core::fmt::Debug;
 
-use game::{Config, Session};
+use game::Session;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::time::Instant;
-use seesaw_room::RoomState;
 use seesaw_room::engine::Driven;
+use seesaw_room::{Config, RoomState};
 
 use crate::counts::{Entry, counts_of};
 use crate::ledger::Ledger;

@@ -1,11 +1,12 @@
 //! The parts of the world that checkers, users and byzantine players can look at: the tabs, their
 //! connections, the server, and the ledger. They get a shared reference to it.
 
-use game::{LinkId, Session};
+use game::Session;
 use practice::random::Rng;
 use seesaw_proof::ideal;
 use seesaw_protocol::id::{Replica, RoomId};
 use seesaw_protocol::invitation::Invitation;
+use seesaw_room::LinkId;
 
 use crate::connections::Connections;
 use crate::environment::Environment;
@@ -162,8 +163,8 @@ impl Scene {
 
 #[cfg(test)]
 mod tests {
-    use game::SocketId;
     use seesaw_protocol::id::Address;
+    use seesaw_room::SocketId;
 
     use super::*;
 

@@ -7,12 +7,11 @@ use std::collections::BTreeMap;
 
 use broker::relay::{Relay, RelayConfig, Verdict};
 use broker::{Broker, CloseReason};
-use game::SocketId;
 use seesaw_protocol::id::Address;
 use seesaw_protocol::limits;
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
-use seesaw_room::Input;
 use seesaw_room::transport::Incoming;
+use seesaw_room::{Input, SocketId};
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};

@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use game::{Action, Config, Opening, Session};
+use game::{Action, Session};
 use seesaw_proof::hash::{Purpose, hash};
 use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::id::{PlayerId, Replica, RoomId};
@@ -12,6 +12,7 @@ use seesaw_protocol::profile::Participation;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Engine, Queued, Transfer};
 use seesaw_room::transport::{Incoming, Transport, WebRtc};
+use seesaw_room::{Config, Opening};
 
 use crate::counts::Entry;
 use crate::ids::TabId;
@@ -486,7 +487,7 @@ impl<P: Program> Tab<P> {
 /// The name and colour of the player in a tab.
 pub(crate) fn profile(tab: TabId) -> seesaw_protocol::profile::Profile {
     let colour = u8::try_from(tab.index()).unwrap_or(0);
-    game::profile(&format!("player {tab}"), colour).expect("a visible name")
+    seesaw_room::profile(&format!("player {tab}"), colour).expect("a visible name")
 }
 
 /// The random bytes of one page.

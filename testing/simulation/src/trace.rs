@@ -2,7 +2,7 @@
 
 use core::fmt::{self, Write as _};
 
-use game::Command;
+use seesaw_room::Command;
 
 use crate::session_log;
 use crate::time::Moment;

@@ -8,12 +8,12 @@ use game::gesture::{REACTIONS, Reaction};
 use game::stage::{RoundId, Stage};
 use game::team::Team;
 use game::{
-    Action, Admission, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot,
-    Session, Snapshot,
+    Action, Admission, Control, Direction, Phase as Shown, PlayerSnapshot, Session, Snapshot,
 };
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Participation;
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::{Connection, Ending};
 
 use crate::ids::TabId;
 use crate::plan::Player;
@@ -132,7 +132,7 @@ impl Users {
         if user.round == Some((record.round, starts_at)) {
             return None;
         }
-        let game = session.game_time(tab.local(now));
+        let game = session.room_time(tab.local(now));
         let ends_at = starts_at + record.settings.round_length() + EAGER;
         user.round = Some((record.round, starts_at));
         user.run += 1;
@@ -163,7 +163,7 @@ impl Users {
         if let (Some(session), Some((_, starts_at))) = (tab.session(), user.round)
             && let Some(lights) = session.lights()
         {
-            let next = session.game_time(tab.local(now)).saturating_since(starts_at) + after;
+            let next = session.room_time(tab.local(now)).saturating_since(starts_at) + after;
             after += user.attention.wait(lights, next).unwrap_or_default();
         }
         Some((Action::Press { direction, at: tab.local(now) }, NextPress { after, run }))

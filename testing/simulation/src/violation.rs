@@ -3,10 +3,10 @@
 use core::fmt;
 use core::time::Duration;
 
-use game::RefusalReason;
 use game::stage::RoundId;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::term::Term;
+use seesaw_room::RefusalReason;
 
 use crate::ids::TabId;
 use crate::time::Moment;
@@ -134,7 +134,7 @@ pub enum Violation {
         /// The tab of the session.
         tab: TabId,
         /// The reason that the session gave.
-        ending: game::Ending,
+        ending: seesaw_room::Ending,
     },
     /// A message of an honest player was refused with a consequence for that player.
     #[error("tab {by} refused a message of tab {tab}: {reason}")]

@@ -5,11 +5,11 @@
 use core::mem::take;
 
 use game::message::{self, Message};
-use game::{Action, Command, Control, GameEvent, RefusalReason, Session};
+use game::{Action, Control, GameEvent, Session};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::term::Term;
-use seesaw_room::Input;
 use seesaw_room::engine::{Queued, Transfer};
+use seesaw_room::{Command, Input, RefusalReason};
 
 use crate::byzantine::{Act, ByzantinePlayers};
 use crate::checkers::{BeforeInput, Checkers, Verdict};

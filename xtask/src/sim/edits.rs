@@ -34,7 +34,7 @@ const EDITS: [Edit; 16] = [
         name: "Seal",
         file: "game/src/session/rounds.rs",
         place: "let knows_time =",
-        text: "if $on && context.game_time() >= span.starts_at {
+        text: "if $on && context.room_time() >= span.starts_at {
             return self.close_count(span.round, context).or_else(|| self.reveal(None, context));
         } $0",
     },

@@ -96,7 +96,7 @@ mod tests {
             commitments: replicas()
                 .map(|replica| Commitment {
                     replica,
-                    most_presses: 0,
+                    max_presses: 0,
                     roots: Default::default(),
                     signed_by: None,
                 })

@@ -24,7 +24,7 @@ const REPEAT: Duration = Duration::from_millis(2_500);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How long a newcomer goes on knocking without a reply. The host may be sending the code from a chat.
-const PATIENCE: Duration = Duration::from_mins(5);
+const KNOCK_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// What has become of a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,7 +66,7 @@ pub struct Knocker {
     has_heard_of_round: bool,
     waits_for_round: bool,
     has_given_up: bool,
-    /// [`PATIENCE`] after the host's last reply, or after the first knock.
+    /// [`KNOCK_TIMEOUT`] after the host's last reply, or after the first knock.
     patient_until: Instant,
     next_knock: Instant,
     gives_up_at: Instant,
@@ -98,7 +98,7 @@ impl Knocker {
             has_heard_of_round: false,
             waits_for_round: false,
             has_given_up: false,
-            patient_until: now + PATIENCE,
+            patient_until: now + KNOCK_TIMEOUT,
             next_knock: now,
             gives_up_at: now + REPLY_TIMEOUT,
         };
@@ -129,7 +129,7 @@ impl Knocker {
     fn set_answer(&mut self, now: Instant, answer: Answer) {
         self.answer = answer;
         if answer == Answer::Heard {
-            self.patient_until = now + PATIENCE;
+            self.patient_until = now + KNOCK_TIMEOUT;
         }
         self.gives_up_at = if self.has_failed() { self.patient_until } else { now + REPLY_TIMEOUT };
     }

@@ -97,7 +97,7 @@ impl<'a> Context<'a> {
         self.membership.presence()
     }
 
-    fn game_time(&self) -> RoomTime {
+    fn room_time(&self) -> RoomTime {
         self.clock.shared(self.now)
     }
 }
@@ -180,12 +180,12 @@ impl Rounds {
 
         // A time stamp from the future can only be a bug in the shell, so it is clamped to the present.
         let pressed_at = at.min(context.now);
-        let game_time = context.clock.shared(pressed_at);
-        let since_start = game_time.saturating_since(span.starts_at);
+        let room_time = context.clock.shared(pressed_at);
+        let since_start = room_time.saturating_since(span.starts_at);
         let late_start = party::late_start(record.settings, span.round.round_no);
         let awaits_late_start =
             since_start < late_start && stages::leads_alone(state, &Scores::of(state), me);
-        let is_in_time = (span.starts_at..span.ends_at).contains(&game_time);
+        let is_in_time = (span.starts_at..span.ends_at).contains(&room_time);
         if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;
         }
@@ -206,7 +206,7 @@ impl Rounds {
         }
 
         // The last presses stay hidden until the reveal, so that nobody can see a final score and then beat it.
-        if game_time + limits::HIDDEN_FINISH < span.ends_at {
+        if room_time + limits::HIDDEN_FINISH < span.ends_at {
             writer.press(direction);
         } else {
             writer.press_hidden(direction);
@@ -255,10 +255,10 @@ impl Rounds {
         let own_span = context.replication.own_span().unwrap_or(span);
         let closes_at = span.ends_at + limits::SEAL_GRACE;
         let party_rule_change = self.next_party_rule_change(own_span, context);
-        for game_time in
+        for room_time in
             [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(party_rule_change)
         {
-            let at = context.clock.local(game_time);
+            let at = context.clock.local(room_time);
             if at > context.now {
                 out.wake_at(at);
             }
@@ -267,7 +267,7 @@ impl Rounds {
         // Until a guest has sampled its host's clock, its game time may be ahead. Closing the count by that time could
         // cut the player's round short.
         let knows_time = context.role.host_link().is_none() || context.clock.samples() > 0;
-        if !knows_time || context.game_time() < closes_at {
+        if !knows_time || context.room_time() < closes_at {
             return None;
         }
 
@@ -325,7 +325,7 @@ impl Rounds {
             return None;
         }
 
-        let since_start = context.game_time().saturating_since(span.starts_at);
+        let since_start = context.room_time().saturating_since(span.starts_at);
         let lights = Lights::of(context.identity.room, settings, span.round);
         let late_start_left =
             party::late_start(settings, span.round.round_no).checked_sub(since_start);

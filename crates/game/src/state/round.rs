@@ -78,7 +78,7 @@ impl Proofs {
 
     /// The most presses that the replica can have by its commitment and its seal.
     fn max_presses(&self) -> u64 {
-        self.commitments[0].most_presses.saturating_sub(self.unused.count).into()
+        self.commitments[0].max_presses.saturating_sub(self.unused.count).into()
     }
 }
 

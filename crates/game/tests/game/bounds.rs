@@ -52,7 +52,7 @@ fn entries() -> Vec<Delta> {
     for bits in 0..CROWD {
         let id = player(bits * 7 % CROWD);
         let seat = u32::try_from(bits % 550).unwrap_or(0);
-        let profile = game::profile("Crowd", 1).expect("letters are a name");
+        let profile = seesaw_room::profile("Crowd", 1).expect("letters are a name");
         deltas.push(Delta::from(RoomDelta {
             members: vec![Member { player: id, seat, request: signed_by() }],
             ..RoomDelta::default()

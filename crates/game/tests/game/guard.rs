@@ -2,13 +2,13 @@
 
 use core::time::Duration;
 
+use game::GameState;
 use game::commitment::{Commitment, Seal};
 use game::delta::{Count, Delta, RoundDelta};
 use game::guard::{Delivery, Guard};
 use game::limits::{PRESS_BURST, PRESSES_PER_SECOND};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{GameState, RefusalReason};
 use seesaw_proof::chain::Element;
 use seesaw_proof::key::SignedBy;
 use seesaw_protocol::delta::RoomDelta;
@@ -19,6 +19,7 @@ use seesaw_protocol::name::Name;
 use seesaw_protocol::profile::{Colour, Profile, StampedProfile};
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::RefusalReason;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -193,7 +194,7 @@ fn a_guest_brings_entries_of_members_only() {
     let removals = vec![by_brought, of_brought, of_stranger, by_stranger, in_future_term];
     let commitment = |bits| Commitment {
         replica: replica(bits, 0),
-        most_presses: 0,
+        max_presses: 0,
         roots: Default::default(),
         signed_by: None,
     };

@@ -101,7 +101,7 @@ fn delta() -> impl Strategy<Value = Delta> {
         signed_by: signed_by(1).expect("it is signed"),
     });
     let profile = (player(), 0..4_u32, "[a-d]", 1..3_u8).prop_map(|(player, stamp, name, by)| {
-        let profile = game::profile(&name, 0).expect("a letter is a name");
+        let profile = seesaw_room::profile(&name, 0).expect("a letter is a name");
         (player, StampedProfile { stamp, profile, signed_by: signed_by(by) })
     });
     (

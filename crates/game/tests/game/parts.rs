@@ -27,7 +27,7 @@ fn every_part_fits_into_a_message() {
     let term = Term { number: u32::MAX, host };
     let record = StageRecord::new(round, term, u32::MAX, Settings::default(), stage);
     let name = "\u{1F600}".repeat(NAME_CHARS);
-    let profile = game::profile(&name, 0).expect("it has no forbidden characters");
+    let profile = seesaw_room::profile(&name, 0).expect("it has no forbidden characters");
     let data = ProfileData::new(&[u8::MAX; PROFILE_DATA_BYTES]).expect("it fits");
     let profile = Profile { data, ..profile };
     let key = PublicKey::from([u8::MAX; 32]);

@@ -61,7 +61,7 @@ fn stage() -> StageRecord {
 fn delta() -> Delta {
     let roots = [element(0x44), element(0x55), element(0x66)];
     let commitment =
-        Commitment { replica: REPLICA, most_presses: 300, roots, signed_by: signed_by() };
+        Commitment { replica: REPLICA, max_presses: 300, roots, signed_by: signed_by() };
     let round = RoundDelta {
         round: ROUND,
         commitments: vec![commitment],

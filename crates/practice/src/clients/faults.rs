@@ -1,14 +1,13 @@
 //! Faults that a test asks for: forged messages, and networks, servers and players that fail.
 
 use game::message::{self, Message};
-use game::{LinkId, SocketId};
 use seesaw_protocol::handshake::{Side, Transcript, hash_description, hash_hello};
 use seesaw_protocol::id::{Address, PlayerId};
 use seesaw_protocol::invitation::InviteCodes;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::signalling::{Envelope, Kind, Payload};
-use seesaw_room::Input;
+use seesaw_room::{Input, LinkId, SocketId};
 
 use super::{Clients, GAME, LiveDelivery};
 use crate::loopback::Loopback;

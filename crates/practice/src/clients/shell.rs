@@ -1,12 +1,11 @@
 //! The shell of the sessions: it carries out their commands on the loopback network.
 
 use game::message::{self, Message};
-use game::{Command, LinkId};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::signalling::{Envelope, Payload};
-use seesaw_room::Input;
 use seesaw_room::engine::{Driven, Task};
+use seesaw_room::{Command, Input, LinkId};
 
 use super::{Clients, DELIVERIES, LiveDelivery, OUTPUTS, Sent};
 

@@ -106,13 +106,13 @@ pub(super) enum Conclusion {
 impl Discovery {
     /// A search by a player who waits for nobody's claim.
     pub(super) fn new(now: Instant) -> Self {
-        Self::begin(Vec::new(), now + limits::CLAIM_PATIENCE, now)
+        Self::begin(Vec::new(), now + limits::CLAIM_TIMEOUT, now)
     }
 
     /// A search after the host was lost. Nothing is dialled at first, because the successor's claim normally arrives on
     /// the standby link.
     pub(super) fn after_loss(succession: Vec<PlayerId>, now: Instant) -> Self {
-        let timeout = limits::CLAIM_PATIENCE;
+        let timeout = limits::CLAIM_TIMEOUT;
         Self::begin(succession, now + timeout, now + timeout / 2)
     }
 
@@ -164,7 +164,7 @@ impl Discovery {
 
         if self.dials.iter().any(|&id| is_answered(id)) {
             // A dial was answered, possibly by the host, so wait for that link to open or to time out.
-            self.claim_deadline = now + limits::CLAIM_PATIENCE;
+            self.claim_deadline = now + limits::CLAIM_TIMEOUT;
             return false;
         }
 
@@ -175,14 +175,14 @@ impl Discovery {
             if matches!(self.dialling, Dialling::Everywhere) {
                 self.dialling = Dialling::From(now);
             }
-            self.claim_deadline = now + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE;
+            self.claim_deadline = now + limits::DISCOVERY_RETRY + limits::CLAIM_TIMEOUT;
             return false;
         }
 
         // The first player in line has missed its turn. This player never skips itself.
         if self.succession.first() != Some(&me) {
             self.succession.remove(0);
-            self.claim_deadline = now + limits::CLAIM_PATIENCE;
+            self.claim_deadline = now + limits::CLAIM_TIMEOUT;
         }
         self.succession.first() == Some(&me)
     }

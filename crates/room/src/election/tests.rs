@@ -148,7 +148,7 @@ fn a_later_one_follows_that_claim() {
 #[test]
 fn a_later_one_claims_in_its_turn_if_no_claim_comes() {
     let (mut election, mut owners, _) = after_loss(2);
-    owners.now = owners.now + limits::CLAIM_PATIENCE - MICRO;
+    owners.now = owners.now + limits::CLAIM_TIMEOUT - MICRO;
     assert_eq!(step(&mut election, &owners, Input::Tick), []);
     owners.now = owners.now + MICRO;
     assert_eq!(

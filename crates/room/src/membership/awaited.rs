@@ -21,7 +21,7 @@ pub(super) struct Awaited {
 impl Awaited {
     /// Waits for these players for some seconds.
     pub(super) fn new(players: Vec<PlayerId>, now: Instant) -> Self {
-        Self { lost: Vec::new(), players, until: now + limits::NEW_HOST_PATIENCE }
+        Self { lost: Vec::new(), players, until: now + limits::NEW_HOST_TIMEOUT }
     }
 
     pub(super) fn record_loss(&mut self, player: PlayerId) {

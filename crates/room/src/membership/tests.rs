@@ -88,7 +88,7 @@ fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_room_has() {
 
     let (players, until) = awaited.awaited(now).unwrap();
     assert!(players.iter().copied().eq((0..).map(player).take(PLAYERS)));
-    assert_eq!(until, now + limits::NEW_HOST_PATIENCE);
+    assert_eq!(until, now + limits::NEW_HOST_TIMEOUT);
     assert_eq!(awaited.awaited(until), None);
 }
 

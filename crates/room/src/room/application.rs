@@ -169,7 +169,7 @@ pub enum Step {
     /// Make the changes that are due. The election has taken its step.
     Decide,
     /// Send the messages that are not part of the replicated state.
-    Audience,
+    Announce,
     /// Send the changes of the state.
     Flush,
 }

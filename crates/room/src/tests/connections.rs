@@ -59,7 +59,7 @@ fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
             script.connect(Side::Answerer, &reloaded);
         }
 
-        script.pass(limits::CLAIM_PATIENCE / 2);
+        script.pass(limits::CLAIM_TIMEOUT / 2);
 
         assert_eq!(script.dialled[usize::from(!is_linked)..], [host_address(0)]);
         assert_eq!(script.dialled.contains(&address(0)), !is_linked);

@@ -48,7 +48,7 @@ fn the_goodbyes_of_former_members_are_forgotten() {
 fn a_new_host_that_was_alone_waits_again_for_the_other_guests_when_one_finds_it() {
     let mut script = Script::guest(1, 4);
     script.lose(0);
-    script.pass(limits::NEW_HOST_PATIENCE);
+    script.pass(limits::NEW_HOST_TIMEOUT);
     script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
     assert!(script.room().membership.awaited(script.now).unwrap().0.contains(&player(3)));
 }

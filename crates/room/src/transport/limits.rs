@@ -6,17 +6,14 @@ use core::time::Duration;
 
 /// How long an offer waits for WebRTC's description, which a peer without relay support needs in order to answer. A
 /// page waits up to two seconds for its ICE servers. A description that comes later is sent as a note.
-#[doc(alias = "OFFER_TIMEOUT")]
-pub const OFFER_PATIENCE: Duration = Duration::from_millis(2_500);
+pub const OFFER_TIMEOUT: Duration = Duration::from_millis(2_500);
 
 /// How long an answer waits for WebRTC's description. The offerer supports the relay, so there is little need to wait.
-#[doc(alias = "ANSWER_TIMEOUT")]
-pub const ANSWER_PATIENCE: Duration = Duration::from_millis(100);
+pub const ANSWER_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// How long a link without the relay waits for its description before WebRTC counts as silent. The link goes on
 /// waiting, but its page can tell the player why.
-#[doc(alias = "PLAIN_TIMEOUT")]
-pub const PLAIN_PATIENCE: Duration = Duration::from_secs(6);
+pub const PLAIN_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// How many records are buffered if they arrive before the answer to an offer: enough for the peer's hello and a
 /// description with its candidates. Further records are dropped, and requested again later.

@@ -44,7 +44,7 @@ impl OpeningLink {
     ) -> Self {
         let mut opening = Self::new(now, id, Side::Offerer, me, keys);
         opening.direct.offer(now, outbox);
-        opening.description_deadline = Some(now + limits::OFFER_PATIENCE);
+        opening.description_deadline = Some(now + limits::OFFER_TIMEOUT);
         opening.introduce_unless_expecting_sdp(outbox);
         opening
     }
@@ -61,7 +61,7 @@ impl OpeningLink {
     ) -> Self {
         let mut opening = Self::new(now, id, Side::Answerer, me, keys);
         opening.receive_introduction(now, peer, sdp, outbox);
-        opening.description_deadline = Some(now + limits::ANSWER_PATIENCE);
+        opening.description_deadline = Some(now + limits::ANSWER_TIMEOUT);
         opening.introduce_unless_expecting_sdp(outbox);
         opening
     }

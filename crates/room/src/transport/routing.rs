@@ -232,7 +232,7 @@ impl Transport {
         } else if outbox.webrtc == WebRtc::Missing {
             outbox.notify_session(Input::LinkDown { link: id });
         } else {
-            let description_deadline = Some(now + limits::PLAIN_PATIENCE);
+            let description_deadline = Some(now + limits::PLAIN_TIMEOUT);
             let mut link = WebRtcOnlyLink::new(description_deadline, Candidates::default());
             link.carry_out(command, outbox);
             self.links.insert(id, LinkState::WebRtcOnly(link));

@@ -12,10 +12,7 @@ use game::gesture::{Gesture, REACTIONS, Reaction};
 use game::message::{self, Message, Report, Vote};
 use game::settings::{Settings, Twist};
 use game::stage::RoundId;
-use game::{
-    Action, Admission, Config, Control, Direction, GameEvent, GameState, LinkId, Opening, SocketId,
-    limits,
-};
+use game::{Action, Admission, Control, Direction, GameEvent, GameState, limits};
 use practice::clients::{self, Clients, GAME};
 use seesaw_proof::hash::Purpose;
 use seesaw_proof::key::{Signature, Statement};
@@ -25,8 +22,8 @@ use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{self, Channel, Hello, Present};
 use seesaw_protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::Queued;
+use seesaw_room::{Config, Input, LinkId, Opening, SocketId};
 
 /// Bytes as a source of choices. When there are no more bytes, every choice is the first.
 struct Choices<'a>(&'a [u8]);
@@ -95,7 +92,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
         0 => return choices.bytes().to_vec(),
         1 | 2 => {
             let replica = Replica { player: player(choices.below(4)), incarnation: 0 };
-            let profile = game::profile("Ben", 1).expect("a name");
+            let profile = seesaw_room::profile("Ben", 1).expect("a name");
             let profile =
                 seesaw_protocol::profile::StampedProfile { stamp: 0, profile, signed_by: None };
             let term = seesaw_protocol::term::Term { number: 1, host: replica };
@@ -190,7 +187,7 @@ fn action(choices: &mut Choices, now: Instant) -> Action {
             }
             10 => Control::React(reaction(choices)),
             11 => Control::Rematch(settings(choices)),
-            _ => Control::Profile(game::profile("Cat", 2).expect("a name")),
+            _ => Control::Profile(seesaw_room::profile("Cat", 2).expect("a name")),
         }),
     }
 }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Control, Direction, Opening, Phase};
+use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::player;
-use seesaw_room::Input;
+use seesaw_room::{Input, Opening};
 
 use crate::{SECOND, await_result};
 

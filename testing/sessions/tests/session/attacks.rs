@@ -24,7 +24,7 @@ use std::time::Duration;
 use game::commitment::Commitment;
 use game::delta::{Count, Delta, Digest, Section};
 use game::message::Message;
-use game::{GameEvent, GameState, Opening, RefusalReason};
+use game::{GameEvent, GameState};
 use practice::clients::{GAME, config};
 use practice::entries::counts;
 use practice::{Clients, entries};
@@ -35,7 +35,7 @@ use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello, Nonce, Refusal};
 use seesaw_protocol::term::Term;
-use seesaw_room::Event;
+use seesaw_room::{Event, Opening, RefusalReason};
 
 use crate::{ROUND, playing, replica};
 
@@ -49,7 +49,7 @@ fn term(clients: &Clients) -> Term {
 
 /// The hello of a player who says that it knows this term.
 fn hello(key: PublicKey, incarnation: u16, host_term: Option<Term>) -> Hello {
-    let profile = game::profile("Mallory", 3).expect("letters are a name");
+    let profile = seesaw_room::profile("Mallory", 3).expect("letters are a name");
     Hello {
         version: PROTOCOL_VERSION,
         room: GAME,
@@ -113,9 +113,9 @@ fn nobodies_below(player: PlayerId) -> impl Iterator<Item = (PlayerId, PublicKey
 }
 
 /// The signed commitment of a player to chains that nobody knows, in the first round.
-fn commitment(key: PublicKey, incarnation: u16, most_presses: u32) -> Commitment {
+fn commitment(key: PublicKey, incarnation: u16, max_presses: u32) -> Commitment {
     let replica = Replica { player: PlayerId::of(GAME, key), incarnation };
-    let unsigned = Commitment { replica, most_presses, roots: Default::default(), signed_by: None };
+    let unsigned = Commitment { replica, max_presses, roots: Default::default(), signed_by: None };
     let signature = ideal::sign(key, unsigned.statement(ROUND));
     Commitment { signed_by: Some(SignedBy { key, signature }), ..unsigned }
 }

@@ -1,12 +1,12 @@
 //! Whom the pages show as away while a group waits: for each kind of person, each place, and each way to go.
 
 use game::settings::Settings;
-use game::{Away, Control, Direction, Opening, Phase, StartGate};
+use game::{Away, Control, Direction, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Participation;
-use seesaw_room::Input;
+use seesaw_room::{Input, Opening};
 
 use crate::{SECOND, await_result, ready};
 

@@ -1,10 +1,11 @@
 //! What the pages of a lobby show while its host, player 0, is away, and when that host returns.
 
+use game::Control;
 use game::settings::Settings;
-use game::{Connection, Control, Opening};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::id::PlayerId;
+use seesaw_room::{Connection, Opening};
 
 use crate::SECOND;
 

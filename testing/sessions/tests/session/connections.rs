@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use game::message::Message;
-use game::{Connection, Control, Ending, GameEvent, Opening, SocketId};
+use game::{Control, GameEvent};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::peer::Message as RoomMessage;
-use seesaw_room::{Event, Input};
+use seesaw_room::{Connection, Ending, Event, Input, Opening, SocketId};
 
 use crate::SECOND;
 

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use game::gesture::Reaction;
-use game::{Control, Direction, Opening, Phase};
+use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
+use seesaw_room::Opening;
 
 use crate::{SECOND, await_result, started};
 
@@ -90,7 +91,7 @@ fn changing_profiles() {
         let mut clients = Clients::connected(players);
         most_messages(&mut clients, 0, |clients| {
             each_guest(clients, players, |clients, guest| {
-                let profile = game::profile(&format!("Q{guest}"), 1).expect("a name");
+                let profile = seesaw_room::profile(&format!("Q{guest}"), 1).expect("a name");
                 clients.control(guest, Control::Profile(profile));
             });
         })

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use game::party::Light;
 use game::settings::Settings;
-use game::{Control, Direction, Opening, Phase};
+use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
+use seesaw_room::Opening;
 
 use crate::SECOND;
 
@@ -118,7 +119,7 @@ impl Played {
     /// Presses a key if the player's round runs, unless the light is red.
     fn step(&mut self, clients: &mut Clients, client: usize) {
         let session = clients.session(client);
-        let now = session.game_time(clients.local(client));
+        let now = session.room_time(clients.local(client));
         let Some(times) = session.playing_time().filter(|it| it.contains(&now)) else { return };
         self.steps += 1;
         let light = session.lights().map(|it| it.at(now.saturating_since(times.start)).light);

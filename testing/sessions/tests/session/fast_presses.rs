@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use game::Direction::{Left, Right};
-use game::{Action, Control, Direction, GameEvent, Opening, Phase};
+use game::{Action, Control, Direction, GameEvent, Phase};
 use practice::Clients;
 use practice::clients::player;
-use seesaw_room::Event;
 use seesaw_room::engine::Queued;
+use seesaw_room::{Event, Opening};
 
 use crate::{SECOND, started};
 
@@ -126,7 +126,7 @@ fn a_fast_guest_who_has_forgotten_its_presses_is_not_refused() {
     clients.vanish(1);
 
     let config = practice::clients::config(1, Opening::Join);
-    let config = game::Config { incarnation: 1, saved, saved_age: SECOND, ..config };
+    let config = seesaw_room::Config { incarnation: 1, saved, saved_age: SECOND, ..config };
     let guest = clients.open(config, Duration::ZERO);
     for direction in [Left, Right].repeat(100) {
         clients

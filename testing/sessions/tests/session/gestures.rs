@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use game::gesture::Reaction;
-use game::{Control, Direction, GameEvent, Opening, Phase, limits};
+use game::{Control, Direction, GameEvent, Phase, limits};
 use practice::Clients;
 use practice::clients::{LiveDelivery, config, player};
-use seesaw_room::Event;
+use seesaw_room::{Event, Opening};
 
 use crate::SECOND;
 

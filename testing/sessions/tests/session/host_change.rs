@@ -7,13 +7,13 @@ use game::delta::{Delta, RoundDelta};
 use game::message::Message;
 use game::settings::Settings;
 use game::stage::RoundId;
-use game::{Connection, Control, Direction, GameEvent, Opening, Phase};
+use game::{Control, Direction, GameEvent, Phase};
 use practice::clients::{config, player};
 use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::profile::Participation;
-use seesaw_room::{Event, Input};
+use seesaw_room::{Connection, Event, Input, Opening};
 
 use crate::{SECOND, await_result, started};
 
@@ -496,7 +496,7 @@ fn a_page_that_crashed_before_it_had_signed_its_term_comes_back() {
     clients.vanish(1);
     clients.pass(15 * SECOND);
 
-    let config = game::Config { saved, incarnation: 1, ..config(1, Opening::Join) };
+    let config = seesaw_room::Config { saved, incarnation: 1, ..config(1, Opening::Join) };
     let client = clients.join(config, Duration::ZERO);
     clients.pass(SECOND);
 

@@ -45,7 +45,7 @@ fn the_last_presses_of_a_page_count_although_its_link_closes_while_they_are_veri
     let mut clients = started(3, 3_500);
     clients.set_live_delivery(LiveDelivery::Never);
     clients.press(1, Direction::Left, 4);
-    let renamed = game::profile("P1 again", 0).expect("letters are a name");
+    let renamed = seesaw_room::profile("P1 again", 0).expect("letters are a name");
 
     clients.handle(1, Queued::Action(Action::Control(Control::Profile(renamed))));
     clients.deliver(1);

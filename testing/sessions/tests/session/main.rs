@@ -96,7 +96,7 @@ fn at_result(players: usize) -> Clients {
 fn left(clients: &Clients, client: usize) -> Duration {
     let session = clients.session(client);
     let next_at = session.state().stage().and_then(|record| record.next_at);
-    let now = session.game_time(clients.local(client));
+    let now = session.room_time(clients.local(client));
     next_at.expect("the pause ends by itself").saturating_since(now)
 }
 

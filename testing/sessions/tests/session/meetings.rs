@@ -6,13 +6,13 @@ use std::time::Duration;
 use game::message::Message;
 use game::settings::Settings;
 use game::stage::RoundId;
-use game::{Config, Connection, Control, Direction, Ending, GameEvent, Opening, Phase};
+use game::{Control, Direction, GameEvent, Phase};
 use practice::clients::{LiveDelivery, Sent, config, player};
 use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
-use seesaw_room::{Event, Input};
+use seesaw_room::{Config, Connection, Ending, Event, Input, Opening};
 
 use crate::{SECOND, started};
 

@@ -78,7 +78,10 @@ fn two_groups_that_meet_in_the_same_round_both_finish_it_and_every_press_counts(
             let is_too_fast = |event: &GameEvent| {
                 matches!(
                     event,
-                    GameEvent::Room(Event::Refused { reason: game::RefusalReason::TooFast, .. })
+                    GameEvent::Room(Event::Refused {
+                        reason: seesaw_room::RefusalReason::TooFast,
+                        ..
+                    })
                 )
             };
             assert!(!clients.events(client).iter().any(is_too_fast), "client {client}, {what}");

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use game::party::{Fouls, Light, RoundKind};
 use game::settings::Settings;
-use game::{Control, Direction, LateStart, Opening, Phase};
+use game::{Control, Direction, LateStart, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
+use seesaw_room::Opening;
 
 use crate::SECOND;
 

@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{Admission, Connection, Control, Direction, Ending, Opening, Phase, Snapshot, limits};
+use game::{Admission, Control, Direction, Phase, Snapshot, limits};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
+use seesaw_room::{Connection, Ending, Opening};
 
 use crate::{SECOND, at_result, await_result, left, ready};
 
@@ -40,7 +41,7 @@ fn a_match_goes_to_its_podium_without_a_click() {
 #[test]
 fn the_pause_ends_when_all_players_are_ready() {
     let mut clients = at_result(3);
-    let profile = game::profile("Watcher", 3).expect("letters are a name");
+    let profile = seesaw_room::profile("Watcher", 3).expect("letters are a name");
     let watching = Profile { participation: Participation::Spectator, ..profile };
     clients.control(2, Control::Profile(watching));
 
@@ -79,7 +80,7 @@ fn a_pause_that_was_held_goes_on_if_somebody_is_not_ready_any_more() {
     let mut clients = at_result(3);
     clients.control(2, Control::Hold);
     ready(&mut clients, &[1, 2]);
-    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE), "the host is idle");
+    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_TIMEOUT), "the host is idle");
 
     clients.control(0, Control::HandOver(player(1)));
     assert!(clients.snapshot(1).is_host(), "the next host knows that it was held");
@@ -97,13 +98,13 @@ fn the_lobby_waits_for_an_idle_host_only_so_long() {
     assert_eq!(clients.snapshot(1).next_in, None, "another guest is not ready");
 
     ready(&mut clients, &[2]);
-    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE));
+    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_TIMEOUT));
 
     clients.control(2, Control::Ready(false));
     assert_eq!(clients.snapshot(1).next_in, None);
 
     ready(&mut clients, &[2]);
-    clients.pass(limits::HOST_PATIENCE + Duration::from_millis(50));
+    clients.pass(limits::HOST_TIMEOUT + Duration::from_millis(50));
     assert!(is_counted_down(&clients.snapshot(1), 1));
 }
 

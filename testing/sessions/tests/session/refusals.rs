@@ -6,10 +6,7 @@ use game::delta::{Delta, RoundDelta};
 use game::message::{Message, Report};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{
-    Config, Connection, Control, Ending, GameEvent, GameState, Opening, Phase, RefusalReason,
-    limits,
-};
+use game::{Control, GameEvent, GameState, Phase, limits};
 use practice::clients::{GAME, config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
@@ -19,7 +16,7 @@ use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{self, Channel, DecodeError, Hello, Refusal};
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
-use seesaw_room::{Event, Input};
+use seesaw_room::{Config, Connection, Ending, Event, Input, Opening, RefusalReason};
 
 use crate::{ROUND, SECOND, playing, removed_by, replica};
 
@@ -80,7 +77,7 @@ fn a_seal_of_another_player_is_refused() {
 #[test]
 fn a_profile_of_another_player_is_refused() {
     let mut clients = playing();
-    let profile = game::profile("Mallory", 3).unwrap();
+    let profile = seesaw_room::profile("Mallory", 3).unwrap();
     let profiles = vec![entries::profile(player(1), 9, profile)];
     let message = Message::Delta(Delta::from(RoomDelta { profiles, ..RoomDelta::default() }));
     assert_refused(&mut clients, Channel::Control, &message, RefusalReason::ForeignProfile);
@@ -229,7 +226,7 @@ fn a_message_on_the_wrong_channel_closes_the_link() {
 fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
     let mut clients = playing();
     let before = hosts_state(&clients);
-    let profile = game::profile("P3", 0).expect("letters are visible");
+    let profile = seesaw_room::profile("P3", 0).expect("letters are visible");
     let mut hello = Hello {
         version: PROTOCOL_VERSION,
         room: GAME,

@@ -75,7 +75,7 @@ fn a_group_names_no_winner_while_half_of_the_players_may_have_played_on() {
             }
             clients.vanish(client);
         }
-        clients.pass(limits::FINAL_PATIENCE + 5 * SECOND);
+        clients.pass(limits::FINAL_TIMEOUT + 5 * SECOND);
 
         assert_eq!([0, 1].map(|client| winner(&clients, client)), [expected; 2], "{gone} are gone");
     }
@@ -183,7 +183,7 @@ fn a_player_who_said_goodbye_is_not_missing_even_under_the_next_host() {
 #[test]
 fn a_player_who_is_back_without_a_seal_is_not_missing() {
     let mut clients = without_the_last(0);
-    clients.reload(3, game::Opening::Join, Duration::ZERO);
+    clients.reload(3, seesaw_room::Opening::Join, Duration::ZERO);
     clients.pass(3 * SECOND);
     assert_missing(&clients, &[]);
 }

@@ -1,9 +1,10 @@
 //! The part of a snapshot about each player's connection and choices.
 
-use game::{Config, Control, Direction, Opening, Phase, PlayerSnapshot};
+use game::{Control, Direction, Phase, PlayerSnapshot};
 use practice::Clients;
 use practice::clients::{config, player};
 use seesaw_protocol::profile::{Participation, Profile};
+use seesaw_room::{Config, Opening};
 use std::time::Duration;
 
 use crate::{SECOND, started};
@@ -46,7 +47,7 @@ fn every_snapshot_contains_who_chose_to_watch() {
 #[test]
 fn a_player_who_returns_has_the_name_that_it_chose_last() {
     let mut clients = Clients::connected(3);
-    let profile_named = |name| game::profile(name, 1).expect("letters are a name");
+    let profile_named = |name| seesaw_room::profile(name, 1).expect("letters are a name");
     clients.control(1, Control::Profile(profile_named("Ana")));
     clients.vanish(1);
     clients.pass(SECOND);
@@ -67,7 +68,7 @@ fn a_newcomer_knows_a_player_that_has_changed_its_name_two_thousand_times() {
     let mut clients = Clients::connected(2);
     for _ in 0..1_000 {
         for name in ["Anna", "Ana"] {
-            let profile = game::profile(name, 1).expect("letters are a name");
+            let profile = seesaw_room::profile(name, 1).expect("letters are a name");
             clients.control(1, Control::Profile(profile));
         }
         clients.pass(Duration::from_millis(100));

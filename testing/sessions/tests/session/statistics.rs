@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use game::SessionStatistics;
 use practice::Clients;
 use practice::clients::player;
+use seesaw_room::SessionStatistics;
 
 fn statistics(clients: &Clients, client: usize) -> SessionStatistics {
     clients.session(client).statistics(clients.local(client))
@@ -36,8 +36,8 @@ fn only_a_guest_measures_the_games_clock() {
     let guest = statistics(&clients, 1);
     assert_eq!(host.clock_samples, 0);
     assert!(guest.clock_samples > 0);
-    let game_time =
+    let room_time =
         |of: &SessionStatistics, client: usize| of.offset.to_room(clients.local(client));
-    assert_eq!(game_time(&host, 0), game_time(&guest, 1));
+    assert_eq!(room_time(&host, 0), room_time(&guest, 1));
     assert_ne!(host.offset, guest.offset, "the clocks of the clients are hours apart");
 }

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use game::settings::{Settings, Twist};
 use game::team::Team;
-use game::{Control, Direction, GameProfile, Opening, Phase};
+use game::{Control, Direction, GameProfile, Phase};
 use practice::Clients;
 use practice::clients::{self, player};
+use seesaw_room::Opening;
 
 use crate::SECOND;
 
@@ -32,7 +33,7 @@ fn score(clients: &mut Clients, client: usize, balanced: usize) {
 fn the_smaller_team_wins_with_more_per_head() {
     let mut clients = Clients::connected(3);
     clients.control(0, Control::Settings(one_round().with_teams(true)));
-    let profile = game::profile("Right", 1).expect("letters are a name");
+    let profile = seesaw_room::profile("Right", 1).expect("letters are a name");
     clients.control(1, Control::Profile(profile.with_team(Some(Team::Right))));
 
     let dealt = clients.snapshot(2).players.into_iter().map(|player| player.team);
@@ -75,7 +76,7 @@ fn two_players_who_choose_the_same_team_play_against_each_other() {
     let mut clients = Clients::connected(2);
     clients.control(0, Control::Settings(one_round().with_teams(true)));
     for (client, colour) in [0, 1].into_iter().zip(0..) {
-        let profile = game::profile("Ana", colour).expect("letters are a name");
+        let profile = seesaw_room::profile("Ana", colour).expect("letters are a name");
         clients.control(client, Control::Profile(profile.with_team(Some(Team::Left))));
     }
 
@@ -209,7 +210,7 @@ fn the_teams_of_the_next_match_are_about_equally_strong() {
     clients.pass(6 * SECOND);
     clients.control(0, Control::Next);
 
-    let profile = game::profile("Left", 4).expect("letters are a name");
+    let profile = seesaw_room::profile("Left", 4).expect("letters are a name");
     clients.control(4, Control::Profile(profile.with_team(Some(Team::Left))));
     clients.control(0, Control::Rematch(one_round().with_teams(true)));
 
@@ -241,7 +242,7 @@ fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players()
     clients.join(clients::config(3, Opening::Join), Duration::ZERO);
     assert_eq!(teams(&clients), [left, right, right, left], "a newcomer sees the same");
 
-    let profile = game::profile("Right", 0).expect("letters are a name");
+    let profile = seesaw_room::profile("Right", 0).expect("letters are a name");
     clients.control(0, Control::Profile(profile.with_team(Some(right))));
     clients.control(0, Control::Start);
     assert_eq!(teams(&clients), [right, right, right, left], "a choice moves only its player");

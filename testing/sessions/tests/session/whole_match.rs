@@ -3,12 +3,10 @@
 use std::time::Duration;
 
 use game::settings::Settings;
-use game::{
-    Action, Admission, Connection, Control, Direction, Ending, GameEvent, Opening, Phase, StartGate,
-};
+use game::{Action, Admission, Control, Direction, GameEvent, Phase, StartGate};
 use practice::Clients;
 use practice::clients::{config, player};
-use seesaw_room::{Event, Input};
+use seesaw_room::{Connection, Ending, Event, Input, Opening};
 
 use crate::{SECOND, started};
 

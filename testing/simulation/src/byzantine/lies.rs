@@ -34,7 +34,7 @@ pub(super) fn alone(player: PlayerId) -> Message {
 }
 
 pub(super) fn profile(player: PlayerId) -> (PlayerId, StampedProfile) {
-    let profile: Profile = game::profile("mallory", 3).expect("a visible name");
+    let profile: Profile = seesaw_room::profile("mallory", 3).expect("a visible name");
     (player, StampedProfile { stamp: u32::MAX, profile, signed_by: None })
 }
 

@@ -7,8 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage};
 use game::team::Team;
-use game::{Connection, Phase as Shown, Session, Snapshot, TeamSnapshot};
+use game::{Phase as Shown, Session, Snapshot, TeamSnapshot};
 use seesaw_protocol::id::{PlayerId, Replica};
+use seesaw_room::Connection;
 
 use super::clocks::ClockChecker;
 use crate::counts::covers;

@@ -5,9 +5,9 @@ use core::time::Duration;
 use std::collections::BTreeMap;
 
 use game::message::{self, Message};
-use game::{LeadershipRole, LinkId};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::{LeadershipRole, LinkId};
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -64,7 +64,7 @@ impl ClockChecker {
         self.note_bottlenecks(scene);
         let honest = Some(&scene.tabs[host]).filter(|host| !host.is_byzantine());
         let Some(hosting) = honest.and_then(Tab::running) else { return Ok(()) };
-        let right = hosting.game_time(scene.tabs[host].local(now));
+        let right = hosting.room_time(scene.tabs[host].local(now));
         let host_term = hosting.state().host_term();
         let has_liars = scene.tabs.iter().any(Tab::is_byzantine);
         let time = if has_liars { CLOCK_RECOVERS } else { CLOCK_SETTLES };
@@ -76,7 +76,7 @@ impl ClockChecker {
             if tab == host || session.state().host_term() != host_term || !settled {
                 continue;
             }
-            let by = difference(session.game_time(page.local(now)), right);
+            let by = difference(session.room_time(page.local(now)), right);
             // A relayed message takes two ways, each with its jitter.
             let network = &scene.env.network;
             let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };

@@ -81,7 +81,7 @@ impl BeforeInput {
         }
         if let Some((round, ends_at)) = self.open
             && is_closed(session, round)
-            && session.game_time(now) < ends_at
+            && session.room_time(now) < ends_at
         {
             return Err(Violation::SealedEarly { tab, round });
         }
@@ -107,7 +107,7 @@ fn due(
     let state = session.state();
     let record = state.stage()?;
     let Stage::Round { starts_at, roster } = &record.stage else { return None };
-    let game_time = session.game_time(at);
+    let room_time = session.room_time(at);
     let length = record.settings.round_length();
 
     // A page that has met a partitioned group may have committed to the round under another stage. So once the page
@@ -119,11 +119,11 @@ fn due(
         _ => return None,
     };
     let is_open = !state.is_sealed(record.round, me) && !is_closed(session, record.round);
-    if !is_open || !times.contains(&game_time) {
+    if !is_open || !times.contains(&room_time) {
         return None;
     }
 
-    let since_start = game_time.saturating_since(times.start);
+    let since_start = room_time.saturating_since(times.start);
     let awaits_late_start = since_start < party::late_start(record.settings, record.round.round_no)
         && session.snapshot(at).starts_late;
     let is_red = session.lights().is_some_and(|lights| lights.at(since_start).light == Light::Red);
@@ -132,7 +132,7 @@ fn due(
         return None;
     }
 
-    let remaining = (times.start + length).saturating_since(game_time);
+    let remaining = (times.start + length).saturating_since(room_time);
     let is_swapped =
         record.settings.twist() == Some(Twist::SwappedSides) && 2 * remaining <= length;
     let counted = match key {

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use game::LinkId;
 use game::gesture::Gesture;
 use game::limits::{self, Rate};
 use game::message::{self, Message};
 use seesaw_protocol::peer::Message as RoomMessage;
+use seesaw_room::LinkId;
 
 use crate::ids::TabId;
 use crate::scene::Scene;

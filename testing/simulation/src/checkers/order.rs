@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use game::LinkId;
+use seesaw_room::LinkId;
 
 use crate::ids::TabId;
 use crate::tab::Tab;

@@ -1,7 +1,8 @@
 //! No honest player's message is refused with a consequence.
 
-use game::{GameEvent, RefusalReason};
+use game::GameEvent;
 use seesaw_protocol::peer::Refusal;
+use seesaw_room::RefusalReason;
 
 use crate::ids::TabId;
 use crate::scene::Scene;

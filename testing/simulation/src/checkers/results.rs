@@ -94,7 +94,7 @@ impl ResultChecker {
         self.declared.push(outcomes);
 
         // A host may declare a result and call the next round in one step, and it does not wait for ever.
-        if !is_shown || now.since(called_at) >= limits::FINAL_PATIENCE.mul_f32(0.99) {
+        if !is_shown || now.since(called_at) >= limits::FINAL_TIMEOUT.mul_f32(0.99) {
             return Ok(());
         }
         match scene.tabs.iter().find(|other| lacks_presses(scene, session, round, other)) {

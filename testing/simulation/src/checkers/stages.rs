@@ -13,12 +13,13 @@ use std::collections::BTreeSet;
 
 use game::message::{self, Message};
 use game::stage::{Stage, StageRecord};
-use game::{LinkId, Session, limits};
+use game::{Session, limits};
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::Hello;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::LinkId;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -123,11 +124,11 @@ impl StageChecker {
         }
 
         let knows_time = session.is_host() || session.statistics(now).clock_samples > 0;
-        let game_time = knows_time.then(|| session.game_time(now));
+        let room_time = knows_time.then(|| session.room_time(now));
         // Until a guest has read the game's clock, it can't refuse a round that starts at the end of time.
         let is_credulous = !knows_time && !record.stage.is_pause();
         let is_called = is_credulous || self.called.contains(record);
-        if !is_called || !is_possible(record, game_time) {
+        if !is_called || !is_possible(record, room_time) {
             return Err(Violation::Forged { tab, what: Forgery::Stage(record.round) });
         }
         if before.is_some_and(|before| self.goes_back(&before, record)) {

@@ -4,11 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use game::Session;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{Connection, Ending, Session};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::term::Term;
+use seesaw_room::{Connection, Ending};
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;

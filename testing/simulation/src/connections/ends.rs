@@ -2,8 +2,8 @@
 
 use core::ops::{Index, IndexMut};
 
-use game::LinkId;
 use seesaw_protocol::signalling::Description;
+use seesaw_room::LinkId;
 
 use crate::ids::{EndId, TabId};
 use crate::pipe::Pipe;

@@ -3,7 +3,6 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use game::{Config, Opening};
 use practice::random::Rng;
 use seesaw_proof::ideal;
 use seesaw_proof::key::Secret;
@@ -11,6 +10,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::kept::{Piece, PieceId, Refusal, Request, Response};
 use seesaw_protocol::time::Instant;
 use seesaw_room::shared::{Keep, Setup, Store, StoreRequest};
+use seesaw_room::{Config, Opening};
 
 use super::ledger::{Modelled, Session};
 use crate::environment::Environment;

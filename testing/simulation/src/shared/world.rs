@@ -7,7 +7,7 @@ use core::mem::take;
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use game::{Action, Config, Control};
+use game::{Action, Control};
 use seesaw_proof::ideal;
 use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::invitation::Invitation;
@@ -16,7 +16,7 @@ use seesaw_protocol::time::Instant;
 use seesaw_room::engine::Transfer;
 use seesaw_room::shared::{Error, Setup, Shared, State, Value};
 use seesaw_room::{
-    Application, Command, Connection, Ending, Input, LinkId, RefusalReason, RoomState,
+    Application, Command, Config, Connection, Ending, Input, LinkId, RefusalReason, RoomState,
 };
 
 use super::ledger::{Ledger, Modelled, Session, includes};

@@ -62,8 +62,8 @@ impl Replication {
     /// blame for any.
     pub(crate) fn screen_from_host(&mut self, delta: &mut Delta, view: &View) -> bool {
         let knows_time = view.clock.samples() > 0;
-        let game_time = knows_time.then(|| view.clock.shared(view.now));
-        let filter = HostDeltaFilter { state: self.replicated.state(), game_time, now: view.now };
+        let room_time = knows_time.then(|| view.clock.shared(view.now));
+        let filter = HostDeltaFilter { state: self.replicated.state(), room_time, now: view.now };
         filter.screen(delta, &mut self.match_rate_limit)
     }
 

@@ -1,7 +1,8 @@
 //! Replication by itself.
 
+use seesaw_room::RefusalReason;
+
 use super::*;
-use crate::RefusalReason;
 use crate::delta::Checksum;
 use crate::guard::Delivery;
 use crate::message::Message;

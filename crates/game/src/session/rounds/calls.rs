@@ -42,7 +42,7 @@ impl Rounds {
     pub(super) fn call_requested(&mut self, control: &Control, context: &Context) -> Option<Event> {
         let state = context.state();
         let presence = context.presence();
-        let now = context.game_time();
+        let now = context.room_time();
         let current = state.stage()?;
         let record = match (control, &current.stage) {
             (Control::Start, Stage::Lobby) | (Control::Next, Stage::Result) => {
@@ -89,7 +89,7 @@ impl Rounds {
         if !context.role.is_host() {
             return None;
         }
-        let now = context.game_time();
+        let now = context.room_time();
         let record = if span.starts_at > now + limits::START_AHEAD {
             // An earlier host called this start, and this player, then a guest without the game's time, could not check
             // it. Ending the match keeps the players from waiting for that start.
@@ -114,7 +114,7 @@ impl Rounds {
         }
 
         let record = context.state().stage()?;
-        let now = context.game_time();
+        let now = context.room_time();
         let awaits_seals =
             !stages::unsealed_players(context.state(), context.presence()).is_empty();
         // The result takes all unsent seals along at once. They would fill the line for seconds, and hold the pongs back.

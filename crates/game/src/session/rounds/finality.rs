@@ -267,7 +267,7 @@ impl ShownScores {
             context.presence().contains(player)
                 && !link.is_some_and(|link| context.replication.peer_has_same_state(link))
         };
-        let deadline = self.waiting_since + limits::FINAL_PATIENCE;
+        let deadline = self.waiting_since + limits::FINAL_TIMEOUT;
         // A guest that is catching up may bring whole rounds, whose counts arrive after the stage of their result.
         let awaits_catch_up =
             context.peers.iter().any(|(link, _)| context.replication.is_catching_up(link));

@@ -66,7 +66,7 @@ impl Rounds {
         let mut players = stages::present_players(state, context.presence());
         players.retain(|&player| meeting.players.contains(&player) && !is_catching_up(player));
 
-        let starts_at = stages::next_start(context.game_time());
+        let starts_at = stages::next_start(context.room_time());
         stages::with_players(state, state.stage()?, &players, starts_at)
     }
 
@@ -80,7 +80,7 @@ impl Rounds {
         context: &Context,
     ) -> Option<Event> {
         let state = context.state();
-        let now = context.game_time();
+        let now = context.room_time();
         let is_meeting = self.current_meeting(context).is_some();
         let current = state.stage()?;
         let mut record = current.clone();

@@ -76,7 +76,7 @@ impl Votes {
 enum Step {
     /// The pause ends.
     End,
-    /// The pause ends after [`limits::HOST_PATIENCE`], because only the host is not ready. Or an earlier host
+    /// The pause ends after [`limits::HOST_TIMEOUT`], because only the host is not ready. Or an earlier host
     /// set a deadline that is too far away, while this player could not read the game's clock yet.
     SetDeadline,
     /// The deadline is cleared, because a player other than the host is no longer ready, or because the pause ends
@@ -184,7 +184,7 @@ impl Rounds {
     /// pause or changes its deadline when that is due.
     pub(super) fn poll_pause(&mut self, context: &Context, out: &mut Outbox) -> Option<Event> {
         let record = context.state().stage()?;
-        let now = context.game_time();
+        let now = context.room_time();
         if begins_with_deadline(record) && record.next_at.is_none() {
             // This pause began with a deadline and has none now, so somebody has voted to hold it.
             self.votes.pause_on_hold = record.pause_id();
@@ -212,7 +212,7 @@ impl Rounds {
                 let next_stage = stages::after_pause(context.state(), context.presence(), now)?;
                 return self.call(next_stage, context);
             }
-            Step::SetDeadline => Some(now + limits::HOST_PATIENCE),
+            Step::SetDeadline => Some(now + limits::HOST_TIMEOUT),
             Step::ClearDeadline => None,
             Step::Postpone => Some(now + limits::POSTPONED),
             Step::MoveDeadline(deadline) => Some(deadline),
@@ -232,7 +232,7 @@ impl Rounds {
         let players = stages::present_players(context.state(), context.presence());
         let mut not_ready = players.clone();
         not_ready.retain(|&player| !self.is_ready(player, context.state()));
-        let now = context.game_time();
+        let now = context.room_time();
         let knock_wait = &self.votes.knock_wait;
         if not_ready.is_empty() && !players.is_empty() && knock_wait.until(now).is_none() {
             return Some(Step::End);

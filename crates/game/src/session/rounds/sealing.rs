@@ -67,7 +67,7 @@ impl Sealing {
         }
         let Some(span) = context.state().round_span() else { return };
         // Only the part of the stall after the round's end has shortened the wait.
-        let since_end = context.game_time().saturating_since(span.ends_at);
+        let since_end = context.room_time().saturating_since(span.ends_at);
         self.for_round(span).stalled_for += stalled_for.min(since_end);
     }
 

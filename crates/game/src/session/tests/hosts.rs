@@ -6,7 +6,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::membership::Member;
 use seesaw_protocol::peer::{Hello, Message as RoomMessage};
-use seesaw_room::{Input, count};
+use seesaw_room::{Input, Opening, count};
 
 use super::{Play, ROUND, SECOND, Script, claim, config, hello, presses, replica, term, writer};
 use crate::admission::Admission;
@@ -14,7 +14,7 @@ use crate::delta::Delta;
 use crate::gesture::Gesture;
 use crate::message::Message;
 use crate::session::rounds::Rounds;
-use crate::{Control, Direction, GameEvent, Opening, limits};
+use crate::{Control, Direction, GameEvent, limits};
 
 fn may_call_automatically(script: &mut Script) -> bool {
     let (game, room) = script.session.0.parts_mut();
@@ -36,7 +36,7 @@ fn a_lobby_that_nobody_can_find_ends() {
     script.pass(5 * SECOND);
     assert_eq!(
         script.snapshot().connection,
-        crate::Connection::Ended(crate::Ending::ServerUnreachable)
+        seesaw_room::Connection::Ended(seesaw_room::Ending::ServerUnreachable)
     );
 }
 
@@ -45,8 +45,8 @@ fn the_invitation_of_another_application_is_told_apart_from_a_refusal() {
     let mut script = Script::new(config(1, Opening::Join), true);
     let application = seesaw_protocol::application::ApplicationId::named("quiz");
     script.answer_dials(&Hello { application, ..hello(0, Some(term(1, 0))) });
-    let ending = crate::Ending::OtherApplication;
-    assert_eq!(script.snapshot().connection, crate::Connection::Ended(ending));
+    let ending = seesaw_room::Ending::OtherApplication;
+    assert_eq!(script.snapshot().connection, seesaw_room::Connection::Ended(ending));
 }
 
 #[test]

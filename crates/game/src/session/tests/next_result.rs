@@ -67,7 +67,7 @@ fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     let mut script = Script::host(2);
 
     script.skip_to(ROUND, Stage::Result);
-    script.pass(limits::FINAL_PATIENCE);
+    script.pass(limits::FINAL_TIMEOUT);
     assert!(!script.session.is_result_provisional());
 
     script.merge(&presses(NEXT_ROUND, 1, 1));

@@ -3,13 +3,14 @@
 use core::time::Duration;
 
 use seesaw_protocol::handshake::Side;
+use seesaw_room::RefusalReason;
 use seesaw_room::count;
 
 use super::{NEXT_MATCH, NEXT_ROUND, Play, ROUND, SECOND, Script, hello, player, presses, replica};
 use crate::delta::{LiveCount, PlacedReplica};
 use crate::message::Message;
 use crate::stage::{RoundId, Stage};
-use crate::{Control, Direction, RefusalReason, limits, pace};
+use crate::{Control, Direction, limits, pace};
 
 #[test]
 fn the_unproved_counts_of_a_round_are_not_shown_in_the_next() {

@@ -11,7 +11,7 @@ use crate::message::{Message, Vote};
 use crate::session::rounds::Event;
 use crate::settings::Settings;
 use crate::stage::{Stage, StageRecord};
-use crate::{Action, Control, Phase, Session, limits};
+use crate::{Action, Control, Phase, limits};
 
 const PODIUM: Stage = Stage::Podium { last: 1 };
 
@@ -67,7 +67,7 @@ fn a_host_who_changes_the_settings_gets_its_whole_time_again() {
     ready(&mut script, 1);
     script.pass(3 * SECOND);
     script.control(Control::Settings(script.snapshot().settings.with_rounds(5)));
-    assert_eq!(script.snapshot().next_in, Some(limits::HOST_PATIENCE));
+    assert_eq!(script.snapshot().next_in, Some(limits::HOST_TIMEOUT));
 }
 
 /// A host at the first result, who has been asked about a newcomer since the round.
@@ -154,7 +154,7 @@ fn no_vote_begins_a_match_whose_host_requires_a_start() {
             script.control(control.clone());
             ready(&mut script, 1);
             ready(&mut script, 2);
-            script.pass(2 * limits::HOST_PATIENCE);
+            script.pass(2 * limits::HOST_TIMEOUT);
             assert_eq!(script.session.state().stage().unwrap().stage, stage, "{control:?}");
 
             script.control(start);
@@ -167,7 +167,7 @@ fn no_vote_begins_a_match_whose_host_requires_a_start() {
 fn a_host_that_requires_a_start_cancels_the_countdown_of_an_earlier_host() {
     let mut script = Script::guest(1, 2);
     script.session.require_start();
-    let next_at = Some(script.session.game_time(script.now) + limits::HOST_PATIENCE);
+    let next_at = Some(script.session.room_time(script.now) + limits::HOST_TIMEOUT);
     script.merge(&calling(StageRecord { next_at, step: 9, ..record(0, Stage::Lobby) }));
     assert_eq!(deadline(&script), next_at);
 
@@ -195,7 +195,7 @@ fn an_idle_host_that_requires_a_start_does_not_stall_a_result() {
     script.skip_to(ROUND, Stage::Result);
 
     ready(&mut script, 1);
-    script.pass(limits::HOST_PATIENCE + SECOND);
+    script.pass(limits::HOST_TIMEOUT + SECOND);
 
     assert_eq!(script.snapshot().round, 2);
 }
@@ -206,7 +206,7 @@ fn the_votes_end_the_podium_of_a_host_that_requires_no_start() {
     script.skip_to(ROUND, PODIUM);
 
     ready(&mut script, 1);
-    script.pass(limits::HOST_PATIENCE + SECOND);
+    script.pass(limits::HOST_TIMEOUT + SECOND);
 
     assert_eq!(script.snapshot().round_id(), NEXT_MATCH);
 }
@@ -221,7 +221,7 @@ fn only_its_own_tap_starts_the_match_of_a_stand_in_however_long_the_host_is_away
 
     ready(&mut script, 2);
     script.control(Control::Ready(true));
-    script.pass(limits::AWAY_TIME + 2 * limits::HOST_PATIENCE);
+    script.pass(limits::AWAY_TIME + 2 * limits::HOST_TIMEOUT);
     assert_eq!(script.snapshot().match_no, 1);
 
     script.control(Control::Rematch(script.snapshot().settings));

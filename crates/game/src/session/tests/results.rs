@@ -18,7 +18,7 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     script.pass(script.snapshot().round_length() + limits::TALLY);
     script.clear();
 
-    script.pass(limits::FINAL_PATIENCE - MICRO);
+    script.pass(limits::FINAL_TIMEOUT - MICRO);
     script.merge(&renaming(1));
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert!(script.session.is_result_provisional());

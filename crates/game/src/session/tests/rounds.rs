@@ -19,7 +19,8 @@ use crate::session::rounds::{scores, stages};
 use crate::settings::Settings;
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::team::Team;
-use crate::{Action, Connection, Control, Direction, Phase, TeamSnapshot, limits};
+use crate::{Action, Control, Direction, Phase, TeamSnapshot, limits};
+use seesaw_room::Connection;
 use seesaw_room::count;
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
@@ -80,7 +81,7 @@ fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
 fn the_time_until_a_deadline_is_rounded_up_and_shown_until_a_second_after_it() {
     let mut script = Script::guest(1, 2);
     let at = script.now + 5 * SECOND;
-    let next_at = Some(script.session.game_time(at));
+    let next_at = Some(script.session.room_time(at));
     script.merge(&calling(StageRecord { next_at, ..record(1, Stage::Result) }));
     let times = [at - SECOND - MICRO, at - SECOND, at + SECOND, at + SECOND + MICRO];
     let shown = times.map(|now| script.session.snapshot(now).next_in);

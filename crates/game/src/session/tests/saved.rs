@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use ed25519_dalek::{Signature, VerifyingKey};
 use seesaw_proof::key::SignedBy;
 use seesaw_protocol::id::{PlayerId, RoomId};
-use seesaw_room::{Input, Saved};
+use seesaw_room::{Command, Config, Input, Opening, Saved};
 
 use super::{Play, ROUND, Script, config, replica};
-use crate::{Command, Config, Direction, GameState, Opening};
+use crate::{Direction, GameState};
 
 use crate::session::saved;
 use crate::stage::Stage;

@@ -6,16 +6,14 @@ use seesaw_protocol::delta::RoomDelta;
 use seesaw_protocol::peer::{self, Channel, Present};
 use seesaw_protocol::time::Instant;
 use seesaw_room::testing::Subject;
-use seesaw_room::{Application, Event, Room};
+use seesaw_room::{Application, Config, Event, RefusalReason, Room};
 
 use super::{calling, player, record};
 use crate::delta::Delta;
 use crate::message::{Message, Report};
 use crate::session::replication::Replication;
 use crate::stage::{RoundId, Stage, StageRecord};
-use crate::{
-    Action, Config, Control, Direction, GameEvent, RefusalReason, Session, Snapshot, limits,
-};
+use crate::{Action, Control, Direction, GameEvent, Session, Snapshot, limits};
 
 /// A session whose peers say what the test lets them say. Its game begins in the lobby.
 pub(super) type Script = seesaw_room::testing::Script<Session>;
@@ -93,7 +91,7 @@ impl Play for Script {
             self.control(Control::Start);
             self.pass(limits::COUNTDOWN_LEAD + limits::COUNTDOWN);
         } else {
-            let starts_at = self.session.game_time(self.now);
+            let starts_at = self.session.room_time(self.now);
             let roster = self.session.leadership().presence.to_vec();
             let round = calling(record(1, Stage::Round { starts_at, roster }));
             self.receive(self.link(0), Message::Delta(round));
@@ -108,7 +106,7 @@ impl Play for Script {
     }
 
     fn skip_to_round(&mut self, round: RoundId, players: u64) {
-        let starts_at = self.session.game_time(self.now);
+        let starts_at = self.session.room_time(self.now);
         self.skip_to(round, Stage::Round { starts_at, roster: (0..players).map(player).collect() });
     }
 

@@ -8,9 +8,9 @@ use seesaw_protocol::peer::Message as RoomMessage;
 use super::{NEXT_ROUND, Play, SECOND, Script, address, calling, record, replica, writer};
 use crate::message::Message;
 use crate::stage::Stage;
-use crate::{Action, Command, Control, Direction, Phase, limits};
+use crate::{Action, Control, Direction, Phase, limits};
 use seesaw_room::engine::{Driven, Task};
-use seesaw_room::{Input, count};
+use seesaw_room::{Command, Input, count};
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
 fn stall_page(script: &mut Script, secs: u32) {
@@ -77,7 +77,7 @@ fn a_stalled_guest_does_not_skip_the_turn_of_the_successor() {
     script.lose(0);
     stall_page(&mut script, 8);
     assert!(!script.session.is_host());
-    script.pass(limits::CLAIM_PATIENCE);
+    script.pass(limits::CLAIM_TIMEOUT);
     assert!(script.session.is_host());
 }
 

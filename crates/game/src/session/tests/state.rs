@@ -47,7 +47,7 @@ fn a_seal_says_how_many_presses_are_unused() {
     writer.close();
     writer.reveal();
     state.merge(&writer.entries());
-    assert_eq!(state.unused_presses(ROUND, replica(1)), writer.commitment().most_presses - 1);
+    assert_eq!(state.unused_presses(ROUND, replica(1)), writer.commitment().max_presses - 1);
 }
 
 #[test]

@@ -17,8 +17,8 @@ use crate::delta::{Checksum, Delta, LiveCount, PlacedReplica, Section};
 use crate::message::Message;
 use crate::session::replication::live_interval;
 use crate::stage::{RoundId, Stage, StageRecord};
-use crate::{Command, Control, Direction, LinkId, RefusalReason, limits};
-use seesaw_room::{Input, View, count};
+use crate::{Control, Direction, limits};
+use seesaw_room::{Command, Input, LinkId, RefusalReason, View, count};
 
 fn press(script: &mut Script) {
     script.press(Direction::Left);
@@ -304,7 +304,7 @@ fn a_guest_that_starts_over_keeps_its_name_and_plays_at_the_times_of_its_host() 
     let mut script = Script::guest(1, 2).in_round();
     let host = script.link(0);
     let mut hosts = script.session.state().clone();
-    let starts_at = script.session.game_time(script.now) + SECOND;
+    let starts_at = script.session.room_time(script.now) + SECOND;
     let round = Stage::Round { starts_at, roster: [0, 1].map(player).into() };
     hosts.merge(&calling(StageRecord { step: 2, ..record(1, round) }));
 

@@ -5,7 +5,7 @@ use core::time::Duration;
 use super::*;
 
 const START: Instant = Instant::from_micros(1_000_000);
-const TIMEOUT: Duration = limits::CLAIM_PATIENCE;
+const TIMEOUT: Duration = limits::CLAIM_TIMEOUT;
 const MICRO: Duration = Duration::from_micros(1);
 
 const NOBODY: &dyn Fn(LinkId) -> bool = &|_| false;

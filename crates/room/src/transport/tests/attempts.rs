@@ -76,14 +76,14 @@ fn a_page_without_webrtc_does_not_keep_trying() {
 
 #[test]
 fn webrtc_counts_as_silent_only_while_a_description_is_overdue() {
-    for (wait, meanwhile) in [(SECOND, WebRtc::Available), (limits::PLAIN_PATIENCE, WebRtc::Silent)]
+    for (wait, meanwhile) in [(SECOND, WebRtc::Available), (limits::PLAIN_TIMEOUT, WebRtc::Silent)]
     {
         let mut page = Page::new(WebRtc::Available);
         page.command(Command::MakeOffer { link: LINK });
         page.pass(wait);
         assert_eq!(page.transport.webrtc(), meanwhile);
         page.describe();
-        page.pass(limits::PLAIN_PATIENCE);
+        page.pass(limits::PLAIN_TIMEOUT);
         assert_eq!(page.transport.webrtc(), WebRtc::Available);
     }
 }

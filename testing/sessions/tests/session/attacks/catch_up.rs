@@ -7,7 +7,7 @@ use game::delta::{Delta, Digest, RoundDelta, Section};
 use game::message::Message;
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{Connection, Control, Phase, limits};
+use game::{Control, Phase, limits};
 use practice::Clients;
 use practice::clients::{key, player};
 use practice::entries;
@@ -17,6 +17,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::peer::Channel;
 use seesaw_protocol::term::Term;
 use seesaw_protocol::time::RoomTime;
+use seesaw_room::Connection;
 
 use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,
@@ -145,7 +146,7 @@ fn a_stranger_makes_a_message_that_the_host_cannot_pass_on() {
 
 #[test]
 fn a_guest_that_was_away_brings_a_stage_that_cannot_be() {
-    let soon = |clients: &Clients| clients.session(0).game_time(clients.local(0));
+    let soon = |clients: &Clients| clients.session(0).room_time(clients.local(0));
     let roster = vec![player(1)];
     let many: Vec<PlayerId> = (0..2_030).map(PlayerId::from_random).collect();
     let next = |round| RoundId { match_no: 2, round_no: round };
@@ -207,7 +208,7 @@ fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
     bring(&mut clients, guest, Delta::from(RoomDelta { members, ..RoomDelta::default() }));
     assert_eq!(state(&clients, 0).remembered(), PLAYERS);
 
-    let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
+    let newcomer = clients.join(practice::clients::config(50, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -240,7 +241,7 @@ fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
     );
     assert!(state(&clients, 0).is_member(member.player), "it is believed");
 
-    let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
+    let newcomer = clients.join(practice::clients::config(50, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -341,10 +342,11 @@ fn a_guest_that_was_away_never_ends_its_answer() {
 fn a_stranger_uses_up_the_places_with_ids_that_come_and_go() {
     let mut clients = Clients::connected(2);
     for index in 2..=PLAYERS {
-        let client = clients.join(practice::clients::config(index, game::Opening::Join), SECOND);
+        let client =
+            clients.join(practice::clients::config(index, seesaw_room::Opening::Join), SECOND);
         clients.control(client, Control::Leave);
     }
-    let newcomer = clients.join(practice::clients::config(400, game::Opening::Join), SECOND);
+    let newcomer = clients.join(practice::clients::config(400, seesaw_room::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
     assert_eq!(connection, Connection::Connected { server: true });
@@ -356,7 +358,7 @@ fn somebody_who_knows_an_id_uses_up_its_incarnations() {
     clients.vanish(2);
     clients.pass(Duration::from_secs(4));
     clients.forget(0);
-    let client = clients.join_mute(practice::clients::config(2, game::Opening::Join));
+    let client = clients.join_mute(practice::clients::config(2, seesaw_room::Opening::Join));
     let term = Some(term(&clients));
     clients.greet(client, 0, &hello(key(2), u16::MAX, term));
     assert!(clients.link(0, client).is_none(), "{:?}", clients.events(0));

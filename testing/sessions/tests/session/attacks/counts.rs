@@ -6,14 +6,14 @@ use game::delta::{Count, Delta, RoundDelta};
 use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use game::message::Message;
 use game::stage::RoundId;
-use game::{Action, Control, Direction, Opening, RefusalReason, Writer};
+use game::{Action, Control, Direction, Writer};
 use practice::Clients;
 use practice::clients::{config, key, player};
 use practice::entries::{self, live};
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Channel;
-use seesaw_room::Input;
+use seesaw_room::{Input, Opening, RefusalReason};
 
 use super::{
     ROUND, bring, count, counts, hello, impostor, playing, presses, refusals, replica,

@@ -8,7 +8,7 @@ use game::delta::{Delta, Digest};
 use game::message::{Message, Report, Vote};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{Connection, Control, Direction};
+use game::{Control, Direction};
 use practice::clients::player;
 use practice::{Clients, entries};
 use proptest::collection::vec;
@@ -20,6 +20,7 @@ use seesaw_protocol::id::{PlayerId, Replica};
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Present, Refusal};
 use seesaw_protocol::term::{Claim, Term};
+use seesaw_room::Connection;
 
 use super::{ROUND, replica, state, term};
 use crate::SECOND;
@@ -116,7 +117,7 @@ fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
         }));
     }
     let known = term(clients);
-    let starts_at = clients.session(0).game_time(clients.local(0)) + 3 * SECOND;
+    let starts_at = clients.session(0).room_time(clients.local(0)) + 3 * SECOND;
     let roster: Vec<PlayerId> = vec![player(0), player(1)];
     let stages = [
         Stage::Lobby,

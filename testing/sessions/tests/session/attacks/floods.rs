@@ -8,7 +8,7 @@ use game::gesture::{Gesture, Reaction};
 use game::limits::{self, INCARNATIONS, Rate};
 use game::message::{self, Message, Report, Vote};
 use game::stage::RoundId;
-use game::{Control, Direction, RefusalReason, Writer};
+use game::{Control, Direction, Writer};
 use practice::clients::{key, player};
 use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
@@ -16,6 +16,7 @@ use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
+use seesaw_room::RefusalReason;
 
 use super::{
     ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told, try_forge,
@@ -211,7 +212,7 @@ fn a_guest_has_the_host_flood_the_others_with_seals() {
     let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
     clients.forge(guest, 0, Channel::Control, &of_round(round));
 
-    let mut left = writer.commitment().most_presses;
+    let mut left = writer.commitment().max_presses;
     for changes in [1_490, 290, 290, 290, 290] {
         for _ in 0..changes {
             left -= 1;
@@ -237,8 +238,8 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
     let incarnations = 1..u16::try_from(INCARNATIONS).expect("a few");
     let guest = impostor(&mut clients, 2, incarnations.end);
 
-    for most_presses in 1..1_200 {
-        let signed = |incarnation| commitment(key(2), incarnation, most_presses);
+    for max_presses in 1..1_200 {
+        let signed = |incarnation| commitment(key(2), incarnation, max_presses);
         let commitments = incarnations.clone().map(signed).collect();
         let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
         try_forge(&mut clients, guest, Channel::Control, &of_round(round));

@@ -8,9 +8,7 @@ use game::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use game::message::{self, Message};
 use game::settings::Settings;
 use game::stage::{RoundId, Stage, StageRecord};
-use game::{
-    Connection, Control, Direction, GameEvent, Opening, Phase, RefusalReason, Writer, limits,
-};
+use game::{Control, Direction, GameEvent, Phase, Writer, limits};
 use practice::clients::{LiveDelivery, config, key, player};
 use practice::{Clients, entries};
 use seesaw_proof::chain::Element;
@@ -24,7 +22,7 @@ use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_protocol::profile::StampedProfile;
 use seesaw_protocol::term::{Claim, Term};
 use seesaw_protocol::time::RoomTime;
-use seesaw_room::Input;
+use seesaw_room::{Connection, Input, Opening, RefusalReason};
 
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,
@@ -42,7 +40,7 @@ fn tells(clients: &mut Clients, delta: Delta) {
 #[test]
 fn the_host_writes_one_press_more_than_hands_can_make() {
     let mut clients = playing();
-    let now = clients.session(1).game_time(clients.local(1));
+    let now = clients.session(1).room_time(clients.local(1));
     let record = clients.session(1).state().stage().cloned().expect("a round runs");
     let Stage::Round { starts_at, .. } = record.stage else { panic!("{record:?}") };
     let time = now.saturating_since(starts_at) + record.settings.round_length();
@@ -173,7 +171,7 @@ fn tells_another_time(clients: &mut Clients) {
     clients.set_live_delivery(LiveDelivery::Never);
     clients.forget(1);
     clients.pass(Duration::from_millis(1_200));
-    let now = clients.session(1).game_time(clients.local(1)) + 60 * SECOND;
+    let now = clients.session(1).room_time(clients.local(1)) + 60 * SECOND;
     answers_with(clients, 0, 1, now);
     clients.set_live_delivery(LiveDelivery::Once);
 }
@@ -199,7 +197,7 @@ fn a_new_host_says_that_the_game_is_as_old_as_a_number_can_be_and_leaves() {
     clients.pass(5 * SECOND);
 
     let [host, guest] =
-        [2, 3].map(|client| clients.session(client).game_time(clients.local(client)));
+        [2, 3].map(|client| clients.session(client).room_time(clients.local(client)));
     let apart = guest.saturating_since(host).max(host.saturating_since(guest));
     assert!(apart < Duration::from_millis(1), "{apart:?}");
 }
@@ -216,8 +214,8 @@ fn the_host_moves_a_guests_clock_by_a_minute() {
         clients.pass(SECOND);
     }
 
-    let guest = clients.session(1).game_time(clients.local(1));
-    let host = clients.session(0).game_time(clients.local(0));
+    let guest = clients.session(1).room_time(clients.local(1));
+    let host = clients.session(0).room_time(clients.local(0));
     let apart = guest.saturating_since(host).max(host.saturating_since(guest));
     assert!(apart < Duration::from_millis(1), "{apart:?}");
 }
@@ -314,7 +312,7 @@ fn the_host_commits_a_guest_to_its_own_chains() {
 
 #[test]
 fn the_host_gives_a_guest_another_name() {
-    let profile = game::profile("Dunce", 3).expect("letters are a name");
+    let profile = seesaw_room::profile("Dunce", 3).expect("letters are a name");
     let unsigned = StampedProfile { stamp: 1, profile, signed_by: None };
     let signature = ideal::sign(key(0), unsigned.statement(player(2)));
 
@@ -329,7 +327,10 @@ fn the_host_gives_a_guest_another_name() {
         assert_eq!(name.as_str(), "P2");
         assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "it is shown");
 
-        clients.control(2, Control::Profile(game::profile("Ben", 3).expect("letters are a name")));
+        clients.control(
+            2,
+            Control::Profile(seesaw_room::profile("Ben", 3).expect("letters are a name")),
+        );
         clients.pass(5 * SECOND);
         let name = clients.snapshot(1).player(player(2)).expect("a player").name.clone();
         assert_eq!(name.as_str(), "Ben", "the victim can still choose a name");
@@ -342,7 +343,7 @@ fn the_host_fills_a_guests_state_with_profiles() {
     let mut clients = playing();
 
     for (seat, (id, key)) in (100..).zip(nobodies_below(player(1)).take(limits::MEMBERS)) {
-        let profile = game::profile("Nobody", 3).expect("letters are a name");
+        let profile = seesaw_room::profile("Nobody", 3).expect("letters are a name");
         let unsigned = StampedProfile { stamp: 0, profile, signed_by: None };
         let signature = ideal::sign(key, unsigned.statement(id));
         let signed = StampedProfile { signed_by: Some(SignedBy { key, signature }), ..unsigned };
@@ -440,7 +441,7 @@ fn a_former_host_ends_the_game_of_its_guest() {
     }
     assert!(!matches!(clients.snapshot(2).connection, Connection::Ended(_)));
 
-    clients.pass(2 * limits::LINK_TIMEOUT + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE);
+    clients.pass(2 * limits::LINK_TIMEOUT + limits::DISCOVERY_RETRY + limits::CLAIM_TIMEOUT);
     assert_eq!(clients.snapshot(2).connection, Connection::Connected { server: true });
 }
 

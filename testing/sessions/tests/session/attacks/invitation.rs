@@ -7,9 +7,7 @@ use std::time::Duration;
 use game::delta::Section;
 use game::message::Message;
 use game::settings::Settings;
-use game::{
-    Admission, Config, Connection, Control, Ending, GameEvent, Opening, RefusalReason, limits,
-};
+use game::{Admission, Control, GameEvent, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
 use seesaw_protocol::invitation::{Invitation, InviteCode};
@@ -17,6 +15,7 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_protocol::term::Term;
+use seesaw_room::{Config, Connection, Ending, Opening, RefusalReason};
 
 use super::{hello, impostor, refusals, replica, state, term, try_forge};
 use crate::SECOND;

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
-use game::{Config, Connection, GameEvent, Opening, RefusalReason};
+use game::GameEvent;
 use practice::clients::config;
 use practice::{Clients, Signatures};
 use seesaw_proof::key::{Check, PublicKey, Signature, Statement};
-use seesaw_room::Event;
+use seesaw_room::{Config, Connection, Event, Opening, RefusalReason};
 
 const ED25519: Signatures = Signatures { sign, verify };
 

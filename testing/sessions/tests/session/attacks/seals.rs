@@ -168,7 +168,7 @@ fn a_guest_brings_presses_after_a_result_of_the_second_match() {
 /// The host tells guest 1 that the first round of this match runs, and has begun so long ago.
 fn tells_of_match(clients: &mut Clients, match_no: u16, ago: Duration) {
     let record = state(clients, 0).stage().cloned().expect("there is a match");
-    let now = clients.session(0).game_time(clients.local(0)).as_micros();
+    let now = clients.session(0).room_time(clients.local(0)).as_micros();
     let ago = u64::try_from(ago.as_micros()).expect("seconds");
     let starts_at = RoomTime::from_micros(now - ago);
     let stage = Stage::Round { starts_at, roster: (0..3).map(player).collect() };

@@ -1,12 +1,12 @@
 //! The signalling server, and who takes an address there: neither ends a game that stands.
 
-use game::{Connection, Direction, Opening, Phase, SocketId, limits};
+use game::{Direction, Phase, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, player};
 use seesaw_protocol::id::{Address, RoomId};
 use seesaw_protocol::limits::PROTOCOL_VERSION;
 use seesaw_protocol::signalling::{Description, Envelope, Kind, Payload};
-use seesaw_room::Input;
+use seesaw_room::{Connection, Input, Opening, SocketId};
 
 use super::{playing, presses};
 use crate::SECOND;
@@ -174,6 +174,6 @@ fn the_server_restarts_ice_on_links_that_stand() {
 fn a_second_page_of_a_player_ends() {
     let mut clients = Clients::connected(2);
     let second = clients.join(config(1, Opening::Join), SECOND);
-    let ended = Connection::Ended(game::Ending::Replaced);
+    let ended = Connection::Ended(seesaw_room::Ending::Replaced);
     assert_eq!(clients.snapshot(second).connection, ended);
 }

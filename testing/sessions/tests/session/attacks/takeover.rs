@@ -3,7 +3,7 @@
 use game::delta::{Delta, Digest, Section};
 use game::message::{self, Message};
 use game::stage::StageRecord;
-use game::{Connection, Control, Ending, GameEvent, Opening, limits};
+use game::{Control, GameEvent, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::delta::RoomDelta;
@@ -11,7 +11,7 @@ use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Refusal};
 use seesaw_protocol::term::Term;
-use seesaw_room::{Event, Input};
+use seesaw_room::{Connection, Ending, Event, Input, Opening};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
 use crate::{SECOND, removed_by};
@@ -25,7 +25,8 @@ fn next_term(clients: &Clients, host: Replica) -> Term {
 fn return_from_group_of(clients: &mut Clients, host: Replica) -> usize {
     clients.vanish(2);
     clients.pass(4 * SECOND);
-    let client = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    let client =
+        clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(2, Opening::Join) });
     clients.greet(client, 0, &hello(key(2), 1, Some(next_term(clients, host))));
     client
 }
@@ -142,7 +143,8 @@ fn a_member_says_that_it_comes_from_the_group_of_another_host() {
 fn a_member_greets_a_guest_as_its_new_host() {
     let mut clients = playing();
     clients.vanish(2);
-    let client = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    let client =
+        clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(2, Opening::Join) });
     clients.dial(client, 1);
     clients.greet(client, 1, &hello(key(2), 1, Some(next_term(&clients, reloaded()))));
     assert_undisturbed(&mut clients, 1);
@@ -234,7 +236,8 @@ fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
     clients.pass(10 * SECOND);
     assert_eq!(clients.snapshot(2).host, Some(player(1)));
 
-    let former = clients.join_mute(game::Config { incarnation: 1, ..config(0, Opening::Join) });
+    let former =
+        clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(0, Opening::Join) });
     let term = Term { number: 1, host: Replica { incarnation: 1, ..replica(0) } };
     clients.greet(former, incumbent, &hello(key(0), 1, Some(term)));
     clients.forge(

@@ -6,14 +6,14 @@ use game::delta::Digest;
 use game::gesture::{Gesture, Reaction};
 use game::message::{Message, Report, Vote};
 use game::stage::StageRecord;
-use game::{Connection, Control, GameEvent, Opening, RefusalReason, limits};
+use game::{Control, GameEvent, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Message as RoomMessage;
 use seesaw_protocol::peer::{Channel, Hello};
 use seesaw_protocol::term::{Claim, Term};
-use seesaw_room::Event;
+use seesaw_room::{Connection, Event, Opening, RefusalReason};
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
 use crate::SECOND;
@@ -59,7 +59,8 @@ fn a_member_greets_the_host_with_a_term_that_nobody_has_claimed() {
     let signed_by = entries::sign(player(2), invented.statement());
     let claim = Some(Claim { term: invented, signed_by });
 
-    let member = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    let member =
+        clients.join_mute(seesaw_room::Config { incarnation: 1, ..config(2, Opening::Join) });
     clients.greet(member, 0, &Hello { claim, ..hello(key(2), 1, None) });
 
     assert_eq!(refusals(&clients, 0), [RefusalReason::FalseSignature]);

@@ -1,6 +1,5 @@
 //! The server can neither read, change, replay nor reorder what is played.
 
-use game::{Config, LinkId, SocketId};
 use proptest::prelude::*;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::peer::{self, Channel, Message};
@@ -8,8 +7,8 @@ use seesaw_protocol::relay::Frame;
 use seesaw_protocol::signalling::Description;
 use seesaw_protocol::time::Instant;
 use seesaw_protocol::transport::Introduction;
-use seesaw_room::Input;
 use seesaw_room::transport::{Incoming, Output, Transport, WebRtc};
+use seesaw_room::{Config, Input, LinkId, SocketId};
 
 use super::world::{CODE, GUEST, HOST, NAMES, World, config};
 
@@ -107,7 +106,7 @@ impl Middle {
             };
             end.carry_out(
                 NOW,
-                game::Command::OpenSocket { socket: SOCKET, address, token: config.token },
+                seesaw_room::Command::OpenSocket { socket: SOCKET, address, token: config.token },
             );
             let envelope = seesaw_protocol::relay::announcement();
             end.handle_input(NOW, Input::Signalled { socket: SOCKET, envelope }.into());
@@ -120,12 +119,16 @@ impl Middle {
     fn replace(&mut self, from: usize, sdp: &str) -> Option<String> {
         let description = Description { kind: String::new(), sdp: sdp.into() };
         if from == GUEST {
-            self.ends[GUEST]
-                .carry_out(NOW, game::Command::MakeAnswer { link: LINK, offer: description });
-            self.ends[HOST].carry_out(NOW, game::Command::MakeOffer { link: LINK });
+            self.ends[GUEST].carry_out(
+                NOW,
+                seesaw_room::Command::MakeAnswer { link: LINK, offer: description },
+            );
+            self.ends[HOST].carry_out(NOW, seesaw_room::Command::MakeOffer { link: LINK });
         } else {
-            self.ends[HOST]
-                .carry_out(NOW, game::Command::TakeAnswer { link: LINK, answer: description });
+            self.ends[HOST].carry_out(
+                NOW,
+                seesaw_room::Command::TakeAnswer { link: LINK, answer: description },
+            );
         }
         std::iter::from_fn(|| self.ends[1 - from].poll_output()).find_map(|output| match output {
             Output::Input(Input::Described { description, .. }) => Some(description.sdp),
@@ -142,8 +145,10 @@ impl Middle {
         while let Some(output) = self.ends[from].poll_output() {
             if let Output::Input(Input::Received { link, channel, bytes }) = output {
                 self.read.extend(peer::decode(&bytes));
-                self.ends[1 - from]
-                    .carry_out(NOW, game::Command::Send { link, channel, bytes: bytes.into() });
+                self.ends[1 - from].carry_out(
+                    NOW,
+                    seesaw_room::Command::Send { link, channel, bytes: bytes.into() },
+                );
             }
         }
         let outputs = std::iter::from_fn(|| self.ends[1 - from].poll_output());

@@ -1,8 +1,8 @@
 //! A link takes the best path that there is, and loses nothing when that changes.
 
-use game::{Action, Connection, Control, Ending, LinkId, SocketId};
+use game::{Action, Control};
 use seesaw_protocol::signalling::{Envelope, Kind};
-use seesaw_room::Input;
+use seesaw_room::{Connection, Ending, Input, LinkId, SocketId};
 
 use super::world::{GUEST, HOST, World};
 

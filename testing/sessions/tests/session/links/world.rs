@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{
-    Action, Admission, Command, Config, Connection, GameEvent, LinkId, Opening, Session, SocketId,
-};
+use game::{Action, Admission, GameEvent, Session};
 use practice::IDEAL;
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::{Address, RoomId};
@@ -14,9 +12,9 @@ use seesaw_protocol::peer::Channel;
 use seesaw_protocol::relay::{self, Frame};
 use seesaw_protocol::signalling::{Description, Envelope, Payload};
 use seesaw_protocol::time::Instant;
-use seesaw_room::Input;
 use seesaw_room::engine::{Engine, Task, Transfer};
 use seesaw_room::transport::{Incoming, Transport, WebRtc};
+use seesaw_room::{Command, Config, Connection, Input, LinkId, Opening, SocketId};
 
 pub(crate) const HOST: usize = 0;
 pub(crate) const GUEST: usize = 1;
@@ -75,7 +73,7 @@ pub(crate) fn config(at: usize) -> Config {
         key: seesaw_proof::ideal::key(at as u64),
         incarnation: 0,
         token: "a secret".into(),
-        profile: game::profile(NAMES[at], 0).expect("the name is visible"),
+        profile: seesaw_room::profile(NAMES[at], 0).expect("the name is visible"),
         opening: if at == HOST { Opening::Create } else { Opening::Join },
         saved: None,
         saved_age: Duration::ZERO,

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use game::{LeadershipRole, Session};
+use game::Session;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::term::Term;
+use seesaw_room::LeadershipRole;
 use simulation::{Change, Moment, TabView, run_observed};
 
 use super::reach::Allowed;
