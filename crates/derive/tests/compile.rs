@@ -104,6 +104,8 @@ fn cargo_check(folder: &Path) -> io::Result<Command> {
     fs::copy(in_repository("Cargo.lock"), folder.join("Cargo.lock"))?;
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["check", "--offline", "--target=host-tuple"]).env("CARGO_INCREMENTAL", "0");
+    // sccache stops after the errors of macros, and would hide those of types.
+    cargo.env("RUSTC_WRAPPER", "");
     // The tests share this folder, so that the macro is compiled only once.
     cargo.arg("--target-dir").arg(scratch("derive-target"));
     cargo.current_dir(folder);
