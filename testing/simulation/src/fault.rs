@@ -133,9 +133,8 @@ impl FaultKind {
             Self::Close { back_after: Some(_) } => "page reloaded",
             Self::Cache { .. } => "page cached and shown again",
             Self::Sleep { .. } => "machine slept",
-            // Programs look these names up in the public `Tally::faults`, so these two differ from the variants' names.
-            Self::Block { .. } => "page stalled",
-            Self::Stall { .. } => "page deaf",
+            Self::Block { .. } => "page blocked",
+            Self::Stall { .. } => "page stalled",
             Self::Freeze { .. } => "page frozen",
             Self::Offline { .. } => "network lost",
             Self::OneWay { .. } => "one-way link",

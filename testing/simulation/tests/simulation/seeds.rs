@@ -126,7 +126,7 @@ fn a_stalled_page_loses_no_player_and_changes_no_host() {
         });
         assert_no_violation(seed, report.failure);
         assert!(first_term.is_some(), "seed {seed}");
-        assert!(report.tally.faults.contains_key("page deaf"), "seed {seed}");
+        assert!(report.tally.faults.contains_key("page stalled"), "seed {seed}");
         assert_eq!(report.tally.refused, 0, "seed {seed}");
         assert_eq!(report.tally.destroyed, 0, "seed {seed}");
     }
