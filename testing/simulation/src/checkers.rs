@@ -12,6 +12,7 @@ mod refusals;
 mod results;
 mod stages;
 mod step;
+mod succession;
 
 pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
@@ -38,11 +39,13 @@ use refusals::RefusalChecker;
 use results::ResultChecker;
 use stages::StageChecker;
 use step::StepChecker;
+use succession::SuccessionChecker;
 
 /// All checkers of a run.
 #[derive(Debug)]
 pub(crate) struct Checkers {
     steps: StepChecker,
+    succession: SuccessionChecker,
     stages: StageChecker,
     results: ResultChecker,
     announcements: AnnouncementChecker,
@@ -58,6 +61,7 @@ impl Checkers {
     pub(crate) fn new(tabs: usize) -> Self {
         Self {
             steps: StepChecker::new(tabs),
+            succession: SuccessionChecker::default(),
             stages: StageChecker::new(tabs),
             results: ResultChecker::default(),
             announcements: AnnouncementChecker::default(),
@@ -74,6 +78,7 @@ impl Checkers {
     pub(crate) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         self.stages.forget(tab);
         self.messages.page_opened(tab);
+        self.succession.page_opened(scene, tab);
         self.announcements.page_opened(scene, tab)?;
         self.steps.page_opened(scene, tab)
     }
@@ -153,7 +158,7 @@ impl Checkers {
 
     /// Counts the terms, and compares all clocks. To be called ten times a second.
     pub(crate) fn terms_and_clocks(&mut self, scene: &Scene) -> Result<(), Violation> {
-        agreement::check_succession(scene, self.steps.terms())?;
+        self.succession.check(scene, self.steps.terms())?;
         self.clocks.check(scene, |tab| self.steps.host_known_since(tab))
     }
 

@@ -13,7 +13,6 @@ use seesaw_room::Connection;
 
 use super::clocks::ClockChecker;
 use crate::counts::covers;
-use crate::fault::FaultKind;
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
@@ -244,31 +243,6 @@ fn bound(scene: &Scene) -> Duration {
     BOUND
         + settings.map(length).max().unwrap_or_default() * matches
         + BOUND_PER_REMATCH * matches.saturating_sub(1)
-}
-
-/// `terms` is the number of terms that have had a host.
-///
-/// If one page went away and nothing else has gone wrong so far, at most one player has taken its place, or
-/// the page came back as the host again. If both happened, one of them took a further term when they
-/// met. Each host that hands over adds a term, and another if the page came back and the new host
-/// met it. If several pages go away within a moment, some players may have noticed only some of that,
-/// so that several may rightly claim.
-pub(super) fn check_succession(scene: &Scene, terms: u64) -> Result<(), Violation> {
-    let first_pages = scene.tabs.iter().filter(|tab| tab.lives() > 0).count() as u64;
-    let gone: u64 = scene.env.tally.faults.values().sum();
-    let back = scene.env.tally.pages - first_pages;
-    let after_hand_overs = scene.env.tally.handed_over * (1 + back);
-    let max_terms = 1 + gone + 2 * back + after_hand_overs;
-    let has_left =
-        |kind: FaultKind| kind.is_departure() && scene.env.tally.faults.contains_key(kind.name());
-    let is_only_departure = gone == 1
-        && scene.plan.faults.iter().any(|fault| has_left(fault.kind))
-        && scene.plan.quality.loss_ppm == 0
-        && !scene.tabs.iter().any(Tab::is_byzantine);
-    if is_only_departure && terms > max_terms {
-        return Err(Violation::Usurped { terms, gone, back });
-    }
-    Ok(())
 }
 
 /// The counts in the state are those that the users pressed. Of a replica that was destroyed, they
