@@ -6,7 +6,7 @@ mod library;
 use proc_macro2::{Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, format_ident, quote, quote_spanned};
 use syn::{
-    Data, DeriveInput, Error, Field, LitStr, Member, Type, ext::IdentExt, parse_quote,
+    Attribute, Data, DeriveInput, Error, Field, LitStr, Member, Type, ext::IdentExt, parse_quote,
     spanned::Spanned,
 };
 
@@ -57,6 +57,13 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
             let message = format!("two fields are stored under the name `{stored_name}`");
             return Err(Error::new(member.span(), message));
         }
+        if stored_name != field_name && imports_as_empty(input, field) {
+            let message = format!(
+                "earlier exports would import with `{field_name}` empty: add \
+                 `#[serde(alias = \"{stored_name}\")]`"
+            );
+            return Err(Error::new(member.span(), message));
+        }
         let hash = hash(&stored_name);
         stored_names.push(stored_name);
         checks.push(field_trait(&crdt, &check, &field_name, ty));
@@ -102,6 +109,20 @@ fn renamed(field: &Field) -> syn::Result<Option<String>> {
         })?;
     }
     Ok(name)
+}
+
+/// Whether serde knows a renamed field only by its new name, and silently takes the default if that is missing.
+fn imports_as_empty(input: &DeriveInput, field: &Field) -> bool {
+    let has_default = has_serde_option(&input.attrs, &["default"])
+        || has_serde_option(&field.attrs, &["default"]);
+    let own_handling = ["alias", "rename", "flatten", "skip", "skip_deserializing"];
+    has_default && !has_serde_option(&field.attrs, &own_handling)
+}
+
+fn has_serde_option(attributes: &[Attribute], options: &[&str]) -> bool {
+    let options: Vec<_> = options.iter().map(|it| Ident::new(it, Span::call_site())).collect();
+    let mut of_serde = attributes.iter().filter(|it| it.path().is_ident("serde"));
+    of_serde.any(|attribute| mentions(attribute.to_token_stream(), &options))
 }
 
 /// A trait that stands for `Shared` in one field, so that the compiler's error names the field.

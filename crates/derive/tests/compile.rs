@@ -40,7 +40,8 @@ fn each_wrong_field_gets_one_error_with_its_name_and_the_type_to_use() -> io::Re
 #[test]
 fn each_wrong_attribute_gets_one_error() -> io::Result<()> {
     let folder = scratch("derive-attributes");
-    let tables = format!("delta-crdt = {{ {} }}\n[workspace]", crdt_dependency());
+    let serde = "serde = { version = '1', default-features = false, features = ['derive'] }";
+    let tables = format!("delta-crdt = {{ {} }}\n{serde}\n[workspace]", crdt_dependency());
     write_package(&folder, "attributes", &tables, include_str!("mistakes/attributes.rs"))?;
 
     let output = cargo_check(&folder)?.arg("--message-format=json").output()?;
@@ -50,6 +51,7 @@ fn each_wrong_attribute_gets_one_error() -> io::Result<()> {
         "9:5-10 two fields are stored under the name `likes`",
         "14:14-19 a field takes one `#[shared(rename = \"stored_name\")]`",
         "19:1-28 `#[shared]` belongs on a field: the name of a struct is not stored",
+        "26:5-10 earlier exports would import with `stars` empty: add `#[serde(alias = \"likes\")]`",
     ];
     assert_eq!(summaries, expected, "{}", String::from_utf8_lossy(&output.stderr));
     Ok(())

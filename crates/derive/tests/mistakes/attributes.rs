@@ -18,3 +18,22 @@ struct UnknownOption {
 #[derive(Shared)]
 #[shared(rename = "Other")]
 struct OnTheStruct;
+
+#[derive(Shared, Default, serde::Deserialize)]
+#[serde(default)]
+struct LostOnImport {
+    #[shared(rename = "likes")]
+    stars: Counter,
+}
+
+/// No mistake.
+#[derive(Shared, Default, serde::Deserialize)]
+#[serde(default)]
+struct KeptOnImport {
+    #[shared(rename = "likes")]
+    #[serde(alias = "likes")]
+    stars: Counter,
+    #[shared(rename = "views")]
+    #[serde(rename = "views")]
+    visits: Counter,
+}
