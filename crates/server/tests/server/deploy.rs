@@ -369,11 +369,13 @@ async fn a_path_that_nginx_passes_on_is_the_servers_own() {
 
 #[tokio::test]
 async fn the_counters_requests_pass_nginx_at_the_root_and_at_a_sub_path() {
-    let table = format!("path,views,title\n/a/b,7,{}\n", "x".repeat(1_100_000));
+    // By default, nginx refuses a body of more than 1 MB.
+    let title = "x".repeat(600_000);
+    let table = format!("path,views,title\n/a/b,7,{title}\n/c,1,{title}\n");
     let many: String = (0..99).map(|number| format!("&name=page-{number:0100}")).collect();
     let many = format!("counters?name=page-/a/b{many}");
     let requests = [
-        ("POST", "counters", &*table, r#""set":1"#),
+        ("POST", "counters", &*table, r#""set":2"#),
         ("GET", &many, "", r#""value":"7""#),
         ("POST", "increment?name=page-%2Fa%2Fb&amount=3", "", r#""value":"10""#),
         ("POST", "decrement?name=page-/a/b", "", r#""value":"9""#),

@@ -5,6 +5,7 @@ use harness::Nats;
 use seesaw_protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
+use super::ledger::until;
 use super::{Node, check_released_rooms, contract, piece};
 use crate::nodes::{NATS, newest_nats, start_nats, version_of};
 use crate::program::program;
@@ -25,15 +26,24 @@ impl Bus {
     }
 
     /// Three servers with the names `n0`, `n1` and `n2`.
-    pub(super) fn cluster(program: &'static str) -> Option<[Self; 3]> {
+    pub(super) async fn cluster(program: &'static str) -> Option<[Self; 3]> {
         let routes = [(); 3].map(|()| free_address());
         let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
+        // With pooled routes, one of three servers that start at the same moment sometimes never joins the others.
+        let pool = if version_of(program) < vec![2, 10] { "" } else { "pool_size: -1," };
         let start = |at: usize| {
+            let listen = routes[at];
             let cluster =
-                format!("cluster {{ name: c, listen: '{}', routes: [{listed}] }}", routes[at]);
+                format!("cluster {{ name: c, {pool} listen: '{listen}', routes: [{listed}] }}");
             Self::start_program(program, "", &format!("server_name: n{at}\n{cluster}"))
         };
-        Some([start(0)?, start(1)?, start(2)?])
+        let cluster = [start(0)?, start(1)?, start(2)?];
+        // The timeout for a node's start does not allow for the first election among the NATS servers.
+        for bus in &cluster {
+            let context = bus.context().await;
+            until(async || context.query_account().await.ok()).await;
+        }
+        Some(cluster)
     }
 
     fn start_program(program: &'static str, limits: &str, configuration: &str) -> Option<Self> {
@@ -245,7 +255,7 @@ mod slow {
             // The remedy is in place on this machine.
             return;
         }
-        let Some([bus, _second, _third]) = Bus::cluster(NATS) else { return };
+        let Some([bus, _second, _third]) = Bus::cluster(NATS).await else { return };
         let nats = format!("--nats={}", bus.nats.address);
         let mut node = Node::run(program(&[]), &[&nats, "--keep-rooms=nats"]).await;
         node.until_logged("upgrade to nats-server").await;
@@ -261,7 +271,7 @@ mod slow {
         if version_of(newest_nats()) < vec![2, 10, 27] {
             return harness::skip::because("there is no nats-server 2.10.27 or newer on PATH");
         }
-        let Some([first, second, _third]) = Bus::cluster(newest_nats()) else { return };
+        let Some([first, second, _third]) = Bus::cluster(newest_nats()).await else { return };
         let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
         assert_eq!(first.info().await.config.num_replicas, 3);
         contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;

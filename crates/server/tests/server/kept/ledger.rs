@@ -91,7 +91,7 @@ impl Writer<'_> {
 }
 
 /// Asks until there is an answer.
-async fn until<T>(mut ask: impl AsyncFnMut() -> Option<T>) -> T {
+pub(super) async fn until<T>(mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let mut pace = interval(Duration::from_millis(50));
     pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let asking = async {
@@ -141,12 +141,7 @@ mod slow {
         if version_of(program) < vec![2, 10, 27] {
             return harness::skip::because("there is no nats-server 2.10.27 or newer on PATH");
         }
-        let mut cluster = Bus::cluster(program).expect("the program exists");
-        // The timeout for a node's start does not allow for the first election among the NATS servers.
-        for bus in &cluster {
-            let context = bus.context().await;
-            until(async || context.query_account().await.ok()).await;
-        }
+        let mut cluster = Bus::cluster(program).await.expect("the program exists");
         let nodes = join_all(cluster[..2].iter().map(|bus| bus.node(&[]))).await;
         let ledger = Ledger::default();
         let writers = || {
