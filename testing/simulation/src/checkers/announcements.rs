@@ -21,7 +21,8 @@ pub(super) struct AnnouncementChecker {
     announced: BTreeMap<TabId, Announcement>,
     /// The pages that showed a final result after their last step.
     showing: BTreeMap<TabId, Replica>,
-    removed_on_podium: BTreeSet<PlayerId>,
+    /// The players who were removed from a finished match, and its podium.
+    removed_on_podium: BTreeMap<PlayerId, StageRecord>,
     /// The terms in which pages have hosted.
     terms: BTreeSet<Term>,
 }
@@ -48,9 +49,17 @@ struct Basis {
 impl AnnouncementChecker {
     /// The user of a session orders a removal.
     pub(super) fn note_removal(&mut self, session: &Session, player: PlayerId) {
-        if session.state().stage().is_some_and(is_podium) {
-            self.removed_on_podium.insert(player);
+        if let Some(podium) = session.state().stage().filter(|it| is_podium(it)) {
+            self.removed_on_podium.insert(player, podium.clone());
         }
+    }
+
+    /// If a partitioned group turns out to be playing the match still, a removal on its podium came before its end.
+    fn note_stage(&mut self, record: &StageRecord) {
+        let is_resumed = |podium: &StageRecord| {
+            !is_podium(record) && record.round.match_no == podium.round.match_no && record > podium
+        };
+        self.removed_on_podium.retain(|_, podium| !is_resumed(podium));
     }
 
     /// The session in `tab` holds nothing of what it held before.
@@ -74,8 +83,11 @@ impl AnnouncementChecker {
         let Some(session) = page.session() else { return Ok(()) };
         self.showing.remove(&tab);
         self.terms.extend(session.state().host_term());
-        let has_result = |record: &&StageRecord| record.stage == Stage::Result || is_podium(record);
-        let Some(record) = session.state().stage().filter(has_result) else { return Ok(()) };
+        let Some(record) = session.state().stage() else { return Ok(()) };
+        self.note_stage(record);
+        if record.stage != Stage::Result && !is_podium(record) {
+            return Ok(());
+        }
         if session.is_result_provisional() || scene.tabs.iter().any(Tab::is_byzantine) {
             return Ok(());
         }
@@ -110,7 +122,7 @@ impl AnnouncementChecker {
         let mut removed = then.members.iter().filter(|player| !now.members.contains(player));
         let has_had_rivals = self.terms.len() > 1;
         has_late_presses
-            || removed.any(|player| !self.removed_on_podium.contains(player))
+            || removed.any(|player| !self.removed_on_podium.contains_key(player))
             || (has_had_rivals && is_from_other_group(&then.record, now))
     }
 }
@@ -177,4 +189,36 @@ fn is_from_other_group(then: &StageRecord, now: &Basis) -> bool {
 
 const fn is_podium(record: &StageRecord) -> bool {
     matches!(record.stage, Stage::Podium { .. })
+}
+
+#[cfg(test)]
+mod tests {
+    use game::settings::Settings;
+
+    use super::*;
+
+    fn called_in_term(number: u32, match_no: u16, stage: Stage) -> StageRecord {
+        let host = Replica { player: PlayerId::from_random(number.into()), incarnation: 0 };
+        let round = RoundId { match_no, round_no: 1 };
+        StageRecord::new(round, Term { number, host }, 1, Settings::default(), stage)
+    }
+
+    #[test]
+    fn a_removal_on_the_podium_may_change_the_match_only_if_another_group_resumes_it() {
+        let podium = Stage::Podium { last: 1 };
+        for (seen, may_change) in [
+            (called_in_term(1, 1, Stage::Result), false),
+            (called_in_term(3, 1, podium.clone()), false),
+            (called_in_term(3, 2, Stage::Result), false),
+            (called_in_term(3, 1, Stage::Result), true),
+        ] {
+            let mut checker = AnnouncementChecker::default();
+            let removed = PlayerId::from_random(9);
+            checker.removed_on_podium.insert(removed, called_in_term(2, 1, podium.clone()));
+
+            checker.note_stage(&seen);
+
+            assert_eq!(checker.removed_on_podium.is_empty(), may_change, "{seen:?}");
+        }
+    }
 }

@@ -137,8 +137,17 @@ impl StageChecker {
         Ok(())
     }
 
+    /// The last result or podium that the host of both stages called between them. A page that was away misses it.
+    fn missed_pause(&self, before: &StageRecord, record: &StageRecord) -> Option<&StageRecord> {
+        if before.term != record.term || before.round != record.round || before > record {
+            return None;
+        }
+        self.called.range(before..record).rfind(|it| it.stage.is_pause())
+    }
+
     /// Whether a host went back in a round, or has started it again.
     fn goes_back(&self, before: &StageRecord, record: &StageRecord) -> bool {
+        let before = self.missed_pause(before, record).unwrap_or(before);
         let has_met = self.rivals.contains(&record.term.host);
         let rounds_of_others = || {
             let others =
@@ -239,6 +248,21 @@ mod tests {
 
             assert_eq!(checker.rivals.contains(&page), hosts_at_the_end);
         }
+    }
+
+    #[test]
+    fn a_page_that_was_away_may_miss_the_result_before_the_other_groups_round() {
+        let own = called_by(0, round(10, 3));
+        let result = StageRecord { step: 2, ..called_by(0, Stage::Result) };
+        let returned = StageRecord { step: 3, ..called_by(0, round(20, 2)) };
+        let mut checker = StageChecker::new(0);
+        checker.called.insert(called_by(1, round(20, 2)));
+        checker.rivals.insert(own.term.host);
+        assert!(checker.goes_back(&own, &returned), "the host's own round has not ended");
+
+        checker.called.insert(result);
+
+        assert!(!checker.goes_back(&own, &returned));
     }
 
     #[test]
