@@ -87,6 +87,7 @@ impl Rounds {
 
         if let Some(other) = other {
             add_teams(&mut record, other);
+            add_exclusions(&mut record, other);
             if other.round == current.round
                 && let Stage::Round { starts_at, roster } = &other.stage
             {
@@ -146,6 +147,20 @@ fn add_teams(record: &mut StageRecord, other: &StageRecord) {
     for round_no in 1..=other.round.round_no {
         for player in other.idle_in(round_no) {
             record.mark_idle(player, round_no);
+        }
+    }
+}
+
+/// Excludes from the podium in `record` the players whom the `other` group has removed before its own podium of the same
+/// match. Otherwise a removed player would be back in the standings.
+fn add_exclusions(record: &mut StageRecord, other: &StageRecord) {
+    let is_same_match = other.round.match_no == record.round.match_no;
+    if !is_same_match || !matches!(record.stage, Stage::Podium { .. }) {
+        return;
+    }
+    for &player in &other.excluded {
+        if !record.excluded.contains(&player) && record.excluded.len() < limits::MEMBERS {
+            record.excluded.push(player);
         }
     }
 }

@@ -49,3 +49,26 @@ fn a_result_stands_if_the_meeting_is_over_or_the_other_group_plays_an_earlier_ro
 fn the_teams_of_an_earlier_match_are_not_taken_over() {
     assert_eq!(meet(NEXT_MATCH, Duration::ZERO), None);
 }
+
+#[test]
+fn a_player_whom_either_groups_podium_excludes_stays_excluded() {
+    for (other_round, expected) in
+        [(NEXT_MATCH, Some([player(3), player(2)].into())), (ROUND, None)]
+    {
+        let podium = StageRecord { step: 0, ..record(1, Stage::Podium { last: 1 }) };
+        let own = StageRecord { round: NEXT_MATCH, excluded: [player(3)].into(), ..podium.clone() };
+        let other =
+            StageRecord { round: other_round, excluded: [player(2), player(3)].into(), ..podium };
+        let mut owners = Owners::new(0, 2);
+        owners.merge(&calling(own));
+
+        let event =
+            Rounds::new(owners.room.now).join_groups(Some(&other), &owners.rounds_context());
+
+        let excluded = event.map(|event| match event {
+            Event::Call(record) => record.excluded,
+            event => panic!("{event:?}"),
+        });
+        assert_eq!(excluded, expected);
+    }
+}
