@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use game::commitment::SealHash;
 use game::message::{self, Message};
 use game::rules::Outcome;
-use game::stage::{RoundId, Stage};
+use game::stage::{RoundId, Stage, StageRecord};
 use game::{Session, limits};
 use seesaw_protocol::id::PlayerId;
 
@@ -19,7 +19,7 @@ use crate::violation::Violation;
 #[derive(Debug, Default)]
 pub(super) struct ResultChecker {
     /// For each tab, the stage, the members and the number of presses with which it last showed no provisional result.
-    seen: BTreeMap<TabId, (RoundId, Stage, Vec<PlayerId>, u64)>,
+    seen: BTreeMap<TabId, (StageRecord, Vec<PlayerId>, u64)>,
     /// When each round first had a result on any page.
     called_at: BTreeMap<RoundId, Moment>,
     /// The outcomes of a match that hosts have shown as final.
@@ -71,7 +71,7 @@ impl ResultChecker {
 
         let counts = state.rounds().flat_map(|round| state.counts(round));
         let presses = counts.map(|(_, (positive, negative))| u64::from(positive + negative)).sum();
-        let seen = (record.round, record.stage.clone(), state.members(), presses);
+        let seen = (record.clone(), state.members(), presses);
         let seen_before = self.seen.insert(tab, seen.clone());
         if seen_before == Some(seen) || scene.tabs.iter().any(Tab::is_byzantine) {
             return Ok(());
