@@ -75,8 +75,8 @@ impl<'a> Suite<'a> {
         self.record(name, started, result)
     }
 
-    /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](skip) of those that
-    /// are skipped, and each of them gets a row of its own.
+    /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](harness::skip) of those
+    /// that are skipped, and each of them gets a row of its own.
     pub(crate) fn tests(&mut self, name: &str, work: impl FnOnce(&Path) -> Result<()>) {
         let mut listed = String::new();
         self.open(name, || {

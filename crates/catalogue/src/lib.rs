@@ -5,7 +5,6 @@
 //! [`mistakes`]; a program finds a string by its line number, so that no names are downloaded with it.
 //!
 //! ```
-//! # use catalogue as seesaw_catalogue;
 //! seesaw_catalogue::catalogue! {
 //!     Words
 //!     lobby {

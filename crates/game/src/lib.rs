@@ -52,7 +52,7 @@
 //! - [`settings`], [`stage`], [`delta`] and [`message`]: what players send each other, and its encoding.
 //! - [`Writer`]: how a replica proves its counts, so that nobody else can raise them.
 //! - [`guard`]: what a host accepts from a guest.
-//! - [`Session`]: who sends what to whom, and when; [`Clock`] is its estimate of the game's time.
+//! - [`Session`]: who sends what to whom, and when.
 //! - [`Action`] and [`GameEvent`]: what a player does, and what a shell may show as it happens.
 //! - [`Snapshot`]: what there is to show at one instant.
 //! - [`reception`]: the way into a game by its join code.

@@ -239,7 +239,7 @@ pub const GESTURES_PER_MESSAGE: usize = 43;
 // Rate limits on what a peer sends. They apply per link, or per player for expensive requests.
 
 /// The rate limit on a peer's votes: one for each click of an impatient player, also during a stall of
-/// [`RELAYED_TIMEOUT`](seesaw_room::limits::RELAYED_TIMEOUT).
+/// [`RELAYED_TIMEOUT`].
 pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
 
 /// The rate limit on a peer's gestures. An honest peer sends about ten a second, also during such a stall.
