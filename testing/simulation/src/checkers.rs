@@ -21,7 +21,7 @@ use game::{GameEvent, Session};
 use seesaw_proof::key::Statement;
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::peer::Channel;
-use seesaw_room::LinkId;
+use seesaw_room::{Connection, Ending, LinkId};
 
 use crate::ids::TabId;
 use crate::report::Tally;
@@ -95,6 +95,10 @@ impl Checkers {
         self.forgeries.note_seal(&scene.tabs[tab], scene.env.now());
         self.steps.check(scene, tab)?;
         self.stages.check(scene, tab)?;
+        if shows_own_removal(scene, tab) {
+            self.announcements.note_end(tab);
+            return Ok(());
+        }
         self.results.check(scene, tab)?;
         self.announcements.check(scene, tab)
     }
@@ -205,4 +209,14 @@ impl Checkers {
             ..Tally::default()
         }
     }
+}
+
+/// Whether the page in `tab` shows that its player was removed, and so no result, whatever its last step has merged.
+fn shows_own_removal(scene: &Scene, tab: TabId) -> bool {
+    let page = &scene.tabs[tab];
+    let Some(session) = page.session() else { return false };
+    // Only a session that has stopped is worth the cost of a snapshot.
+    session.next_wake().is_none()
+        && session.snapshot(page.local(scene.env.now())).connection
+            == Connection::Ended(Ending::Removed)
 }

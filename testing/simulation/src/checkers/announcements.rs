@@ -67,6 +67,11 @@ impl AnnouncementChecker {
         self.announced.remove(&tab);
     }
 
+    /// The page in `tab` shows no result any more.
+    pub(super) fn note_end(&mut self, tab: TabId) {
+        self.showing.remove(&tab);
+    }
+
     /// A new page must show a final result if the tab's last page did, unless that page crashed.
     pub(super) fn page_opened(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         self.forget(tab);
