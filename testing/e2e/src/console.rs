@@ -28,6 +28,11 @@ impl fmt::Display for ConsoleMessage {
 /// was about to host and finds another host.
 const CLOSED_EARLY: &str = "WebSocket is closed before the connection is established";
 
+/// Firefox's error about such a socket. It follows [`NOT_ESTABLISHED`], which alone means a real failure.
+const INTERRUPTED: &str = "was interrupted while the page was loading";
+
+const NOT_ESTABLISHED: &str = "establish a connection to the server at ws";
+
 /// Chromium's error on each page that is served over plain HTTP, as in a local network.
 const INSECURE: &str = "Cross-Origin-Opener-Policy header has been ignored";
 
@@ -42,7 +47,17 @@ pub(crate) struct ConsoleLog {
 impl ConsoleLog {
     /// Appends new messages. Each must be reported once.
     pub(crate) fn append(&self, new: Vec<ConsoleMessage>) {
-        self.messages.borrow_mut().extend(new);
+        let mut messages = self.messages.borrow_mut();
+        for mut message in new {
+            if message.text.contains(INTERRUPTED)
+                && let Some(last) = messages.last_mut()
+                && last.text.contains(NOT_ESTABLISHED)
+            {
+                last.level = Level::Info;
+                message.level = Level::Info;
+            }
+            messages.push(message);
+        }
     }
 
     /// How many messages there are.
@@ -88,5 +103,13 @@ mod tests {
         log.ignore("DISCONNECTED");
         assert_eq!(log.problems(), ["Warning: slow"]);
         assert_eq!(log.text().lines().count(), 3);
+    }
+
+    #[test]
+    fn a_socket_that_firefox_closes_early_is_no_problem_but_one_that_fails_is() {
+        let log = ConsoleLog::default();
+        let error = |text: &str| ConsoleMessage { level: Level::Error, text: text.to_owned() };
+        log.append(vec![error(NOT_ESTABLISHED), error(NOT_ESTABLISHED), error(INTERRUPTED)]);
+        assert_eq!(log.problems().len(), 1);
     }
 }

@@ -272,6 +272,8 @@ async fn check_in_view(player: &Player, selectors: &[&str]) -> Result<()> {
         const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
         return height === 0 || top < 0 || bottom > innerHeight || !part.contains(onTop);
     })";
+    // A button that sleeps lets the pointer through.
+    player.browser().wait_until_awake().await?;
     player.browser().wait_for_animations().await?;
     let lost: Vec<String> = player.browser().script(script, vec![selectors.into()]).await?;
     ensure!(lost.is_empty(), "on the {} these are lost: {lost:?}", player.page().await?);
@@ -302,6 +304,8 @@ fn a_small_phone_with_its_browsers_bars_keeps_its_menu_its_seesaw_and_play_again
 
         ana.result().await?.to_the_podium().await?;
         ana.browser().find(Role::Button, "Play again").await?;
+        let window: u32 = ana.browser().script("return innerHeight", vec![]).await?;
+        ensure!(window == 449, "the window is {window} px high");
         check_in_view(ana, &[".main-action .primary"]).await
     })
 }
