@@ -83,7 +83,8 @@ fn Question(props: &QuestionProps) -> Html {
             if !props.is_user_initiated {
                 { alert(&props.prompt) }
             }
-            <aside ref={question} class="question" aria-label={props.prompt.clone()}>
+            <aside ref={question} class={classes!("question", props.is_user_initiated.then_some("confirmation"))}
+                aria-label={props.prompt.clone()}>
                 <p>{ &props.prompt }</p>
                 <button ref={first_button} class="yes"
                     onclick={props.on_answer.reform(move |_| first_answer)}>{ first_label }</button>
