@@ -35,7 +35,7 @@ pub enum Area {
 const WEBP_QUALITY: u8 = 85;
 
 impl Browser {
-    /// Sets the viewport. Works only in Chromium.
+    /// Sets the viewport. Works only in Chromium. A phone gets its own size back when it loads a page.
     pub async fn set_viewport(&self, viewport: Viewport) -> Result<()> {
         let Viewport { width, height, touch } = viewport;
         let metrics = json!({

@@ -37,12 +37,13 @@ fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
         let ana = testbed.player("Ana", Device::Phone).await?;
         let ben = testbed.player("Ben", Device::Phone).await?;
         let players @ [ana, ben] = &[ana, ben];
+        ana.open_landing_page().await?;
+        ana.browser().set_viewport(SMALL).await?;
+        check(ana, 9).await?;
+        e2e::gather_in_lobby(players).await?;
         for player in players {
             player.browser().set_viewport(SMALL).await?;
         }
-        ana.open_landing_page().await?;
-        check(ana, 9).await?;
-        e2e::gather_in_lobby(players).await?;
         ana.lobby().await?.choose_more("Two teams").await?;
         ben.browser().find(Role::Button, "Change team").await?;
         check(ana, 10).await?;
@@ -286,8 +287,8 @@ fn a_small_phone_with_its_browsers_bars_keeps_its_menu_its_seesaw_and_play_again
         let ana = testbed.player("Ana", Device::Phone).await?;
         let ben = testbed.player("Ben", Device::Desktop).await?;
         let players @ [ana, ben] = &[ana, ben];
-        ana.browser().set_viewport(Viewport { width: 320, height: 449, touch: true }).await?;
         ana.start_game().await?;
+        ana.browser().set_viewport(Viewport { width: 320, height: 449, touch: true }).await?;
 
         let code = ana.lobby().await?.code().await?;
         ben.open_landing_page().await?.enter_code("Ben", &code).await?;
