@@ -1,6 +1,7 @@
 //! The store in JetStream, with a real NATS server. The tests are skipped where there is no `nats-server`.
 
 use async_nats::jetstream::{self, Context, stream::Config};
+use futures_util::TryStreamExt;
 use harness::Nats;
 use seesaw_protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
@@ -41,7 +42,7 @@ impl Bus {
         // The timeout for a node's start does not allow for the first election among the NATS servers.
         for bus in &cluster {
             let context = bus.context().await;
-            until(async || context.query_account().await.ok()).await;
+            until(async || context.stream_names().try_next().await.ok()).await;
         }
         Some(cluster)
     }
