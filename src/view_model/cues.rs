@@ -49,7 +49,7 @@ impl Cues {
         let old = last.as_ref().map(|last| &*last.snapshot);
         self.rhythm = self.rhythm.after(old, new);
         let is_solo_draw = self.mode == GameMode::Practice && is_draw(new);
-        let news = news_of_view(last.as_ref(), view).filter(|_| !is_solo_draw);
+        let news = if is_solo_draw { None } else { news_of_view(last.as_ref(), view) };
         let tunes = [abrupt_end(old, new), news.map(notes), beat(old, new)];
         let mut cues: Vec<_> =
             tunes.into_iter().flatten().filter(|it| !it.is_empty()).map(Cue::Play).collect();

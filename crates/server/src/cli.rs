@@ -258,9 +258,12 @@ impl Cli {
             .map_err(|cause| command.clone().error(ErrorKind::ArgumentConflict, cause))?;
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
+        let mut stores: Vec<_> = paths("store").chain(paths("state")).collect();
         // With NATS, no rooms are stored in the file.
-        let rooms = paths("keep_rooms").filter(|_| cli.nats.config().is_none());
-        for store in paths("store").chain(paths("state")).chain(rooms) {
+        if cli.nats.config().is_none() {
+            stores.extend(paths("keep_rooms"));
+        }
+        for store in stores {
             sandbox::check_lasting(&store)
                 .map_err(|cause| command.clone().error(ErrorKind::InvalidValue, cause))?;
         }
