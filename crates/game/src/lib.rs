@@ -74,6 +74,7 @@ pub mod limits;
 mod match_numbers;
 pub mod message;
 pub mod mutants;
+pub mod order;
 mod pace;
 pub mod party;
 mod plausible;

@@ -21,6 +21,7 @@ use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
 
 use crate::action::Direction;
+use crate::order;
 use crate::settings::{Settings, Twist};
 use crate::team::Team;
 
@@ -227,7 +228,7 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
         }
     }
 
-    undecided.sort_by_key(|&(_, strength)| Reverse(strength));
+    order::sort_by_key(&mut undecided, |&(_, strength)| Reverse(strength));
     for (player, strength) in undecided {
         let team = if team_totals[1] < team_totals[0] { Team::Right } else { Team::Left };
         join(player, team, strength, &mut team_totals);

@@ -3,7 +3,7 @@
 use core::cmp::Reverse;
 use std::rc::Rc;
 
-use game::{Phase, PlayerSnapshot, Snapshot};
+use game::{Phase, PlayerSnapshot, Snapshot, order};
 use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
 
@@ -93,7 +93,7 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
     let (mut ranked, mut others): (Vec<_>, Vec<_>) =
         snapshot.players.iter().partition(|player| player.rank > 0);
     if snapshot.teams.is_some() && is_over {
-        ranked.sort_by_key(|player| Reverse(player.total_balanced));
+        order::sort_by_key(&mut ranked, |player| Reverse(player.total_balanced));
     }
     others.retain(|player| player.connected);
     let row = |player: &PlayerSnapshot| {

@@ -3,7 +3,7 @@
 use core::cmp::Reverse;
 
 use game::team::Team;
-use game::{Direction, Phase, PlayerSnapshot, Snapshot};
+use game::{Direction, Phase, PlayerSnapshot, Snapshot, order};
 
 use super::facts::{self, Best};
 use crate::view_model::shared::place;
@@ -53,7 +53,7 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
     let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
     let mut players: Vec<_> = snapshot.players.iter().zip(snapshot.shares()).collect();
     players.retain(|(player, _)| is_in_standing(player));
-    players.sort_by_key(|(player, _)| key(player));
+    order::sort_by_key(&mut players, |(player, _)| key(player));
     let rows = players.iter().map(|&(player, gain)| Row {
         player,
         place: 1 + players.partition_point(|(other, _)| key(other) < key(player)),

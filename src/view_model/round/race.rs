@@ -6,7 +6,7 @@ use core::time::Duration;
 use game::party::Light;
 use game::stage::RoundId;
 use game::team::Team;
-use game::{Phase, PlayerSnapshot, Snapshot};
+use game::{Phase, PlayerSnapshot, Snapshot, order};
 use seesaw_protocol::id::PlayerId;
 
 use super::numbers::{FAST_PACE, Time, is_blind, permille};
@@ -106,7 +106,7 @@ impl Race {
     ) -> Vec<&PlayerSnapshot> {
         let mut sample: Vec<_> =
             self.field(snapshot).filter(|player| player.team == team).collect();
-        sample.sort_unstable_by_key(|player| player.id);
+        order::sort_by_key(&mut sample, |player| player.id);
         sample.truncate(FIELD);
         sample
     }
@@ -235,7 +235,7 @@ fn best<'a>(
     claim: impl Fn(&PlayerSnapshot) -> u64,
 ) -> Vec<PlayerId> {
     let mut players: Vec<_> = players.collect();
-    players.sort_by_key(|player| Reverse((player.id == snapshot.me, claim(player))));
+    order::sort_by_key(&mut players, |player| Reverse((player.id == snapshot.me, claim(player))));
     let of =
         |team, lanes| players.iter().filter(move |it| it.team == team).take(lanes).map(|it| it.id);
     match snapshot.teams {

@@ -11,7 +11,6 @@ use seesaw_room::{Connection, Presence};
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
-use crate::party;
 use crate::profile::GameProfile;
 use crate::rules::{self, Standing, Tally};
 use crate::settings::Settings;
@@ -19,6 +18,7 @@ use crate::snapshot::{Away, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::GameState;
 use crate::team::Team;
+use crate::{order, party};
 
 /// The room and the game's owners at one instant.
 pub(super) struct View<'a> {
@@ -380,6 +380,6 @@ fn ranked(mut snapshots: Vec<PlayerSnapshot>, phase: &Phase) -> Vec<PlayerSnapsh
     for (snapshot, rank) in playing.zip(ranks) {
         snapshot.rank = rank;
     }
-    snapshots.sort_by_key(|snapshot| (snapshot.rank == 0, snapshot.rank));
+    order::sort_by_key(&mut snapshots, |snapshot| (snapshot.rank == 0, snapshot.rank));
     snapshots
 }

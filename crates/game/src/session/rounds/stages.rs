@@ -21,7 +21,7 @@ use crate::snapshot::StartGate;
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::{GameState, following_round};
 use crate::team::Team;
-use crate::{limits, rules};
+use crate::{limits, order, rules};
 use seesaw_room::Presence;
 
 /// The players for whose count the host still waits: those who are connected and have not sealed.
@@ -238,7 +238,7 @@ fn proposed_teams<'a>(
     let deal_entry =
         |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
     let mut teams = rules::deal(&players.map(deal_entry).collect::<Vec<_>>());
-    teams.sort_by_key(|&(player, _)| Reverse(scores.strength(player)));
+    order::sort_by_key(&mut teams, |&(player, _)| Reverse(scores.strength(player)));
     teams.truncate(PLAYERS);
     teams
 }
@@ -322,7 +322,7 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
             None => wins.push((winner, 1)),
         }
     }
-    wins.sort_by_key(|&(_, win_count)| Reverse(win_count));
+    order::sort_by_key(&mut wins, |&(_, win_count)| Reverse(win_count));
     wins.truncate(PLAYERS);
     wins
 }
