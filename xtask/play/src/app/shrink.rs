@@ -30,7 +30,8 @@ pub(super) fn optimise_wasm(step: &Step, tools: &Toolbox, wasm: &Path) -> Result
     if !tools.has(&BINARYEN) {
         return Ok(());
     }
-    let mut wasm_opt = tools.command("wasm-opt", "-Oz")?;
+    // The pass `local-cse` replaces repeated expressions, which brotli compresses better than their replacements.
+    let mut wasm_opt = tools.command("wasm-opt", "-Oz --skip-pass=local-cse")?;
     wasm_opt.args(WASM_FEATURES).arg(wasm).arg("--output").arg(wasm);
     run_quietly(step, wasm_opt).map(drop)
 }
