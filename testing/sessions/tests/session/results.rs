@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use game::{Control, Direction, Phase, limits};
 use practice::Clients;
-use practice::clients::player;
-use seesaw_room::Input;
+use practice::clients::{config, player};
+use seesaw_room::{Input, Opening};
 
 use crate::{SECOND, await_result};
 
@@ -92,6 +92,48 @@ fn a_result_is_final_at_once_if_a_minority_of_those_who_stayed_has_vanished() {
         clients.pass(5 * SECOND);
         assert_eq!(winner(&clients, 0), expected, "of {players} players");
     }
+}
+
+#[test]
+fn a_newcomer_who_is_left_alone_before_it_has_the_counts_shows_no_final_draw() {
+    let mut provisional = 0;
+    for delivered in 0.. {
+        let mut clients = near_the_end(2);
+        await_result(&mut clients, 0, 1);
+        let newcomer = clients.open(config(2, Opening::Join), SECOND);
+        let has_more = clients.deliver(delivered);
+        clients.vanish(0);
+        clients.vanish(1);
+        clients.pass(limits::FINAL_TIMEOUT + 30 * SECOND);
+
+        if clients.session(newcomer).is_result_provisional() {
+            provisional += 1;
+        } else if matches!(clients.snapshot(newcomer).phase, Phase::Result { .. }) {
+            assert_eq!(winner(&clients, newcomer), Some(0), "after {delivered} inputs");
+        }
+        if !has_more {
+            assert_eq!(winner(&clients, newcomer), Some(0), "it has all counts");
+            break;
+        }
+    }
+    assert!(provisional > 0, "the newcomer never had the stage without the counts");
+}
+
+#[test]
+fn a_result_is_final_after_a_newcomer_who_hosts_has_removed_all_its_players() {
+    let mut clients = near_the_end(2);
+    await_result(&mut clients, 0, 1);
+    let newcomer = clients.join(config(2, Opening::Join), SECOND);
+    clients.pass(2 * SECOND);
+    clients.control(0, Control::HandOver(player(2)));
+    clients.pass(5 * SECOND);
+    for removed in [0, 1] {
+        clients.control(newcomer, Control::Remove(player(removed)));
+    }
+    clients.pass(5 * SECOND);
+
+    assert_eq!(clients.session(newcomer).state().members(), [player(2)]);
+    assert!(!clients.session(newcomer).is_result_provisional());
 }
 
 /// The rounds that a page shows as corrected, each with its pot.
@@ -183,7 +225,7 @@ fn a_player_who_said_goodbye_is_not_missing_even_under_the_next_host() {
 #[test]
 fn a_player_who_is_back_without_a_seal_is_not_missing() {
     let mut clients = without_the_last(0);
-    clients.reload(3, seesaw_room::Opening::Join, Duration::ZERO);
+    clients.reload(3, Opening::Join, Duration::ZERO);
     clients.pass(3 * SECOND);
     assert_missing(&clients, &[]);
 }

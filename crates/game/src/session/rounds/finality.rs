@@ -63,6 +63,8 @@ struct ShownScores {
     /// When this page first saw that result, and began to wait for missing counts.
     waiting_since: Instant,
     hash: SealHash,
+    /// Whether this page has the result of the last round, but has not learnt who played it.
+    lacks_players: bool,
     /// How many players the last round had.
     player_count: usize,
     /// The other players of that round whose counts have no seal.
@@ -241,6 +243,7 @@ impl Finality {
             last_round,
             waiting_since,
             hash: SealHash::of_scores(&plain_bytes(&(last_round, standings, scores.per_head()))),
+            lacks_players: last_round.is_some_and(|round| !self.gaps.knows_players(round, state)),
             player_count: players.len(),
             unsealed: players.into_iter().filter(is_other_and_unsealed).collect(),
         }
@@ -284,6 +287,11 @@ impl ShownScores {
     /// their own. That is assumed if they are at least half of the players, or if this host may itself be cut off. Such
     /// a group could have other scores, so this host must not declare its own final.
     fn may_be_partitioned(&self, context: &Context) -> bool {
+        // For all that this page knows, every player has vanished.
+        if self.lacks_players {
+            return true;
+        }
+
         let presence = context.presence();
         let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
         let said_goodbye = absent.clone().filter(|&&player| presence.has_left(player)).count();

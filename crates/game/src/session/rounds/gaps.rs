@@ -37,6 +37,12 @@ impl Gaps {
         }
     }
 
+    /// Whether this page knows who has played a round. A newcomer gets the stage of a result before the commitments.
+    pub(super) fn knows_players(&self, round: RoundId, state: &GameState) -> bool {
+        let has_roster = self.roster.as_ref().is_some_and(|(known, _)| *known == round);
+        has_roster || !state.section(Section::Commitments(round)).commitments.is_empty()
+    }
+
     /// The members who have played a round: those in its roster, if that is remembered, and those with a commitment.
     pub(super) fn players(&self, round: RoundId, state: &GameState) -> Vec<PlayerId> {
         let roster = self.roster.as_ref().filter(|(roster_round, _)| *roster_round == round);
