@@ -66,6 +66,7 @@ fn a_corrected_round_is_named_once_and_not_in_the_next_match() {
 fn each_result_is_provisional_by_itself_and_only_while_it_is_shown() {
     let mut script = Script::host(2);
 
+    script.merge(&presses(ROUND, 1, 1));
     script.skip_to(ROUND, Stage::Result);
     script.pass(limits::FINAL_TIMEOUT);
     assert!(!script.session.is_result_provisional());

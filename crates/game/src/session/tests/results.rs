@@ -2,7 +2,10 @@
 
 use seesaw_protocol::handshake::Side;
 
-use super::{MICRO, Play, SECOND, Script, calling, hello, record, renaming, replica, term, writer};
+use super::{
+    MICRO, Play, ROUND, SECOND, Script, calling, hello, presses, record, renaming, replica, term,
+    writer,
+};
 use crate::commitment::SealHash;
 use crate::delta::Delta;
 use crate::message::Message;
@@ -69,6 +72,7 @@ fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
     script.lose(1);
     let guest = script.connect(Side::Answerer, &hello(1, Some(term(1, 0))));
     script.receive(guest, Message::Digest(GameState::default().digest()));
+    script.merge(&presses(ROUND, 0, 1));
     script.merge(&calling(record(1, Stage::Result)));
     for last in [false, true] {
         script.receive(guest, Message::Push { delta: Delta::default(), last });
