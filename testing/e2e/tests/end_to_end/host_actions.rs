@@ -2,8 +2,8 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Device, Player, Role, gather_in_lobby, round_length, run_test, start_match, wait::until_page,
-    wait_for_round,
+    Device, Player, Role, gather_in_lobby, round_length, run_test, run_test_alone, start_match,
+    wait::until_page, wait_for_round,
 };
 
 /// Whether the lobby shows the hint to warm up and the rest, each as 0 or 1.
@@ -104,7 +104,8 @@ fn a_knock_outlasts_a_click_beside_it_and_the_escape_from_a_sheet() -> Result<()
 fn the_host_removes_a_stranger_between_two_rounds_and_the_podium_has_both() -> Result<()> {
     const SCORES: &str = "return [...document.querySelectorAll('.scorecard :is(tbody, tfoot) tr')]
         .map(row => [...row.cells].map(cell => cell.textContent).join(' '))";
-    run_test(async |testbed| {
+    // On a busy machine, the check of accessibility stalls the host for so long that its guests replace it.
+    run_test_alone(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let stranger = testbed.player("Eve", Device::Phone).await?;
         let link = ana.lobby().await?.link().await?;
