@@ -509,6 +509,8 @@ mod copy_of_shopping_list {
             return image.decode().then(() => true, () => false)";
         let browser = ana.player.browser();
         ensure!(browser.script::<bool>(draw, vec!["picture.svg".into()]).await?);
+        // The request is meant to fail. Firefox sometimes reports that as an error of the worker.
+        browser.ignore_console("unlinked.svg");
         ensure!(!browser.script::<bool>(draw, vec!["unlinked.svg".into()]).await?);
         Ok(())
     }
