@@ -32,8 +32,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.14.
-const COMMIT: &str = "c268514fa80a5232e9c4c90834c79969f32ed872";
+/// The commit of version 0.1.15.
+const COMMIT: &str = "b8177dd5006e1010bfdf7fc7a2453b014af881e0";
 
 /// The changelog's steps for users of the library, applied to the release's examples and documents.
 const UPGRADE: &str = "xtask/upgrade.patch";
