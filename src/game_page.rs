@@ -3,7 +3,7 @@
 //! [`GamePage`] passes each view and event of the session to the view model, which returns [`Effect`]s such as
 //! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For
 //! example, `entry` gets the player into the game, `playing` holds the running session, and `reception` admits players
-//! who have the join code. `view` chooses the page to show.
+//! who have the join code. `layers` lets a practice cover the lobby. `view` chooses the page to show.
 
 mod bots;
 mod challenge;
@@ -18,6 +18,7 @@ mod hosted_lobby;
 mod hush;
 mod knock;
 mod last_copy;
+mod layers;
 mod match_pages;
 mod notices;
 mod parking;
@@ -43,9 +44,10 @@ use yew::prelude::*;
 use self::confirmation::Confirmation;
 use self::entry::JoinFlow;
 use self::hush::Hush;
+use self::layers::{Layer, Layers};
 use self::notices::{Audience, Notices};
 use self::playing::Playing;
-use self::reception::Reception;
+use self::reception::{Knock, Reception};
 use self::window_state::WindowState;
 use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
@@ -63,23 +65,27 @@ pub(crate) use way_back::{WayBack, WayBackProps};
 /// between two frames, this keeps the DOM at most half a second old.
 const MAX_RENDER_DELAY_MS: u32 = 280;
 
-/// The lobby of a host who practises against bots while waiting for guests.
-#[derive(Clone, PartialEq)]
-pub(crate) enum WaitingLobby {
-    Empty,
-    /// A friend has arrived, so the practice ends with its round. The callback gets the host's score.
-    HasGuest(Callback<u64>),
+/// What a [`GamePage`] is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mode {
+    /// A person takes part in this online game.
+    Player(RoomId),
+    /// A big screen shows this game to everybody in the room. It joins by itself, has no player, and nobody has to
+    /// press anything on it.
+    Display(RoomId),
+    /// The practice, challenge or duel in the page's address. It exists in this tab only.
+    Local,
+}
+
+impl Mode {
+    pub(crate) const fn is_display(self) -> bool {
+        matches!(self, Self::Display(_))
+    }
 }
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct GamePageProps {
-    /// The game; `None` for a practice and for a duel.
-    pub(crate) game: Option<RoomId>,
-    /// For a practice that a host plays while it waits in its lobby: the state of that lobby.
-    pub(crate) lobby: Option<WaitingLobby>,
-    /// Whether this is a big screen that shows the game to everybody in the room. It joins by itself, has no
-    /// player, and nobody has to press anything on it.
-    pub(crate) is_display: bool,
+    pub(crate) mode: Mode,
     /// The language of the page, which is drawn again when it changes.
     pub(crate) language: &'static text::Language,
     /// Whether the statistics are open.
@@ -95,28 +101,26 @@ pub(crate) struct GamePageProps {
 
 /// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
-    View(Rc<GameView>),
+    View(Layer, Rc<GameView>),
     /// The DOM has lagged behind the canvas for [`MAX_RENDER_DELAY_MS`], and must be rendered now.
     DeferredRenderDue,
     HushTimeout,
-    Event(GameEvent),
+    Event(Layer, GameEvent),
     /// The player has used a control.
     Control(Control),
     /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
     LobbyPractice(bool),
-    /// The host's practice round has ended with this score, and a guest is waiting in the lobby.
-    LobbyPracticeScored(u64),
     /// The player confirms (`true`) or cancels a control that can't be taken back.
     Confirm(bool),
-    JoinFlow(entry::Msg),
+    JoinFlow(Layer, entry::Msg),
     Reception(reception::Msg),
     Notices(notices::Msg),
     WindowState(window_state::Msg),
 }
 
 pub(crate) struct GamePage {
-    /// How far the player has come into the game. Holds the running session, once there is one.
-    join_flow: JoinFlow,
+    /// How far the player has come into the game, and the sessions that run.
+    layers: Layers,
     reception: Reception,
     notices: Notices,
     hush: Hush,
@@ -127,8 +131,6 @@ pub(crate) struct GamePage {
     page_focus: PageFocus,
     /// The timer for [`Msg::DeferredRenderDue`]. Set while the DOM lags behind the canvas.
     deferred_render: Option<Timeout>,
-    /// Whether a practice is drawn in place of the lobby, which stays open behind it.
-    is_practising_in_lobby: bool,
 }
 
 impl Component for GamePage {
@@ -136,21 +138,10 @@ impl Component for GamePage {
     type Properties = GamePageProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let &GamePageProps { game, is_display, .. } = ctx.props();
+        let mode = ctx.props().mode;
+        let is_display = mode.is_display();
         let scope = ctx.link();
-        let callbacks = entry::Callbacks {
-            send: scope.callback(Msg::JoinFlow),
-            on_identity_lost: ctx.props().on_identity_lost.clone(),
-            playing: playing::Callbacks {
-                driver: driver::Callbacks {
-                    on_view: scope.callback(Msg::View),
-                    on_event: scope.callback(Msg::Event),
-                },
-                on_player_requested: scope
-                    .callback(|()| Msg::JoinFlow(entry::Msg::PlayerRequested)),
-            },
-        };
-        let join_flow = JoinFlow::new(game, is_display, callbacks);
+        let layers = Layers::new(enter(ctx, Layer::Game, mode));
 
         // Nobody touches a display, so it needs no protection from accidental input.
         let on_back = scope.callback(|()| Msg::Control(Control::Leave));
@@ -160,14 +151,13 @@ impl Component for GamePage {
         let mut page = Self {
             cooldown,
             window_state: WindowState::new(&scope.callback(Msg::WindowState)),
-            join_flow,
+            layers,
             reception: Reception::new(is_display, &scope.callback(Msg::Reception)),
             notices: Notices::new(scope.callback(Msg::Notices)),
             hush: Hush::new(scope.callback(|()| Msg::HushTimeout)),
             confirmation,
             page_focus: PageFocus::default(),
             deferred_render: None,
-            is_practising_in_lobby: false,
         };
         page.update_input_guards();
         page
@@ -177,9 +167,8 @@ impl Component for GamePage {
         self.page_focus.before_drawing();
         let must_draw = self.handle(ctx, msg);
         // The input guards are updated here and not in `rendered`, because on a slow device taps reach the new buttons
-        // before Yew calls `rendered`. A practice in front of the lobby is a nested `GamePage`, which guards its own
-        // buttons.
-        if must_draw && !self.is_practising_in_lobby {
+        // before Yew calls `rendered`.
+        if must_draw {
             self.update_input_guards();
             self.update_announcements();
         }
@@ -197,24 +186,9 @@ impl Component for GamePage {
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let words = ctx.props().language.words();
-        if self.is_practising_in_lobby {
-            // The nested `GamePage` of the practice manages the focus and the title.
-            self.page_focus = PageFocus::default();
-            return;
-        }
-
-        let page = self.join_flow.page();
-        if let Some(WaitingLobby::HasGuest(on_score)) = &ctx.props().lobby
-            && page == Page::Result
-            && let Some(playing) = self.join_flow.playing()
-        {
-            // This practice round is over and a friend is waiting, so the host returns to the lobby.
-            on_score.emit(playing.records().progress().score);
-            return;
-        }
-
-        let snapshot = self.join_flow.snapshot().map(Rc::as_ref);
-        let knock = self.reception.knock_to_ask_about(page);
+        let page = self.layers.front().page();
+        let snapshot = self.layers.front().snapshot().map(Rc::as_ref);
+        let knock = self.knock_to_ask_about();
         let knocker_name = knock.as_ref().map(|knock| knock.name.as_str());
         self.page_focus.after_drawing(page);
         browser::set_title(&text::title(words, snapshot, knocker_name));
@@ -224,7 +198,7 @@ impl Component for GamePage {
         browser::set_title(ctx.props().language.words().title());
         // The stored result of a practice is only meant to survive a reload, which does not call `destroy`.
         solo_result::forget();
-        if let Some(playing) = self.join_flow.playing() {
+        if let Some(playing) = self.layers.game().playing() {
             playing.remember_as_last_game();
         }
     }
@@ -233,26 +207,18 @@ impl Component for GamePage {
 impl GamePage {
     /// Handles a message, or passes it to its owner. Returns whether the page must be drawn again.
     fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let words = ctx.props().language.words();
+        let front = self.layers.front_layer();
         match msg {
-            Msg::View(new_view) => {
-                self.window_state.follow(new_view.snapshot.connection);
-                let Some(playing) = self.join_flow.playing() else { return false };
-                let mut must_draw = false;
-                for effect in playing.shown().effects(&new_view) {
-                    must_draw |= self.carry_out(ctx, effect, Some(&new_view));
-                }
-                return must_draw;
-            }
+            Msg::View(layer, new_view) => return self.handle_view(ctx, layer, &new_view),
             Msg::DeferredRenderDue => self.deferred_render = None,
             Msg::HushTimeout => self.hush.handle_timeout(),
-            Msg::Event(event) => {
-                let Some(playing) = self.join_flow.playing() else { return false };
+            Msg::Event(layer, event) => {
+                let Some(playing) = self.layers.playing_mut(layer) else { return false };
                 let Some(effect) = playing.shown().effect_of_event(&event) else { return false };
-                return self.carry_out(ctx, effect, None);
+                return self.carry_out(ctx, layer, effect, None);
             }
             Msg::Control(control) => {
-                let Some(playing) = self.join_flow.playing_mut() else { return false };
+                let Some(playing) = self.layers.playing_mut(front) else { return false };
                 match &mut self.confirmation {
                     Some(confirmation) if view_model::must_confirm(playing.shown(), &control) => {
                         confirmation.ask_about(control);
@@ -260,28 +226,28 @@ impl GamePage {
                     _ => playing.control(control),
                 }
             }
-            Msg::LobbyPractice(is_practising) => self.is_practising_in_lobby = is_practising,
-            Msg::LobbyPracticeScored(score) => {
-                self.is_practising_in_lobby = false;
-                self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
+            Msg::LobbyPractice(true) => {
+                self.layers.begin_practice(enter(ctx, Layer::LobbyPractice, Mode::Local));
             }
+            Msg::LobbyPractice(false) => self.layers.end_practice(),
             Msg::Confirm(is_confirmed) => {
                 let control = self.confirmation.as_mut().and_then(Confirmation::end_question);
                 if is_confirmed
                     && let Some(control) = control
-                    && let Some(playing) = self.join_flow.playing_mut()
+                    && let Some(playing) = self.layers.playing_mut(front)
                 {
                     playing.control(control);
                 }
             }
-            Msg::JoinFlow(msg) => {
+            Msg::JoinFlow(layer, msg) => {
                 if matches!(msg, entry::Msg::PlayerRequested) {
                     // The player moves to another tab, so this tab gives up the join code.
                     self.reception.stop();
                 }
-                self.join_flow.update(msg);
+                let Some(join_flow) = self.layers.get_mut(layer) else { return false };
+                join_flow.update(msg);
             }
-            Msg::Reception(msg) => return self.reception.update(msg, self.join_flow.playing()),
+            Msg::Reception(msg) => return self.reception.update(msg, self.layers.game().playing()),
             Msg::Notices(msg) => self.notices.update(msg),
             // The network is back after the session gave up on reaching the server. Reload, as the "try again" button
             // of the failure page would.
@@ -295,14 +261,39 @@ impl GamePage {
         true
     }
 
+    /// Carries out the effects of a session's new view. Returns whether the page must be drawn again.
+    fn handle_view(&mut self, ctx: &Context<Self>, layer: Layer, new_view: &Rc<GameView>) -> bool {
+        if layer == Layer::Game {
+            self.window_state.follow(new_view.snapshot.connection);
+        }
+        let Some(playing) = self.layers.playing_mut(layer) else { return false };
+        let mut must_draw = false;
+        for effect in playing.shown().effects(new_view) {
+            must_draw |= self.carry_out(ctx, layer, effect, Some(new_view));
+        }
+
+        if let Some(score) = self.layers.score_to_return_with() {
+            let words = ctx.props().language.words();
+            self.layers.end_practice();
+            self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
+            must_draw = true;
+        }
+        must_draw
+    }
+
+    /// The knock to ask the host about now. A practice in front of the lobby does not delay the question.
+    fn knock_to_ask_about(&self) -> Option<Knock> {
+        self.reception.knock_to_ask_about(self.layers.game().page())
+    }
+
     /// Prepares the guards against accidental input for the page that is about to be drawn. A display has none.
     fn update_input_guards(&mut self) {
+        let knock = self.knock_to_ask_about().map(|knock| knock.number);
         let Some(confirmation) = &mut self.confirmation else { return };
         let Some(cooldown) = &mut self.cooldown else { return };
 
-        let page = self.join_flow.page();
-        let shown = self.join_flow.playing().map(Playing::shown);
-        let knock = self.reception.knock_to_ask_about(page).map(|knock| knock.number);
+        let page = self.layers.front().page();
+        let shown = self.layers.front().playing().map(Playing::shown);
         // The confirmation is updated first: it may withdraw an outdated question, and the cooldown must know whether a
         // question will be shown.
         confirmation.before_drawing(shown);
@@ -312,9 +303,9 @@ impl GamePage {
     /// Releases the announcements, unless a screen reader would cut them off.
     fn update_announcements(&mut self) {
         let rest_left_ms = self.cooldown.as_ref().and_then(Cooldown::quiet_left_ms);
-        self.hush.follow(self.join_flow.page(), rest_left_ms);
+        self.hush.follow(self.layers.front().page(), rest_left_ms);
         if self.hush.is_over()
-            && let Some(snapshot) = self.join_flow.snapshot()
+            && let Some(snapshot) = self.layers.front().snapshot()
         {
             self.notices.release_announcements(snapshot);
         }
@@ -322,26 +313,25 @@ impl GamePage {
 
     /// Whether the session has ended because it could not reach the server.
     fn has_ended_without_server(&self) -> bool {
-        let Some(snapshot) = self.join_flow.snapshot() else { return false };
+        let Some(snapshot) = self.layers.game().snapshot() else { return false };
         snapshot.connection == Connection::Ended(Ending::ServerUnreachable)
     }
 
     /// Shows a new view. Returns whether the DOM must be rendered now. Changes that the canvas already shows, such as
     /// the counts in a round, are batched and rendered after [`MAX_RENDER_DELAY_MS`].
-    fn show_view(&mut self, ctx: &Context<Self>, new_view: &Rc<GameView>) -> bool {
-        let Some(playing) = self.join_flow.playing_mut() else { return false };
+    fn show_view(&mut self, ctx: &Context<Self>, layer: Layer, new_view: &Rc<GameView>) -> bool {
+        let Some(playing) = self.layers.playing_mut(layer) else { return false };
         let can_defer_render = playing.shown().view().is_some_and(|old| {
             old.eq_ignoring_snapshot(new_view)
                 && view_model::can_defer_render(&old.snapshot, &new_view.snapshot)
         });
         playing.show(new_view);
-        self.reception.follow(Some(playing));
-
-        // A practice in front of the lobby must not hide a match or a failure.
-        if self.is_practising_in_lobby
-            && !matches!(Page::of(&new_view.snapshot), Page::Lobby | Page::Connecting)
-        {
-            self.is_practising_in_lobby = false;
+        if layer == Layer::Game {
+            self.reception.follow(Some(playing));
+            // A practice in front of the lobby must not hide a match or a failure.
+            if !matches!(Page::of(&new_view.snapshot), Page::Lobby | Page::Connecting) {
+                self.layers.end_practice();
+            }
         }
 
         if !can_defer_render {
@@ -364,13 +354,16 @@ impl GamePage {
     fn carry_out(
         &mut self,
         ctx: &Context<Self>,
+        layer: Layer,
         effect: Effect<'_>,
         new_view: Option<&Rc<GameView>>,
     ) -> bool {
         let words = ctx.props().language.words();
-        let Some(playing) = self.join_flow.playing_mut() else { return false };
+        let is_in_front = layer == self.layers.front_layer();
+        let Some(join_flow) = self.layers.get_mut(layer) else { return false };
+        let Some(playing) = join_flow.playing_mut() else { return false };
         // A practice in front of the lobby hides what the lobby shows.
-        let is_redundant = !self.is_practising_in_lobby
+        let is_redundant = is_in_front
             && playing.shown().view().is_some_and(|view| view_model::is_redundant(effect, view));
         let audience = if is_redundant { Audience::ScreenReader } else { Audience::Everybody };
         match effect {
@@ -383,11 +376,11 @@ impl GamePage {
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new_view) = new_view else { return false };
-                return self.show_view(ctx, new_view);
+                return self.show_view(ctx, layer, new_view);
             }
             Effect::RecordScore(score) => {
                 playing.record(score);
-                self.join_flow.store_solo_result();
+                join_flow.store_solo_result();
             }
             Effect::AnnounceToScreenReader(news) => {
                 self.notices.announce(news, playing);
@@ -412,7 +405,7 @@ impl GamePage {
                 return true;
             }
             Effect::ReplaceInvitation(invitation) => {
-                address::replace(invitation, ctx.props().is_display);
+                address::replace(invitation, ctx.props().mode.is_display());
                 self.notices.toast(words.link_replaced().into());
                 return true;
             }
@@ -428,4 +421,19 @@ impl GamePage {
         }
         false
     }
+}
+
+/// Starts to enter the game of `mode`, whose messages are then marked with `layer`.
+fn enter(ctx: &Context<GamePage>, layer: Layer, mode: Mode) -> JoinFlow {
+    let scope = ctx.link();
+    let send = scope.callback(move |msg| Msg::JoinFlow(layer, msg));
+    let playing = playing::Callbacks {
+        driver: driver::Callbacks {
+            on_view: scope.callback(move |view| Msg::View(layer, view)),
+            on_event: scope.callback(move |event| Msg::Event(layer, event)),
+        },
+        on_player_requested: send.reform(|()| entry::Msg::PlayerRequested),
+    };
+    let on_identity_lost = ctx.props().on_identity_lost.clone();
+    JoinFlow::new(mode, entry::Callbacks { send, on_identity_lost, playing })
 }

@@ -5,6 +5,7 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::join_code::JoinCode;
 
 use crate::browser::{self, address};
+use crate::game_page::Mode;
 use crate::storage::identity::Identity;
 use crate::view_model::Route;
 
@@ -14,11 +15,8 @@ pub(super) enum Content {
     Landing,
     /// The form that asks for a new player's name before joining this game.
     Join(RoomId),
-    /// A game in which this tab is a player or a display. `game` is `None` for a practice and a duel.
-    Game {
-        game: Option<RoomId>,
-        is_display: bool,
-    },
+    /// An online game, a practice or a duel.
+    Game(Mode),
     /// The form that asks for a name before knocking with this code.
     Code(JoinCode),
     /// A knock at the game that has this code.
@@ -40,9 +38,7 @@ impl Content {
     /// The content at the page's present address. `is_named` says whether the person has just given its name.
     pub(super) fn of_page(is_named: bool) -> Self {
         match address::route() {
-            Route::Practice | Route::Duel | Route::Challenge(_) => {
-                Self::Game { game: None, is_display: false }
-            }
+            Route::Practice | Route::Duel | Route::Challenge(_) => Self::Game(Mode::Local),
             Route::Landing => Self::Landing,
             Route::Game(_) | Route::Display(_) | Route::Code { .. }
                 if !browser::has_signalling() =>
@@ -52,13 +48,12 @@ impl Content {
             Route::Game(Invitation { room: game, .. }) if Identity::load(game).is_none() => {
                 Self::Join(game)
             }
-            Route::Game(Invitation { room: game, .. }) => {
-                Self::Game { game: Some(game), is_display: false }
-            }
+            Route::Game(Invitation { room: game, .. }) => Self::Game(Mode::Player(game)),
             // Some in-app browsers open the display link in the player's own tab. That tab must keep its player.
-            Route::Display(Invitation { room: game, .. }) => {
-                Self::Game { game: Some(game), is_display: !is_player(game) }
+            Route::Display(Invitation { room: game, .. }) if is_player(game) => {
+                Self::Game(Mode::Player(game))
             }
+            Route::Display(Invitation { room: game, .. }) => Self::Game(Mode::Display(game)),
             Route::Code { code, is_display } if is_display || is_named => {
                 Self::Knock { code, is_display }
             }
@@ -70,7 +65,7 @@ impl Content {
 
     /// Whether the second part of the code draws this.
     pub(super) fn is_game(self) -> bool {
-        matches!(self, Self::Game { .. } | Self::Knock { .. })
+        matches!(self, Self::Game(_) | Self::Knock { .. })
     }
 }
 

@@ -15,7 +15,7 @@ use super::update_notice::UpdateNoticeProps;
 use super::{App, EnteredCode, Msg};
 use crate::browser::{self, address};
 use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
-use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
+use crate::game_page::{GamePageProps, KnockPageProps, Mode, WayBackProps};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::storage::scores::Scores;
 use crate::storage::{person, preferences};
@@ -25,10 +25,8 @@ use crate::view_model::Route;
 impl App {
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         let words = text::current_language().words();
-        let has_own_menu = matches!(
-            (self.content, self.second_part),
-            (Content::Game { .. }, SecondPart::Loaded(_))
-        );
+        let has_own_menu =
+            matches!((self.content, self.second_part), (Content::Game(_), SecondPart::Loaded(_)));
         let preferences = PreferencesProps {
             sounds: Some(preferences::wants_sounds()),
             extra_keys: preferences::wants_extra_keys(),
@@ -39,7 +37,7 @@ impl App {
             on_choice: ctx.link().callback(Msg::PreferenceChosen),
         };
         let notice = UpdateNoticeProps {
-            is_display: matches!(self.content, Content::Game { is_display: true, .. }),
+            is_display: matches!(self.content, Content::Game(Mode::Display(_))),
         };
         let device = Device {
             keys: if preferences.one_key { Keys::One } else { Keys::Arrows },
@@ -99,11 +97,9 @@ impl App {
                     KnockPageProps { code, profile, on_admitted, on_other_code, on_leave },
                 )
             }
-            (Content::Game { game, is_display }, SecondPart::Loaded(GameCode { draw, .. })) => {
+            (Content::Game(mode), SecondPart::Loaded(GameCode { draw, .. })) => {
                 let props = GamePageProps {
-                    game,
-                    lobby: None,
-                    is_display,
+                    mode,
                     language: text::current_language(),
                     statistics: self.statistics,
                     on_leave,
@@ -115,7 +111,7 @@ impl App {
                     on_preference: link.callback(Msg::PreferenceChosen),
                 };
                 // The key recreates the component for another game, or on a switch between player and display.
-                draw(format!("{}{is_display}", self.key).into(), props)
+                draw(format!("{}{}", self.key, mode.is_display()).into(), props)
             }
         }
     }

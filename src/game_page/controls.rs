@@ -1,12 +1,13 @@
-//! Controls and labels that several pages of a game share, and that depend on the properties of the game page.
+//! Controls and labels that several pages of a game share, and that depend on the state of the game page.
 
 use yew::prelude::*;
 
-use super::{GamePage, GamePageProps};
+use super::layers::Layer;
+use super::{GamePage, Mode, Msg, entry};
 use crate::browser;
 use crate::components::icon;
 use crate::components::{Preference, Switch};
-use crate::storage::preferences;
+use crate::storage::{person, preferences};
 use crate::text::Words;
 
 /// The offer to turn the sounds on, while it is due. A phone shows only its icon, which says that they are off.
@@ -30,11 +31,32 @@ pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
     html! { <Switch label={words.show_reactions()} icon={icon::SMILE} is_on={preferences::wants_reactions()} {on_change} /> }
 }
 
-/// The label of the button that leads from a practice to a game with people.
-pub(super) fn friends_label(words: &Words, props: &GamePageProps) -> &'static str {
-    match props.lobby {
-        Some(_) => words.back_to_lobby(),
-        None if browser::has_signalling() => words.play_with_friends(),
-        None => words.two_players(),
+impl GamePage {
+    /// Whether the game that is shown is played with people at other devices.
+    pub(super) fn is_online(&self, ctx: &Context<Self>) -> bool {
+        ctx.props().mode != Mode::Local && self.layers.front_layer() == Layer::Game
+    }
+
+    /// Sends its messages to the session that is shown.
+    pub(super) fn to_front(&self, ctx: &Context<Self>) -> Callback<entry::Msg> {
+        let layer = self.layers.front_layer();
+        ctx.link().callback(move |msg| Msg::JoinFlow(layer, msg))
+    }
+
+    /// The label of the button that leads from a practice to a game with people.
+    pub(super) fn friends_label(&self, words: &Words) -> &'static str {
+        match self.layers.front_layer() {
+            Layer::LobbyPractice => words.back_to_lobby(),
+            Layer::Game if browser::has_signalling() => words.play_with_friends(),
+            Layer::Game => words.two_players(),
+        }
+    }
+
+    /// The action of the button with the [`friends_label`](Self::friends_label).
+    pub(super) fn on_friends(&self, ctx: &Context<Self>) -> Callback<MouseEvent> {
+        match self.layers.front_layer() {
+            Layer::LobbyPractice => ctx.link().callback(|_| Msg::LobbyPractice(false)),
+            Layer::Game => ctx.props().on_start.reform(|_| person::suggestion()),
+        }
     }
 }

@@ -12,6 +12,7 @@ use seesaw_protocol::profile::{Colour, Participation, Profile};
 use seesaw_room::{Connection, Ending, Opening};
 use yew::Callback;
 
+use super::Mode;
 use super::challenge::{self, Opposition};
 use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
@@ -85,12 +86,12 @@ pub(super) struct JoinFlow {
 }
 
 impl JoinFlow {
-    /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
-    pub(super) fn new(game: Option<RoomId>, is_display: bool, callbacks: Callbacks) -> Self {
-        let state = match game {
-            None => start_local_game(&callbacks),
-            Some(game) if is_display => enter_as_display(game, &callbacks),
-            Some(game) => enter_as_player(game, &callbacks),
+    /// Starts to enter the game of `mode`.
+    pub(super) fn new(mode: Mode, callbacks: Callbacks) -> Self {
+        let state = match mode {
+            Mode::Player(game) => enter_as_player(game, &callbacks),
+            Mode::Display(game) => enter_as_display(game, &callbacks),
+            Mode::Local => start_local_game(&callbacks),
         };
         let send = callbacks.send.clone();
         let _host_timeout = Timeout::new(HOST_TIMEOUT_MS, move || send.emit(Msg::HostTimedOut));

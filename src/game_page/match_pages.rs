@@ -3,12 +3,11 @@
 use practice::Ghost;
 use yew::prelude::*;
 
-use super::controls::{friends_label, reactions, sound_offer};
+use super::controls::{reactions, sound_offer};
 use super::playing::Playing;
 use super::{GamePage, Msg, challenge, entry, sharing};
 use crate::browser::address;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
-use crate::storage::person;
 use crate::text;
 use crate::view_model::{FinishedRound, GameMode, GameView, Page, Recording, Route};
 
@@ -29,11 +28,11 @@ pub(super) fn draw(
     let on_control = ctx.link().callback(Msg::Control);
     let scorecard = || view.scorecard.clone();
     // Only an online game has reactions.
-    let reaction_switch = || props.game.is_some().then(|| reactions(ctx));
+    let reaction_switch = || game_page.is_online(ctx).then(|| reactions(ctx));
 
     match shown.page() {
-        _ if props.is_display && view.is_undecided => undecided_on_tv(words, snapshot),
-        _ if props.is_display => html! {
+        _ if props.mode.is_display() && view.is_undecided => undecided_on_tv(words, snapshot),
+        _ if props.mode.is_display() => html! {
             <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()}
                 link={sharing::game_link(snapshot.invitation, shareable_origin)} />
         },
@@ -70,15 +69,14 @@ pub(super) fn solo_result(
     round: &FinishedRound,
     recording: Recording,
 ) -> Html {
-    let props = ctx.props();
-    let words = props.language.words();
+    let words = ctx.props().language.words();
     html! {
         <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
             is_challenge={matches!(address::route(), Route::Challenge(_))}
             challenge={challenge_sheet(game_page, challenge::best_round(round), words.challenge_sentence())}
             sound_offer={sound_offer(ctx)}
-            on_again={ctx.link().callback(|_| Msg::JoinFlow(entry::Msg::PractiseAgain))}
-            friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
+            on_again={game_page.to_front(ctx).reform(|_| entry::Msg::PractiseAgain)}
+            friends_label={game_page.friends_label(words)} on_friends={game_page.on_friends(ctx)} />
     }
 }
 

@@ -2,20 +2,21 @@
 
 use std::rc::Rc;
 
-use game::{Control, Snapshot, StartGate};
+use game::{Control, Snapshot};
 use seesaw_room::{Connection, Ending};
 use yew::prelude::*;
 
-use super::controls::{friends_label, reactions, sound_offer};
+use super::controls::{reactions, sound_offer};
 use super::copy_details::{CopyDetails, CopyDetailsAfterWait};
 use super::display::Unattended;
 use super::entry::{self, State};
 use super::failed::Failed;
+use super::layers::Layer;
 use super::playing::Playing;
 use super::reception;
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
-use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, question};
+use super::{GamePage, Msg, match_pages, question};
 use crate::browser::{self, address};
 use crate::components::{
     ArrowKeys, DelayedWarning, NameForm, Preference, Preferences, ReactionPictures, Room, menu,
@@ -31,21 +32,18 @@ impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        if self.is_practising_in_lobby {
-            return self.lobby_practice(ctx);
-        }
         let props = ctx.props();
-        let snapshot = self.join_flow.snapshot();
-        let view = self.join_flow.playing().and_then(|playing| playing.shown().view());
+        let snapshot = self.layers.front().snapshot();
+        let view = self.layers.front().playing().and_then(|playing| playing.shown().view());
         let is_offline = view.is_some_and(|view| view.is_offline(self.window_state.is_online));
         let room = Rc::new(self.room_context(words));
-        let shown = self.join_flow.playing().map(Playing::shown);
+        let shown = self.layers.front().playing().map(Playing::shown);
         let takes_arrow_keys =
             self.hush.is_resting() || shown.is_some_and(Shown::is_played_with_keys);
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
-                <p class={classes!("offline", props.is_display.then_some("on-tv"))} aria-live="polite" aria-atomic="true">
+                <p class={classes!("offline", props.mode.is_display().then_some("on-tv"))} aria-live="polite" aria-atomic="true">
                     <DelayedWarning warning={is_offline.then(|| words.no_network())} />
                 </p>
                 { self.question(ctx).unwrap_or_default() }
@@ -54,18 +52,18 @@ impl GamePage {
                 }
                 <ContextProvider<Rc<Room>> context={room}>
                     { self.content(ctx) }
-                    if !props.is_display {
+                    if !props.mode.is_display() {
                         { self.menu(ctx) }
                     }
                 </ContextProvider<Rc<Room>>>
-                if props.is_display {
-                    <Unattended has_failed={self.join_flow.has_failed()} wants_sounds={preferences::wants_sounds()}
+                if props.mode.is_display() {
+                    <Unattended has_failed={self.layers.front().has_failed()} wants_sounds={preferences::wants_sounds()}
                         on_choice={&props.on_preference} />
                 } else {
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
-                            statistics_reader={self.join_flow.playing().map(|playing| playing.driver().statistics_reader())}
+                            statistics_reader={self.layers.front().playing().map(|playing| playing.driver().statistics_reader())}
                             on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
                     }
                     { self.notices.view_toasts() }
@@ -78,8 +76,8 @@ impl GamePage {
 
     /// Builds the Yew context that gives components the page state that is not in the snapshot, such as the join code.
     fn room_context(&self, words: &Words) -> Room {
-        let snapshot = self.join_flow.snapshot();
-        let shown = self.join_flow.playing().map(Playing::shown);
+        let snapshot = self.layers.front().snapshot();
+        let shown = self.layers.front().playing().map(Playing::shown);
         let is_round_running = snapshot.is_some_and(|snapshot| view_model::is_running(snapshot));
         let early_end = match (snapshot, shown.and_then(Shown::ended_by)) {
             (Some(snapshot), Some(host)) => Some(text::ended_by(words, snapshot, host)),
@@ -95,24 +93,6 @@ impl GamePage {
         }
     }
 
-    /// A practice in place of the lobby, as a nested `GamePage`. Whoever knocks or joins is announced above it.
-    fn lobby_practice(&self, ctx: &Context<Self>) -> Html {
-        let has_guest =
-            self.join_flow.snapshot().is_some_and(|snapshot| snapshot.start != StartGate::Alone);
-        let props = GamePageProps {
-            game: None,
-            lobby: Some(if has_guest {
-                WaitingLobby::HasGuest(ctx.link().callback(Msg::LobbyPracticeScored))
-            } else {
-                WaitingLobby::Empty
-            }),
-            on_leave: ctx.link().callback(|()| Msg::LobbyPractice(false)),
-            on_start: ctx.link().callback(|_| Msg::LobbyPractice(false)),
-            ..ctx.props().clone()
-        };
-        html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.notices.view_toasts() }</> }
-    }
-
     /// The question that overlays the page, if any. Confirming a control takes priority over admitting a newcomer.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
         let words = ctx.props().language.words();
@@ -123,10 +103,15 @@ impl GamePage {
         };
         if let Some(control) = confirmation.unconfirmed() {
             let on_answer = link.callback(Msg::Confirm);
-            return Some(question::confirm(words, self.join_flow.snapshot()?, control, &on_answer));
+            return Some(question::confirm(
+                words,
+                self.layers.front().snapshot()?,
+                control,
+                &on_answer,
+            ));
         }
 
-        let knock = self.reception.knock_to_ask_about(self.join_flow.page())?;
+        let knock = self.knock_to_ask_about()?;
         let number = knock.number;
         let answer = move |admits| Msg::Reception(reception::Msg::Answer { number, admits });
         Some(question::admit(words, &knock, &link.callback(answer)))
@@ -136,7 +121,7 @@ impl GamePage {
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let props = ctx.props();
-        let page = self.join_flow.page().section();
+        let page = self.layers.front().page().section();
         // Searching the storage at every render would be too slow during a round.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let wants_sounds = preferences::wants_sounds();
@@ -145,16 +130,16 @@ impl GamePage {
             html! {
                 <Preferences {sounds} extra_keys={preferences::wants_extra_keys()}
                     one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
-                    scores_of={self.join_flow.name_for_scores().filter(has_scores)}
-                    on_forget={ctx.link().callback(|()| Msg::JoinFlow(entry::Msg::ForgetScores))} />
+                    scores_of={self.layers.front().name_for_scores().filter(has_scores)}
+                    on_forget={self.to_front(ctx).reform(|()| entry::Msg::ForgetScores)} />
             }
         };
 
-        let entries = match self.join_flow.snapshot() {
+        let entries = match self.layers.front().snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => {
                 preferences(Some(wants_sounds))
             }
-            Some(snapshot) if props.game.is_some() => {
+            Some(snapshot) if self.is_online(ctx) => {
                 let on_control = ctx.link().callback(Msg::Control);
                 let invitation = self.invite(snapshot);
                 let reaction_switch = reactions(ctx);
@@ -182,7 +167,8 @@ impl GamePage {
         words: &'static Words,
         snapshot: &Rc<Snapshot>,
     ) -> Callback<(), String> {
-        let reader = self.join_flow.playing().map(|playing| playing.driver().statistics_reader());
+        let reader =
+            self.layers.front().playing().map(|playing| playing.driver().statistics_reader());
         let snapshot = Rc::clone(snapshot);
         Callback::from(move |()| match reader.as_ref().and_then(|reader| reader.emit(())) {
             Some(now) => text::statistics(words, None, &now, &snapshot),
@@ -195,7 +181,7 @@ impl GamePage {
     fn local_game_exits(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let words = props.language.words();
-        let shown = self.join_flow.playing().map(Playing::shown);
+        let shown = self.layers.front().playing().map(Playing::shown);
         let is_duel = shown.is_some_and(|shown| shown.mode() == GameMode::Duel);
         let must_confirm = shown.is_some_and(view_model::is_needed_by_others);
         let on_leave = if must_confirm {
@@ -212,11 +198,11 @@ impl GamePage {
         html! {
             <form class="exits" method="dialog">
                 if offers_friends {
-                    <button type="button" onclick={props.on_start.reform(|_| person::suggestion())}>
-                        { friends_label(words, props) }
+                    <button type="button" onclick={self.on_friends(ctx)}>
+                        { self.friends_label(words) }
                     </button>
                 }
-                if props.lobby.is_none() {
+                if self.layers.front_layer() == Layer::Game {
                     <button type={leave_type} class="alarm" onclick={on_leave}>{ words.leave() }</button>
                 }
             </form>
@@ -226,19 +212,18 @@ impl GamePage {
     /// The page beneath the overlays, which depends on how far the player has come into the game.
     fn content(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
-        let failure = match self.join_flow.state() {
+        let failure = match self.layers.front().state() {
             State::CheckingTab(_) | State::NoIdentity => {
                 return connecting(words.checking_tab());
             }
             State::OpeningKey => return connecting(words.reaching_server()),
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
-                let accept = |profile| Msg::JoinFlow(entry::Msg::ChallengeAccepted(profile));
                 return html! {
                     <Join title={text::fill(words.challenges_you(), &[&name])} colour={ghost.profile().colour}
                         dare={text::challenged(words, &name, ghost.balanced())}>
                         <NameForm suggestion={person::suggestion()} label={words.start_challenge()}
-                            on_submit={ctx.link().callback(accept)} />
+                            on_submit={self.to_front(ctx).reform(entry::Msg::ChallengeAccepted)} />
                     </Join>
                 };
             }
@@ -267,7 +252,8 @@ impl GamePage {
     fn session_page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
         let words = ctx.props().language.words();
         let snapshot = &view.snapshot;
-        let is_shared_screen = ctx.props().is_display || playing.shown().mode() == GameMode::Duel;
+        let is_shared_screen =
+            ctx.props().mode.is_display() || playing.shown().mode() == GameMode::Duel;
         let is_offline = view.is_offline(self.window_state.is_online);
         match playing.shown().page() {
             Page::Lobby if !is_shared_screen => html! {
@@ -318,5 +304,5 @@ fn failure_page(ctx: &Context<GamePage>, failure: Failure) -> Html {
         // These remedies are rendered as hyperlinks, which the browser follows by itself.
         Remedy::Practise | Remedy::Duel => {}
     };
-    html! { <Failed {failure} is_display={ctx.props().is_display} {on_remedy} /> }
+    html! { <Failed {failure} is_display={ctx.props().mode.is_display()} {on_remedy} /> }
 }

@@ -12,9 +12,6 @@ mod overlay;
 pub(super) mod pointer_pause;
 mod rules;
 
-use core::cell::RefCell;
-use std::rc::{Rc, Weak};
-
 use game::StartGate;
 
 use self::keys::ContinueKeys;
@@ -24,7 +21,8 @@ use crate::view_model::{GameMode, Page, Shown, can_start_match};
 
 /// The cooldown of a player's page.
 pub(crate) struct Cooldown {
-    listeners: Rc<RefCell<Listeners>>,
+    pointers: PointerPause,
+    keys: ContinueKeys,
     button_layout: Option<ButtonLayout>,
 }
 
@@ -40,34 +38,16 @@ struct ButtonLayout {
     has_confirmation: bool,
 }
 
-struct Listeners {
-    pointers: PointerPause,
-    keys: ContinueKeys,
-}
-
-thread_local! {
-    /// The window has one set of listeners, also while a practice is shown in front of a lobby.
-    static LISTENERS: RefCell<Weak<RefCell<Listeners>>> = const { RefCell::new(Weak::new()) };
-}
-
 impl Cooldown {
-    /// Shares the window's listeners with another cooldown if there is one, and creates them otherwise.
     pub(crate) fn new() -> Self {
-        let listeners = match LISTENERS.with_borrow(Weak::upgrade) {
-            Some(shared) => shared,
-            None => {
-                let keys = ContinueKeys::new(preferences::wants_one_key);
-                Rc::new(RefCell::new(Listeners { pointers: PointerPause::new(), keys }))
-            }
-        };
-        LISTENERS.set(Rc::downgrade(&listeners));
-        Self { listeners, button_layout: None }
+        let keys = ContinueKeys::new(preferences::wants_one_key);
+        Self { pointers: PointerPause::new(), keys, button_layout: None }
     }
 
     /// The time until the player's hands have rested after a round, if they press no more. `None` if they have rested,
     /// and during a round.
     pub(crate) fn quiet_left_ms(&self) -> Option<u32> {
-        self.listeners.borrow().keys.quiet_left_ms()
+        self.keys.quiet_left_ms()
     }
 
     /// Tells the listeners which page is about to be drawn, and whether its buttons change. `knock` is the number of
@@ -80,12 +60,11 @@ impl Cooldown {
         knock: Option<u32>,
         has_confirmation: bool,
     ) {
-        let mut listeners = self.listeners.borrow_mut();
         let is_duel = shown.is_some_and(|shown| shown.mode() == GameMode::Duel);
         // A duel always uses A, D and gamepads.
         let extra_keys: fn() -> bool =
             if is_duel { || true } else { preferences::wants_extra_keys };
-        listeners.keys.set_page(page, extra_keys);
+        self.keys.set_page(page, extra_keys);
 
         let snapshot = shown.and_then(Shown::snapshot);
         let new = ButtonLayout {
@@ -105,7 +84,7 @@ impl Cooldown {
             let match_ended = old.page != Page::Podium && new.page == Page::Podium;
             // Start takes the place of Ready or of Invite, at which the player may be aiming.
             let start_appeared = !old.can_start_match && new.can_start_match;
-            listeners.pointers.handle_controls_change(round_ended || match_ended || start_appeared);
+            self.pointers.handle_controls_change(round_ended || match_ended || start_appeared);
         }
     }
 }
