@@ -208,7 +208,6 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot, mode: GameMod
         // Amber says "stop" too, because speaking the word takes as long as the amber light lasts.
         News::Light(Light::Amber | Light::Red) => words.stop().into(),
         News::SoonOver => words.soon_over().into(),
-        News::SidesSwapped => words.sides_swapped().into(),
         News::TimeUp => words.time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot, mode),
         News::StartsLate => words.you_start_late().into(),

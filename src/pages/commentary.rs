@@ -1,5 +1,5 @@
 //! The line above the paddles of a round. It says one thing at a time: how to play, which side is
-//! missing, that the sides were swapped, or the player's place.
+//! missing, or the player's place.
 
 use game::party::Light;
 use game::{Direction, Phase, Snapshot};
@@ -15,7 +15,6 @@ use crate::view_model::{self, Lesson, Penalty};
 pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty: Penalty) -> Html {
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
-    let is_swapped = view_model::is_swapped(snapshot);
     let light = snapshot.light().map_or(Light::Green, |signal| signal.light);
     let is_red = light == Light::Red;
     let is_blocked = snapshot.starts_late || is_red || penalty.is_held;
@@ -34,7 +33,7 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
             let call = if light == Light::Amber { words.watch_out() } else { words.go() };
             html! { <strong>{ call }</strong> }
         }
-        Phase::Playing { .. } => playing(words, keys, snapshot, is_swapped),
+        Phase::Playing { .. } => playing(words, keys, snapshot),
         Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };
@@ -50,7 +49,7 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
     }
 }
 
-fn playing(words: &Words, keys: Keys, snapshot: &Snapshot, is_swapped: bool) -> Html {
+fn playing(words: &Words, keys: Keys, snapshot: &Snapshot) -> Html {
     if let Some(side) = view_model::missing_side(snapshot) {
         if snapshot.player(snapshot.me).is_some_and(|me| me.balanced == 0) {
             return keycaps(&keys.lesson(words, Lesson::ScoreStaysZero(side)));
@@ -59,7 +58,6 @@ fn playing(words: &Words, keys: Keys, snapshot: &Snapshot, is_swapped: bool) -> 
         return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
     }
     match canvas::written(words, Drawable::Place, snapshot) {
-        _ if is_swapped => html! { <strong>{ words.sides_swapped() }</strong> },
         Some(place) if !view_model::is_blind(snapshot) => place,
         _ => keycaps(keys.choose(words.tagline())),
     }

@@ -4,7 +4,7 @@ use core::cell::RefCell;
 use core::time::Duration;
 use std::rc::Rc;
 
-use game::settings::{Settings, Twist};
+use game::settings::Settings;
 use game::team::Team;
 use game::{
     Admission, Control, GameProfile, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
@@ -524,14 +524,6 @@ async fn a_round_shows_the_time_and_all_counts() {
     let drawn = || script("+(drawn.Ana === '4 2' && drawn.Ben === '4 5')") == Some(1.0);
     until("the counts on the canvas", drawn).await;
     script("delete globalThis.seesawDrawn; slots.remove()");
-}
-
-#[wasm_bindgen_test]
-async fn with_swapped_sides_the_counts_of_a_lane_are_swapped_too() {
-    let mut round = snapshot(Phase::Playing { left: Duration::from_secs(3) });
-    round.settings = round.settings.with_twist(Some(Twist::SwappedSides));
-    let round = Shown::at(round).await;
-    assert_eq!(round.text("[data-me] .counts"), "←\u{202f}2 →\u{202f}4");
 }
 
 #[wasm_bindgen_test]

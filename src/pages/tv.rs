@@ -50,7 +50,6 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
     };
     let page = Page::of(snapshot).section();
     let line = match page {
-        Page::Playing if view_model::is_swapped(snapshot) => Some(words.sides_swapped().into()),
         Page::Playing => None,
         Page::Lobby if !can_be_joined(snapshot) => None,
         _ => text::status(words, snapshot),

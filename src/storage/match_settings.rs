@@ -1,16 +1,12 @@
 //! The settings that the person last chose as a host. The next game that the person starts begins with them.
 
-use game::settings::{Settings, Twist};
+use game::settings::Settings;
 
 use crate::browser::storage::Memory;
 
 /// The value is six numbers with blanks between them: the rounds, their seconds, the seconds of the pause, the number of
-/// the twist, and whether there are teams and Party rules. 0 stands for none.
+/// the twist plus one, and whether there are teams and Party rules. 0 stands for none.
 const KEY: &str = "seesaw.match-settings";
-
-/// The twists by their stored numbers.
-const TWISTS: [Option<Twist>; 4] =
-    [None, Some(Twist::Blind), Some(Twist::SwappedSides), Some(Twist::HeadStart)];
 
 pub(crate) fn remember(settings: Settings) {
     Memory::Person.save(KEY, &encode(settings));
@@ -23,7 +19,7 @@ pub(crate) fn last() -> Option<Settings> {
 
 fn encode(it: Settings) -> String {
     let pause = it.pause().map_or(0, |pause| pause.as_secs());
-    let twist = TWISTS.iter().position(|&twist| twist == it.twist()).unwrap_or(0);
+    let twist = it.twist_number().map_or(0, |number| number + 1);
     let teams = u8::from(it.teams());
     let party = u8::from(it.party());
     format!("{} {} {pause} {twist} {teams} {party}", it.rounds(), it.round_secs())
@@ -33,13 +29,26 @@ fn decode(text: &str) -> Option<Settings> {
     let numbers: Vec<u8> = text.split(' ').map(|it| it.parse().ok()).collect::<Option<_>>()?;
     let &[rounds, secs, pause, twist, teams, party] = numbers.as_slice() else { return None };
     let settings = Settings::new(rounds, secs).ok()?.with_pause_secs((pause > 0).then_some(pause));
-    let twist = *TWISTS.get(usize::from(twist))?;
-    Some(settings.with_twist(twist).with_teams(teams > 0).with_party(party > 0))
+    let settings = settings.with_teams(teams > 0).with_party(party > 0);
+    match twist.checked_sub(1) {
+        Some(number) => settings.with_twist_number(number),
+        None => Some(settings),
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use game::settings::Twist;
+
     use super::*;
+
+    #[test]
+    fn released_settings_with_swapped_sides_or_a_head_start_open_without_a_twist() {
+        let expected = Settings::new(5, 10).unwrap().with_teams(true).with_party(true);
+        for released in ["5 10 8 2 1 1", "5 10 8 3 1 1"] {
+            assert_eq!(decode(released), Some(expected), "{released}");
+        }
+    }
 
     #[test]
     fn every_setting_is_stored_and_a_damaged_entry_is_none() {

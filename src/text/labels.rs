@@ -19,8 +19,6 @@ impl Words {
         match twist {
             None => self.twist_none(),
             Some(Twist::Blind) => self.twist_blind(),
-            Some(Twist::SwappedSides) => self.twist_swapped_sides(),
-            Some(Twist::HeadStart) => self.twist_head_start(),
         }
     }
 
@@ -48,8 +46,6 @@ mod tests {
         let words = Words::english();
         assert_eq!(words.twist_name(None), "None");
         assert_eq!(words.twist_name(Some(Twist::Blind)), "Blind finish");
-        assert_eq!(words.twist_name(Some(Twist::SwappedSides)), "Swapped sides");
-        assert_eq!(words.twist_name(Some(Twist::HeadStart)), "Head start");
     }
 
     #[test]

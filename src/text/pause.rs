@@ -113,8 +113,6 @@ pub(crate) fn settings(words: &Words, settings: Settings) -> String {
 pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static str> {
     settings.twist().map(|twist| match twist {
         Twist::Blind => words.blind_rule(),
-        Twist::SwappedSides => words.swapped_sides_rule(),
-        Twist::HeadStart => words.head_start_rule(),
     })
 }
 
@@ -188,9 +186,9 @@ mod tests {
         let usual = Settings::default();
         assert_eq!(settings(words, usual), "3 rounds of 15 seconds.");
         assert_eq!(settings(words, usual.with_rounds(1)), "1 round of 15 seconds.");
-        let other = usual.with_teams(true).with_twist(Some(Twist::HeadStart));
+        let other = usual.with_teams(true).with_twist(Some(Twist::Blind));
         assert!(
-            settings(words, other).contains("seconds. Two teams. Whoever leads"),
+            settings(words, other).contains("seconds. Two teams. In the last"),
             "{}",
             settings(words, other)
         );

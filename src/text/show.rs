@@ -125,11 +125,7 @@ mod tests {
     #[test]
     fn each_twist_is_announced_with_its_rule() {
         let mut snapshot = snapshot(&[("Ana", 0)]);
-        for (twist, beginning) in [
-            (Twist::Blind, "In the last five seconds"),
-            (Twist::SwappedSides, "Halfway through"),
-            (Twist::HeadStart, "Whoever leads"),
-        ] {
+        for (twist, beginning) in [(Twist::Blind, "In the last five seconds")] {
             snapshot.settings = snapshot.settings.with_twist(Some(twist));
             let (_, rule) = special(&Words::english(), &snapshot).unwrap();
             assert!(rule.starts_with(beginning), "{twist:?}: {rule}");

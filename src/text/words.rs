@@ -724,13 +724,9 @@ catalogue_with_groups! {
         twists {
             twist_none: "None",
             twist_blind: "Blind finish",
-            twist_swapped_sides: "Swapped sides",
-            twist_head_start: "Head start",
         },
         twist_rules {
             blind_rule: "In the last five seconds nobody sees the scores.",
-            swapped_sides_rule: "Halfway through each round, ←\u{a0}and\u{a0}→ swap.",
-            head_start_rule: "Whoever leads starts 3 seconds after the others.",
         },
         /// The host's button that starts the next match with another twist; 0 is its name.
         try_twist: "Try “{0}”",
@@ -857,7 +853,5 @@ catalogue_with_groups! {
         },
         /// Shown in place of the scores in a blind finish.
         scores_are_hidden: "Blind finish! Nobody sees the scores now.",
-        /// Said and shown when the keys change their meaning.
-        sides_swapped: "Sides swapped!",
     }
 }

@@ -32,7 +32,7 @@ use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
 
 use crate::rules::{self, Outcome, Standing, Tally};
-use crate::settings::{Settings, Twist};
+use crate::settings::Settings;
 pub use fouls::Fouls;
 pub use lights::{Light, Lights, Signal, Stop};
 
@@ -77,13 +77,9 @@ impl RoundKind {
     }
 }
 
-/// How much later than the others the leader of the match starts a round, by the Party rules or by
-/// [`Twist::HeadStart`]. Zero if all start at once.
+/// How much later than the others the leader of the match starts a round. Zero if all start at once.
 #[must_use]
 pub fn late_start(settings: Settings, round_no: u8) -> Duration {
-    if settings.twist() == Some(Twist::HeadStart) {
-        return Settings::HEAD_START;
-    }
     match RoundKind::of(settings, round_no) {
         RoundKind::Plain => Duration::ZERO,
         RoundKind::LeaderLate | RoundKind::Final => LATE_START.min(settings.round_length() / 5),
@@ -218,7 +214,6 @@ mod tests {
         let millis = |settings| [1, 2, 3].map(|round| late_start(settings, round).as_millis());
         assert_eq!(millis(party(3)), [0, 2_000, 2_000]);
         assert_eq!(millis(party(3).with_round_secs(5)), [0, 1_000, 1_000]);
-        assert_eq!(millis(party(3).with_twist(Some(Twist::HeadStart))), [3_000; 3]);
         assert_eq!(millis(Settings::default()), [0; 3]);
     }
 

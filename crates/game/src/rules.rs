@@ -15,14 +15,11 @@
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;
-use core::time::Duration;
 
 use litemap::LiteMap;
 use seesaw_protocol::id::PlayerId;
 
-use crate::action::Direction;
 use crate::order;
-use crate::settings::{Settings, Twist};
 use crate::team::Team;
 
 /// A player's presses of a round, over all its incarnations.
@@ -236,18 +233,6 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
     dealt
 }
 
-/// The meaning of a key that was pressed `since_start` of a round. With [`Twist::SwappedSides`], the keys
-/// change their meaning at half-time.
-#[must_use]
-pub fn direction(key: Direction, settings: Settings, since_start: Duration) -> Direction {
-    let is_swapped =
-        settings.twist() == Some(Twist::SwappedSides) && since_start >= settings.round_length() / 2;
-    match (key, is_swapped) {
-        (Direction::Left, false) | (Direction::Right, true) => Direction::Left,
-        (Direction::Right, false) | (Direction::Left, true) => Direction::Right,
-    }
-}
-
 /// The rank of each value: one more than the number of values with a lower key. For a hundred players, this quadratic
 /// comparison takes less time than loading the code of a sort.
 fn ranks_of<T, K: Ord>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
@@ -383,16 +368,5 @@ mod tests {
         let right = Team::Right;
         let strengths = [5, 9, 7, 6, 0].map(|strength| (None, strength));
         assert_eq!(teams(&strengths), [left, left, right, right, right]);
-    }
-
-    #[test]
-    fn swapped_sides_change_at_half_time() {
-        let meaning = |twist, ms| {
-            let settings = Settings::new(1, 10).unwrap().with_twist(twist);
-            direction(Direction::Left, settings, Duration::from_millis(ms))
-        };
-        assert_eq!(meaning(Some(Twist::SwappedSides), 4_999), Direction::Left);
-        assert_eq!(meaning(Some(Twist::SwappedSides), 5_000), Direction::Right);
-        assert_eq!(meaning(None, 9_999), Direction::Left);
     }
 }

@@ -18,16 +18,15 @@ use serde::{Deserialize, Serialize};
 use crate::limits::ROUNDS;
 
 /// A variation of the rules for a whole match.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Twist {
     /// Counts are hidden in the last five seconds of a round. This twist affects only what the pages show.
     Blind,
-    /// In the second half of a round the keys change their meaning: ← increments, → decrements.
-    SwappedSides,
-    /// The sole leader of the match starts each round [later](Settings::HEAD_START) than the others. In a match with
-    /// teams, all players of the leading team start later.
-    HeadStart,
 }
+
+/// The twists by the numbers that messages, saved sessions and browsers' storage have for them. Add a twist at the end,
+/// and never reuse a number: stored settings may still name a twist that is gone, and then have none.
+const NUMBERED_TWISTS: [Option<Twist>; 3] = [Some(Twist::Blind), None, None];
 
 /// The settings of a match, within the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -49,7 +48,7 @@ pub(crate) struct Fields {
     pub(crate) round_secs: u8,
     pub(crate) pause_secs: Option<u8>,
     pub(crate) teams: bool,
-    pub(crate) twist: Option<Twist>,
+    pub(crate) twist: Option<u8>,
     pub(crate) party: bool,
     pub(crate) graded: bool,
 }
@@ -61,18 +60,32 @@ impl TryFrom<Fields> for Settings {
         let settings = Self::new(fields.rounds, fields.round_secs)?
             .with_pause_secs(fields.pause_secs)
             .with_teams(fields.teams)
-            .with_twist(fields.twist)
             .with_party(fields.party)
             .with_graded(fields.graded);
         // The setters correct whatever is out of bounds.
-        if Fields::from(settings) == fields { Ok(settings) } else { Err(SettingsError) }
+        let is_in_bounds = Fields::from(settings) == Fields { twist: None, ..fields };
+        if !is_in_bounds {
+            return Err(SettingsError);
+        }
+        match fields.twist {
+            Some(number) => settings.with_twist_number(number).ok_or(SettingsError),
+            None => Ok(settings),
+        }
     }
 }
 
 impl From<Settings> for Fields {
     fn from(settings: Settings) -> Self {
-        let Settings { rounds, round_secs, pause_secs, teams, twist, party, graded } = settings;
-        Self { rounds, round_secs, pause_secs, teams, twist, party, graded }
+        let Settings { rounds, round_secs, pause_secs, teams, twist: _, party, graded } = settings;
+        Self {
+            rounds,
+            round_secs,
+            pause_secs,
+            teams,
+            twist: settings.twist_number(),
+            party,
+            graded,
+        }
     }
 }
 
@@ -87,9 +100,6 @@ impl Settings {
 
     /// The lengths of the pause after a round that a host may choose, in seconds.
     pub const PAUSE_SECS: RangeInclusive<u8> = 3..=60;
-
-    /// How much later the leader starts with [`Twist::HeadStart`]. The strings of the interface name it.
-    pub const HEAD_START: Duration = Duration::from_secs(3);
 
     /// A match of `rounds` rounds of `round_secs` seconds. The rest is as by default.
     ///
@@ -138,6 +148,14 @@ impl Settings {
         self.twist
     }
 
+    /// The number by which the twist is stored and sent.
+    #[must_use]
+    pub fn twist_number(self) -> Option<u8> {
+        let twist = self.twist?;
+        let mut numbered = (0..).zip(NUMBERED_TWISTS);
+        numbered.find(|&(_, numbered)| numbered == Some(twist)).map(|(number, _)| number)
+    }
+
     /// Whether the match has the Party rules in place of the classic ones.
     #[must_use]
     pub const fn party(self) -> bool {
@@ -183,6 +201,13 @@ impl Settings {
     #[must_use]
     pub const fn with_twist(self, twist: Option<Twist>) -> Self {
         Self { twist, ..self }
+    }
+
+    /// With the twist that has this [number](Self::twist_number). `None` if no twist has ever had it.
+    #[must_use]
+    pub fn with_twist_number(self, number: u8) -> Option<Self> {
+        let twist = *NUMBERED_TWISTS.get(usize::from(number))?;
+        Some(self.with_twist(twist))
     }
 
     /// With the Party rules, or the classic ones.

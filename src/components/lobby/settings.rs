@@ -15,8 +15,7 @@ use crate::view_model;
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
 const PAUSES: [Option<u8>; 2] = [None, Some(8)];
 
-/// The twists on offer, starting with "no twist". Swapped sides are omitted because they change nothing for a player
-/// who alternates, and the late start because Party has its own. Stored settings may still have both.
+/// The twists on offer, starting with "no twist".
 const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 
 /// The minimum number of players for which teams are suggested.

@@ -100,7 +100,7 @@ fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race)
             if is_me {
                 <span class="said">{ words.you() }</span>
             }
-            { canvas::counts(Balance::of_player(player, snapshot)) }
+            { canvas::counts(Balance::of_player(player)) }
             <strong class="balanced said">{ player.balanced }</strong>
             <div class="track">
                 <div class="course" data-draws={Drawable::Lane(player.id).to_string()}>

@@ -85,7 +85,7 @@ impl Duellist {
     pub(crate) fn of(player: &PlayerSnapshot, snapshot: &Snapshot) -> Self {
         let (balance, is_ready) = match snapshot.phase {
             Phase::Lobby => (Balance::of_warm_up(player.warm_up), has_tried_both_sides(player)),
-            _ => (Balance::of_player(player, snapshot), false),
+            _ => (Balance::of_player(player), false),
         };
         let leads = snapshot.players.iter().any(|other| other.balanced < player.balanced);
         Self { balance, mood: Mood::of(player.value, is_ready || leads), is_ready }

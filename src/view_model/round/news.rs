@@ -8,7 +8,7 @@ use game::{Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
 
 use super::numbers::light;
-use crate::view_model::{GameView, count, has_won, is_swapped};
+use crate::view_model::{GameView, count, has_won};
 
 /// The time left when a screen reader announces that the round is soon over.
 const SOON_OVER: Duration = Duration::from_secs(5);
@@ -26,8 +26,6 @@ pub(crate) enum News {
     HeldBack,
     /// Five seconds are left.
     SoonOver,
-    /// The keys have changed their meaning.
-    SidesSwapped,
     /// The light of a final has changed.
     Light(Light),
     /// Presses no longer count.
@@ -83,11 +81,6 @@ pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> 
     match (before.map_or(&Phase::Unknown, |before| &before.phase), &after.phase) {
         (Countdown { left: was }, Countdown { left }) if count(*was) == count(*left) => None,
         (_, Countdown { left }) => Some(News::Count(count(*left))),
-        (Playing { .. }, Playing { .. })
-            if is_swapped(after) && !before.is_some_and(is_swapped) =>
-        {
-            Some(News::SidesSwapped)
-        }
         (Playing { .. }, Playing { .. }) if before.and_then(light) != light(after) => {
             light(after).map(News::Light)
         }
@@ -116,7 +109,6 @@ mod tests {
     use super::*;
     use crate::view_model::Penalty;
     use crate::view_model::shared::player::tests::snapshot;
-    use game::settings::Twist;
 
     fn turns(phases: &[Phase]) -> Vec<News> {
         let snapshot = |phase: &Phase| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", 0)]) };
@@ -185,18 +177,6 @@ mod tests {
     #[test]
     fn a_round_of_five_seconds_is_not_soon_over_at_its_start() {
         assert_eq!(turns(&[countdown(5), playing(4_995), playing(4_000)]), [News::Go]);
-    }
-
-    #[test]
-    fn a_change_of_sides_is_news_once() {
-        let at = |millis| {
-            let mut snapshot = snapshot(&[("Ana", 0)]);
-            snapshot.settings = snapshot.settings.with_twist(Some(Twist::SwappedSides));
-            Snapshot { phase: playing(millis), ..snapshot }
-        };
-        let [before, turned, after] = [7_510, 7_490, 7_470].map(at);
-        assert_eq!(news(Some(&before), &turned), Some(News::SidesSwapped));
-        assert_eq!(news(Some(&turned), &after), None);
     }
 
     #[test]

@@ -76,17 +76,13 @@ fn time_left(snapshot: &Snapshot) -> Option<Duration> {
     }
 }
 
-/// The time until the page changes without any input, because the clock ticks, the light changes or the sides swap.
+/// The time until the page changes without any input, because the clock ticks or the light changes.
 /// `None` if no clock runs.
 #[must_use]
 pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     let left = time_left(snapshot).filter(|left| !left.is_zero())?;
     let second = Duration::from_secs(seconds(left).saturating_sub(1));
-    let half_time = snapshot.round_length() / 2;
-    let swaps = snapshot.settings.twist() == Some(Twist::SwappedSides)
-        && matches!(snapshot.phase, Phase::Playing { .. })
-        && (second..left).contains(&half_time);
-    let next = left.saturating_sub(if swaps { half_time } else { second });
+    let next = left.saturating_sub(second);
     Some(snapshot.light().map_or(next, |signal| signal.left.min(next)))
 }
 
@@ -125,9 +121,7 @@ pub(crate) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
 
 /// Whether the clock, and all that follows the clock, is the same in both snapshots.
 fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
-    let timed = |it: &Snapshot| {
-        (time_left(it).map(seconds), is_swapped(it), light(it), it.late_start().is_some())
-    };
+    let timed = |it: &Snapshot| (time_left(it).map(seconds), light(it), it.late_start().is_some());
     timed(old) == timed(new)
 }
 
@@ -152,23 +146,12 @@ pub(crate) fn is_running(snapshot: &Snapshot) -> bool {
 /// Whether a blind finish hides the scores now.
 #[must_use]
 pub(crate) fn is_blind(snapshot: &Snapshot) -> bool {
-    is_twisted(snapshot, Twist::Blind, BLIND)
-}
-
-/// Whether the keys have changed their meaning in this round.
-#[must_use]
-pub(crate) fn is_swapped(snapshot: &Snapshot) -> bool {
-    is_twisted(snapshot, Twist::SwappedSides, snapshot.round_length() / 2)
-}
-
-/// Whether the match has this twist, and the round is within its `last` stretch, in which the twist applies.
-fn is_twisted(snapshot: &Snapshot, twist: Twist, last: Duration) -> bool {
     let is_late = match snapshot.phase {
-        Phase::Playing { left } => left <= last,
+        Phase::Playing { left } => left <= BLIND,
         Phase::Tally { .. } => true,
         _ => false,
     };
-    is_late && snapshot.settings.twist() == Some(twist)
+    is_late && snapshot.settings.twist() == Some(Twist::Blind)
 }
 
 /// The key that this player has neglected in the running round, if it leans far to one side.
@@ -179,16 +162,14 @@ pub(crate) fn missing_side(snapshot: &Snapshot) -> Option<Direction> {
     if !is_playing || me.value.abs() < LOPSIDED {
         return None;
     }
-    let misses_right = (me.value < 0) != is_swapped(snapshot);
-    Some(if misses_right { Direction::Right } else { Direction::Left })
+    Some(if me.value < 0 { Direction::Right } else { Direction::Left })
 }
 
-/// The ← and → presses of all players in the round: the two sums of the shared counter. They change places with swapped
-/// sides, as the counts on each seesaw do.
+/// The ← and → presses of all players in the round: the two sums of the shared counter.
 #[must_use]
 pub(crate) fn sums(snapshot: &Snapshot) -> [u64; 2] {
-    let ([left, right], _) = Balance::sum(&snapshot.players);
-    if is_swapped(snapshot) { [right, left] } else { [left, right] }
+    let (sums, _) = Balance::sum(&snapshot.players);
+    sums
 }
 
 /// The state of the seesaw.
@@ -211,29 +192,21 @@ impl Balance {
         let own = snapshot.player(snapshot.me).filter(|me| me.plays);
         let players = own.map_or(snapshot.players.as_slice(), core::slice::from_ref);
         let (mut sides, mut lean) = Self::sum(players);
-        let press = own.and(side_to_press(if is_swapped(snapshot) { -lean } else { lean }));
+        let press = own.and(side_to_press(lean));
         if let Some(teams) = &snapshot.teams
             && own.is_none()
             && !is_blind(snapshot)
         {
             (sides, lean) = Self::of_teams(teams);
-        } else if is_swapped(snapshot) {
-            // The plank has turned over, so that ← still adds to the weight on the left.
-            sides.reverse();
-            lean = -lean;
         }
         let counts = (!is_blind(snapshot)).then_some(sides);
         Self { tilt: tilt(lean), counts, press }
     }
 
-    /// The balance of a player in its lane. It turns over with swapped sides, as the player's own seesaw does.
+    /// The balance of a player in its lane.
     #[must_use]
-    pub(crate) fn of_player(player: &PlayerSnapshot, snapshot: &Snapshot) -> Self {
-        let (mut sides, mut lean) = Self::sum(core::slice::from_ref(player));
-        if is_swapped(snapshot) {
-            sides.reverse();
-            lean = -lean;
-        }
+    pub(crate) fn of_player(player: &PlayerSnapshot) -> Self {
+        let (sides, lean) = Self::sum(core::slice::from_ref(player));
         Self { tilt: tilt(lean), counts: Some(sides), press: None }
     }
 
@@ -406,29 +379,16 @@ mod tests {
     }
 
     #[test]
-    fn the_plank_turns_over_when_the_sides_are_swapped() {
-        let [before, after] = [7_501, 7_500].map(|left| twisted(Twist::SwappedSides, left));
-        let balance = Balance::of(&before);
-        assert_eq!(balance.counts, Some([3, 10]));
-        assert_eq!(balance.press, Some("left"));
-        let turned = Balance::of(&after);
-        assert_eq!(turned.counts, Some([10, 3]));
-        assert_eq!(turned.press, Some("right"));
-        assert_eq!(turned.tilt, -balance.tilt);
-        assert_eq!(missing_side(&after), Some(Direction::Right));
-    }
-
-    #[test]
     fn a_blind_finish_hides_the_counts_in_the_last_five_seconds() {
         let counts = |left| Balance::of(&twisted(Twist::Blind, left)).counts;
         assert_eq!(counts(5_001), Some([3, 10]));
         assert_eq!(counts(5_000), None);
-        assert!(!is_blind(&twisted(Twist::HeadStart, 1)));
+        assert!(!is_blind(&playing(1)));
     }
 
     #[test]
     fn a_spectator_sees_two_teams_on_one_plank() {
-        let mut round = twisted(Twist::HeadStart, 9_000);
+        let mut round = twisted(Twist::Blind, 9_000);
         let team = |per_head| TeamSnapshot { per_head, ..TeamSnapshot::default() };
         round.teams = Some([team(12_500_000), team(6_000_000)]);
         let balance = Balance::of(&round);
@@ -439,7 +399,6 @@ mod tests {
         assert_eq!(balance.counts, Some([12, 6]));
         assert_eq!(balance.press, None);
         assert!(balance.tilt < 0, "the left team is heavier");
-        round.settings = round.settings.with_twist(Some(Twist::Blind));
         round.phase = Phase::Playing { left: BLIND };
         let balance = Balance::of(&round);
         assert_eq!(balance.counts, None);
@@ -485,18 +444,6 @@ mod tests {
         assert_eq!(next(2_000), 1_000);
         assert_eq!(next(1), 1);
         assert_eq!(next_change(&snapshot(&[])), None, "no clock runs in the lobby");
-    }
-
-    #[test]
-    fn swapped_sides_are_shown_at_half_time_within_a_second() {
-        let round = |left| twisted(Twist::SwappedSides, left);
-        let next = |left| next_change(&round(left)).unwrap().as_millis();
-        assert_eq!(next(8_000), 500);
-        assert_eq!(next(7_900), 400);
-        assert_eq!(next(7_500), 500);
-        assert_eq!(next(7_200), 200);
-        assert!(!look_alike(&round(7_501), &mut round(7_500)));
-        assert!(look_alike(&round(7_900), &mut round(7_501)));
     }
 
     #[test]

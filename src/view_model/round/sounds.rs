@@ -27,9 +27,6 @@ const TICK: &[Note] = &[note(440.0, 0.0, 0.15)];
 /// The start: the A above, and longer.
 const GO: &[Note] = &[note(880.0, 0.0, 0.5)];
 
-/// The keys change their meaning: up and down a fifth.
-const SWAP: &[Note] = &[note(587.3, 0.0, 0.15), note(880.0, 0.1, 0.15), note(587.3, 0.2, 0.3)];
-
 /// The end of a round: down a fifth.
 const END: &[Note] = &[note(440.0, 0.0, 0.3), note(293.7, 0.15, 0.6)];
 
@@ -100,7 +97,6 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
         News::Go | News::Light(Light::Green) => GO,
         News::Light(Light::Amber) => WARNING,
         News::Light(Light::Red) => STOP,
-        News::SidesSwapped => SWAP,
         News::StartsLate => LATE,
         News::HeldBack => PENALTY,
         News::TimeUp => END,
@@ -150,7 +146,6 @@ mod tests {
             News::Light(Light::Amber),
             News::Light(Light::Red),
             News::HeldBack,
-            News::SidesSwapped,
             News::TimeUp,
         ];
         for (index, signal) in signals.into_iter().enumerate() {

@@ -343,9 +343,8 @@ fn path_fault(rng: &mut Rng) -> FaultKind {
 /// Short rounds, in most runs with teams, a twist or the Party rules.
 fn settings(rng: &mut Rng, rounds: u8) -> Settings {
     let classic = Settings::default();
-    let swapped = classic.with_twist(Some(Twist::SwappedSides));
-    let head_start = classic.with_twist(Some(Twist::HeadStart));
-    rng.pick(&[classic, classic, classic.with_party(true), swapped, head_start])
+    let blind = classic.with_twist(Some(Twist::Blind));
+    rng.pick(&[classic, classic, classic, classic.with_party(true), blind])
         .with_rounds(rounds)
         .with_round_secs(5)
         .with_pause_secs(rng.pick(&[None, Some(3), Some(3), Some(8)]))

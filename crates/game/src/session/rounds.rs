@@ -28,11 +28,11 @@ use seesaw_protocol::time::{Instant, RoomTime};
 use super::replication::Replication;
 use crate::action::Direction;
 use crate::gesture::Reaction;
+use crate::limits;
 use crate::party::{self, Fouls, Lights};
 use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
-use crate::{limits, rules};
 pub(super) use finality::Declaration;
 use finality::Finality;
 use gestures::Gestures;
@@ -165,14 +165,14 @@ impl Rounds {
     /// player is within the limit on the [pace](crate::pace). In the lobby a press is only a warm-up.
     pub(super) fn press(
         &mut self,
-        key: Direction,
+        direction: Direction,
         at: Instant,
         context: &Context,
     ) -> Option<Event> {
         let state = context.state();
         let me = context.me();
         let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
-            self.warm_up(key, context);
+            self.warm_up(direction, context);
             return None;
         };
         // A player who only watches this round has no span.
@@ -198,8 +198,7 @@ impl Rounds {
             }
         }
 
-        let direction = rules::direction(key, record.settings, since_start);
-        rhythm.press(key, pressed_at);
+        rhythm.press(direction, pressed_at);
         let page_age = pressed_at.saturating_since(self.loaded_at);
         if !writer.has_capacity_for(direction, state, since_start, page_age) {
             return None;

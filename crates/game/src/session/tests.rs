@@ -19,6 +19,7 @@ mod stall;
 mod state;
 mod synchronisation;
 mod teams;
+mod twists;
 
 use seesaw_proof::key::Secret;
 use seesaw_protocol::id::Replica;

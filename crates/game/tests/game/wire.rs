@@ -46,7 +46,7 @@ const fn live_count(incarnation: u16) -> LiveCount {
 fn stage() -> StageRecord {
     let starts_at = RoomTime::from_micros(300);
     let stage = Stage::Round { starts_at, roster: vec![PLAYER] };
-    let settings = Settings::default().with_twist(Some(Twist::SwappedSides));
+    let settings = Settings::default().with_twist(Some(Twist::Blind));
     StageRecord {
         next_at: Some(RoomTime::from_micros(5)),
         teams: vec![(PLAYER, Team::Right)],
@@ -84,7 +84,7 @@ fn golden() -> Vec<(Message, String)> {
     let roots = ["44".repeat(8), "55".repeat(8), "66".repeat(8)].concat();
     let codes = "00".repeat(32);
     let whole = format!(
-        "010102 02{P}03 01 030f010800 0101 0000 00 {codes} 0105 01{P}01 01{P}02 01{P} 01{P}04 \
+        "010102 02{P}03 01 030f010800 0100 0000 00 {codes} 0105 01{P}01 01{P}02 01{P} 01{P}04 \
          ac02 01ac0201{P} \
          010102 01{P}03ac02{roots}{signed} 01{P}0302c801{counted} 01{P}0362{sealed}"
     );

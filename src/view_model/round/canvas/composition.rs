@@ -1,7 +1,5 @@
 //! Fills each slot of the canvas with what a snapshot says of its part.
 
-use core::f64::consts::PI;
-
 use game::team::Team;
 use game::{PlayerSnapshot, Snapshot};
 
@@ -12,7 +10,7 @@ use super::shape::{Paint, Shape, Transform};
 use super::slot::{Area, Drawable, Manner, Slot};
 use crate::view_model::round::duel::Duellist;
 use crate::view_model::round::highlights::Highlights;
-use crate::view_model::round::numbers::{Balance, Time, is_blind, is_swapped, pot_permille, sums};
+use crate::view_model::round::numbers::{Balance, Time, is_blind, pot_permille, sums};
 use crate::view_model::shared::character::{Character, Mood};
 use crate::view_model::shared::text_width::text_width;
 
@@ -93,8 +91,7 @@ impl Composition<'_> {
         let me = snapshot.player(snapshot.me).filter(|me| me.plays);
         let balance = Balance::of(snapshot);
         let pose = self.pose(slot.part, balance, me.map(|me| self.racer(me)));
-        let turn = self.movements.follow(slot.part, Motion::Turn, is_swapped(snapshot).into());
-        self.scene.seesaw(ground(slot).stretched((turn * PI).cos(), 1.0), pose, balance);
+        self.scene.seesaw(ground(slot), pose, balance);
     }
 
     fn duellist(&mut self, slot: &Slot, player: &PlayerSnapshot) {
@@ -124,7 +121,7 @@ impl Composition<'_> {
             Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
         self.scene.add(at.stretched(whole, 0.55), trail);
         self.scene.counted.push(player.id);
-        let balance = Balance::of_player(player, self.snapshot);
+        let balance = Balance::of_player(player);
         let pose = self.pose(slot.part, balance, Some(self.racer(player)));
         if slot.manner == Manner::Compact {
             return self.scene.rider(at.scaled(0.5), pose);

@@ -20,8 +20,6 @@ pub(super) enum Motion {
     Hop,
     /// A call-out appears.
     Pop,
-    /// A seesaw turns over.
-    Turn,
 }
 
 impl Motion {
@@ -31,7 +29,6 @@ impl Motion {
             Self::Drain => 1_000.0,
             Self::Swing => 260.0,
             Self::Hop => 150.0,
-            Self::Turn => 500.0,
         }
     }
 
@@ -39,7 +36,7 @@ impl Motion {
     fn ease(self, time: f64) -> f64 {
         let left = 1.0 - time;
         match self {
-            Self::Glide | Self::Drain | Self::Turn => time,
+            Self::Glide | Self::Drain => time,
             // It overshoots by 8 %.
             Self::Swing | Self::Pop => 1.0 + left * left * (1.5 - 2.5 * left),
             Self::Hop => 1.0 - left * left,
@@ -59,7 +56,7 @@ impl Movement {
         let left = ((self.ends_ms - now_ms) / motion.duration_ms()).clamp(0.0, 1.0);
         let ahead = 1.0 - motion.ease(1.0 - left);
         match motion {
-            Motion::Hop | Motion::Pop | Motion::Turn => ahead,
+            Motion::Hop | Motion::Pop => ahead,
             _ => self.target + (self.from - self.target) * ahead,
         }
     }

@@ -87,14 +87,10 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
 }
 
 #[test]
-fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
-    let [plain, swapped] = [None, Some(Twist::SwappedSides)]
-        .map(|twist| at_rest(round(4, 2, twist), &[slot(Drawable::Seesaw)]));
-    assert_eq!(strings(&plain), ["4", "2"]);
-    assert_eq!(strings(&swapped), ["2", "4"]);
-    let is_left_lower = |scene| weights(scene)[0][1] > weights(scene)[1][1];
-    assert!(is_left_lower(&plain));
-    assert!(!is_left_lower(&swapped));
+fn the_heavier_weight_is_lower() {
+    let scene = at_rest(round(4, 2, None), &[slot(Drawable::Seesaw)]);
+    assert_eq!(strings(&scene), ["4", "2"]);
+    assert!(weights(&scene)[0][1] > weights(&scene)[1][1]);
 }
 
 #[test]
@@ -106,11 +102,9 @@ fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
 }
 
 #[test]
-fn the_sums_are_those_of_the_weights_also_with_swapped_sides() {
-    let [plain, swapped] = [None, Some(Twist::SwappedSides)]
-        .map(|twist| at_rest(round(4, 2, twist), &[large_lane(), slot(Drawable::Sums)]));
-    assert_eq!(strings(&plain), ["4", "2", "13", "11"]);
-    assert_eq!(strings(&swapped), ["2", "4", "11", "13"]);
+fn the_sums_are_those_of_the_weights() {
+    let scene = at_rest(round(4, 2, None), &[large_lane(), slot(Drawable::Sums)]);
+    assert_eq!(strings(&scene), ["4", "2", "13", "11"]);
 }
 
 #[test]

@@ -149,11 +149,11 @@ fn delta(choices: &mut Choices) -> Delta {
 }
 
 fn settings(choices: &mut Choices) -> Settings {
-    let twist = [None, Some(Twist::SwappedSides), Some(Twist::HeadStart)];
+    let twist = [None, Some(Twist::Blind)];
     Settings::new(1, 5)
         .expect("in bounds")
         .with_teams(choices.below(2) == 0)
-        .with_twist(twist[usize::from(choices.below(3))])
+        .with_twist(twist[usize::from(choices.below(2))])
 }
 
 fn reaction(choices: &mut Choices) -> Reaction {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use game::settings::{Settings, Twist};
+use game::settings::Settings;
 use game::team::Team;
 use game::{Control, Direction, GameProfile, Phase};
 use practice::Clients;
@@ -132,24 +132,10 @@ fn a_newcomer_fills_the_empty_team_whichever_it_chooses() {
     assert_eq!(team, Some(Team::Right));
 }
 
-#[test]
-fn swapped_sides_change_the_keys_at_half_time() {
-    let mut clients = playing(2, one_round().with_twist(Some(Twist::SwappedSides)));
-
-    clients.press(1, Direction::Right, 3);
-    clients.pass(3 * SECOND);
-    clients.press(1, Direction::Right, 2);
-    clients.pass(SECOND / 2);
-
-    let snapshot = clients.snapshot(0);
-    let row = snapshot.player(player(1)).expect("it plays");
-    assert_eq!((row.positive, row.negative), (3, 2));
-    assert_eq!(row.value, 1);
-}
-
-/// Clients in the second round of a match with a head start. Client 1 has won the first one.
+/// Clients in the second round of a Party match, in which the leader starts a second late. Client 1 has won the
+/// first round.
 fn after_a_round(players: usize, settings: Settings) -> Clients {
-    let mut clients = playing(players, settings.with_twist(Some(Twist::HeadStart)));
+    let mut clients = playing(players, settings.with_party(true));
     assert!((0..players).all(|client| !clients.snapshot(client).starts_late), "nobody leads yet");
     score(&mut clients, 1, 2);
     clients.pass(6 * SECOND);
@@ -167,7 +153,7 @@ fn balanced(clients: &Clients, of: usize) -> u64 {
 
 #[test]
 fn the_others_have_a_head_start_before_the_leader() {
-    let mut clients = after_a_round(2, Settings::new(2, 5).expect("within the bounds"));
+    let mut clients = after_a_round(2, Settings::new(3, 5).expect("within the bounds"));
 
     for client in 0..2 {
         score(&mut clients, client, 1);
@@ -175,7 +161,7 @@ fn the_others_have_a_head_start_before_the_leader() {
     clients.pass(SECOND / 2);
     assert_eq!([0, 1].map(|of| balanced(&clients, of)), [1, 0]);
 
-    clients.pass(Settings::HEAD_START - SECOND / 2);
+    clients.pass(SECOND / 2);
     assert!(!clients.snapshot(1).starts_late);
     score(&mut clients, 1, 1);
     clients.pass(SECOND / 2);
@@ -184,7 +170,7 @@ fn the_others_have_a_head_start_before_the_leader() {
 
 #[test]
 fn the_leading_team_starts_late_as_a_whole() {
-    let settings = Settings::new(2, 5).expect("within the bounds").with_teams(true);
+    let settings = Settings::new(3, 5).expect("within the bounds").with_teams(true);
     let clients = after_a_round(4, settings);
     let late = (0..4).map(|client| clients.snapshot(client).starts_late);
     assert_eq!(late.collect::<Vec<_>>(), [false, true, false, true]);
@@ -192,8 +178,8 @@ fn the_leading_team_starts_late_as_a_whole() {
 
 #[test]
 fn nobody_starts_late_if_two_lead() {
-    let settings = Settings::new(2, 5).expect("within the bounds");
-    let mut clients = playing(3, settings.with_twist(Some(Twist::HeadStart)));
+    let settings = Settings::new(3, 5).expect("within the bounds");
+    let mut clients = playing(3, settings.with_party(true));
     score(&mut clients, 0, 2);
     score(&mut clients, 1, 2);
     clients.pass(6 * SECOND);
@@ -299,7 +285,7 @@ fn a_removed_player_is_no_head_of_its_team() {
 }
 
 #[test]
-fn without_a_twist_the_leader_is_not_told_to_start_late() {
+fn in_a_classic_match_the_leader_is_not_told_to_start_late() {
     let mut clients = playing(2, one_round().with_rounds(2));
     score(&mut clients, 1, 2);
     clients.pass(6 * SECOND);

@@ -4,7 +4,6 @@
 use core::time::Duration;
 
 use game::party::{self, Light};
-use game::settings::Twist;
 use game::stage::{RoundId, Stage};
 use game::{Action, Direction, GameEvent, Session, Writer};
 use seesaw_protocol::time::{Instant, RoomTime};
@@ -92,8 +91,7 @@ impl BeforeInput {
 /// The round and the direction in which a press at the local time `at` must count, or `None` if it must not count.
 ///
 /// This applies the rules again, independently of the session: the time lies within the round, the player is in the
-/// roster, and the player's count is not closed. With swapped sides, the keys change their meaning in the second half
-/// of the round.
+/// roster, and the player's count is not closed.
 ///
 /// Three things are taken from the session: whether the player leads and so starts late, the light of a final, and the
 /// player's fouls.
@@ -132,16 +130,8 @@ fn due(
         return None;
     }
 
-    let remaining = (times.start + length).saturating_since(room_time);
-    let is_swapped =
-        record.settings.twist() == Some(Twist::SwappedSides) && 2 * remaining <= length;
-    let counted = match key {
-        Direction::Left if is_swapped => Direction::Right,
-        Direction::Right if is_swapped => Direction::Left,
-        key => key,
-    };
     let page_age = at.saturating_since(loaded_at);
-    if is_too_fast(session, record.round, counted, since_start, page_age) {
+    if is_too_fast(session, record.round, key, since_start, page_age) {
         return None;
     }
 
@@ -149,7 +139,7 @@ fn due(
     if has_ended {
         return None;
     }
-    Some((record.round, counted))
+    Some((record.round, key))
 }
 
 /// Whether a press is above the limit: one press for each 20 ms, and 25 more. That holds for the player since the start

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use crate::admission::Admission;
 use crate::delta::{Delta, RoundDelta};
 use crate::session::rounds::Declaration;
-use crate::settings::{Fields, Settings, Twist};
+use crate::settings::{Fields, Settings};
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::team::Team;
 
@@ -30,7 +30,7 @@ struct StoredStage {
     round_secs: u8,
     pause_secs: Option<u8>,
     has_teams: bool,
-    twist: Option<Twist>,
+    twist: Option<u8>,
     door_closed: bool,
     invite_codes: InviteCodes,
     next_at: Option<RoomTime>,
