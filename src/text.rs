@@ -37,7 +37,8 @@ mod standing;
 mod statistics;
 mod words;
 
-use game::party::Light;
+use game::settings::Twist;
+use game::twist::Light;
 use game::{Direction, GameEvent, Phase, PlayerSnapshot, Snapshot};
 use seesaw_protocol::name::Name;
 use seesaw_protocol::peer::DecodeError;
@@ -57,7 +58,7 @@ pub(crate) use language::{
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{counts, decimal, more_players, team_numbers};
-pub(crate) use pause::{lack, settings, twist_rule};
+pub(crate) use pause::{lack, settings};
 pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
@@ -67,7 +68,7 @@ pub(crate) use result::{
 };
 pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use seesaw_catalogue::{fill, fill_in};
-pub(crate) use show::{feat, late_start, special, title};
+pub(crate) use show::{feat, final_stakes, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;
 pub(crate) use words::Words;
@@ -207,6 +208,10 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot, mode: GameMod
         News::Go | News::Light(Light::Green) => words.go().into(),
         // Amber says "stop" too, because speaking the word takes as long as the amber light lasts.
         News::Light(Light::Amber | Light::Red) => words.stop().into(),
+        News::Rule(Twist::Arrow) => format!("{} {}", words.arrow_rule(), words.arrow_by_ear()),
+        News::Rule(twist) => words.twist_rule(twist).into(),
+        News::Arrow(side) => words.side_name(side).into(),
+        News::OffBeat(foul) => words.foul(foul).into(),
         News::SoonOver => words.soon_over().into(),
         News::TimeUp => words.time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot, mode),

@@ -48,12 +48,13 @@ pub(crate) use round::fingers::{FingerEvent, Fingers, Stream, TouchPhase};
 pub(crate) use round::frame_schedule::FrameSchedule;
 pub(crate) use round::news::News;
 pub(crate) use round::numbers::{
-    Balance, Time, can_defer_render, count, is_blind, is_running, look_alike, missing_side,
+    Balance, Time, arrow, can_defer_render, count, is_blind, is_running, look_alike, missing_side,
     next_change, pot_permille, seconds, sums,
 };
 pub(crate) use round::press_log::{PlayedRound, PressLog};
 pub(crate) use round::race::Race;
 pub(crate) use round::recording::Recording;
+pub(crate) use round::running_arrow::RunningArrow;
 pub(crate) use round::sounds::Note;
 pub(crate) use shared::character::{Character, Mood, Stroke};
 pub(crate) use shared::connection::ConnectionQuality;

@@ -47,7 +47,7 @@ pub(super) fn Home(props: &HomeProps) -> Html {
         let on_press = on_press.clone();
         let press = move |press| on_press.emit(press);
         let keys = key_sets::listen_on_landing(preferences::wants_extra_keys, press.clone());
-        let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, press);
+        let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, |_| None, press);
         move || drop((keys, one_key))
     });
     let first_presses = *first_presses.borrow();

@@ -5,3 +5,4 @@ pub(super) mod lost_focus;
 pub(super) mod paddles;
 pub(super) mod race;
 pub(super) mod timer;
+pub(super) mod twist;

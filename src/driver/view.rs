@@ -22,9 +22,11 @@ pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> 
         *has_server = false;
     }
 
-    let penalty = session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
-        fouls: fouls.presses(),
-        is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
+    let penalty = session.referee().map_or_else(Penalty::default, |referee| Penalty {
+        fouls: referee.fouls(),
+        refused: referee.refused(),
+        last_foul: referee.last_foul(),
+        is_held: snapshot.since_start().and_then(|time| referee.held_for(time)).is_some(),
     });
     let scorecard = Scorecard::of(state, &snapshot);
     let local_view = GameView { penalty, scorecard, ..snapshot.into() };

@@ -31,10 +31,12 @@ struct State {
 
 impl OneKey {
     /// Calls `on_press` for each Space and Enter while `is_wanted` returns true. While `in_round` is set, these keys
-    /// count even if a button of the page has the focus.
+    /// count even if a button of the page has the focus. The sides take turns, unless `prescribed_side` has one for
+    /// the time stamp of the press.
     pub(crate) fn listen(
         in_round: Rc<Cell<bool>>,
         is_wanted: fn() -> bool,
+        prescribed_side: impl Fn(f64) -> Option<Direction> + 'static,
         on_press: impl Fn(Press) + 'static,
     ) -> Self {
         let state = Rc::new(RefCell::new(State::default()));
@@ -61,7 +63,11 @@ impl OneKey {
             event.prevent_default();
 
             let pressed = state.borrow_mut().handle_key_down(key.key(), key.repeat());
-            let Some(side) = pressed else { return };
+            let Some(mut side) = pressed else { return };
+            if let Some(prescribed) = prescribed_side(event.time_stamp()) {
+                side = prescribed;
+                state.borrow_mut().last_side = Some(side);
+            }
             on_press((side, event.time_stamp()));
             for paddle in [Direction::Left, Direction::Right] {
                 paddles::set_held(paddle, paddle == side);

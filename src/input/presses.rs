@@ -10,14 +10,17 @@ use super::gamepad::Gamepads;
 use super::key_sets;
 use super::keyboard::Keyboard;
 use super::one_key::OneKey;
+use crate::browser::clock;
 use crate::storage::preferences;
-use crate::view_model::{self, Press, Seat, Seating};
+use crate::view_model::{self, Press, RunningArrow, Seat, Seating};
 
 /// Listens until it is dropped.
 pub(crate) struct PressListeners {
     is_duel: bool,
     /// Shared with the key listeners. While it is set, they prevent the keys' default actions, such as scrolling.
     in_round: Rc<Cell<bool>>,
+    /// Shared with the listener for one key.
+    arrow: Rc<Cell<Option<RunningArrow>>>,
     paddle_callbacks: [Callback<Press>; 2],
     gamepads: Gamepads,
     _keyboards: Vec<Keyboard>,
@@ -54,8 +57,18 @@ impl PressListeners {
                 on_own_press.clone(),
             )]
         };
-        let _one_key =
-            OneKey::listen(Rc::clone(&in_round), preferences::wants_one_key, on_own_press);
+        let arrow = Rc::<Cell<Option<RunningArrow>>>::default();
+        let shared_arrow = Rc::clone(&arrow);
+        let prescribed_side = move |time_stamp_ms| {
+            let at = clock::of_event(time_stamp_ms, clock::now());
+            shared_arrow.get().map(|arrow| arrow.side_of_one_key(at))
+        };
+        let _one_key = OneKey::listen(
+            Rc::clone(&in_round),
+            preferences::wants_one_key,
+            prescribed_side,
+            on_own_press,
+        );
         let paddle_callbacks = Seat::ALL.map(|seat| handler_for_seat(seat).into());
 
         let on_press = on_press.clone();
@@ -64,7 +77,7 @@ impl PressListeners {
                 if is_duel { seating.borrow_mut().assign_gamepad(gamepad) } else { Seat::Second };
             on_press.emit((seat, press));
         });
-        Self { is_duel, in_round, paddle_callbacks, gamepads, _keyboards, _one_key }
+        Self { is_duel, in_round, arrow, paddle_callbacks, gamepads, _keyboards, _one_key }
     }
 
     /// For each of [`Seat::ALL`], the callback of its paddles.
@@ -78,6 +91,7 @@ impl PressListeners {
         // not scroll the page.
         let is_tally = matches!(snapshot.phase, Phase::Tally { .. });
         self.in_round.set(view_model::is_running(snapshot) || is_tally);
+        self.arrow.set(RunningArrow::of(snapshot, clock::now()));
         self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());
     }
 }

@@ -1,7 +1,7 @@
 //! The line above the paddles of a round. It says one thing at a time: how to play, which side is
-//! missing, or the player's place.
+//! missing, what the twist asks for, or the player's place.
 
-use game::party::Light;
+use game::twist::{Foul, Light, Signal};
 use game::{Direction, Phase, Snapshot};
 use seesaw_protocol::profile::Participation;
 use yew::prelude::*;
@@ -15,8 +15,9 @@ use crate::view_model::{self, Lesson, Penalty};
 pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty: Penalty) -> Html {
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
-    let light = snapshot.light().map_or(Light::Green, |signal| signal.light);
-    let is_red = light == Light::Red;
+    let signal = snapshot.signal();
+    let arrow = view_model::arrow(snapshot);
+    let is_red = signal == Some(Signal::Light(Light::Red));
     let is_blocked = snapshot.starts_late || is_red || penalty.is_held;
     let line = match snapshot.phase {
         _ if me.is_some_and(|me| me.participation == Participation::Spectator) => {
@@ -28,16 +29,24 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         _ if !plays => words.you_watch().into(),
         _ if snapshot.starts_late => html! { <strong>{ words.you_start_late() }</strong> },
         _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
-        _ if penalty.is_held => html! { <strong class="alarm">{ words.held_back() }</strong> },
+        Phase::Playing { .. } if let Some(foul) = foul_to_show(penalty) => {
+            // With a new key, each further foul shakes the words again.
+            html! { <strong key={penalty.fouls} class="alarm foul">{ words.foul(foul) }</strong> }
+        }
+        _ if let Some(side) = arrow => key_to_press(words, side),
         Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
-            let call = if light == Light::Amber { words.watch_out() } else { words.go() };
+            let call = if signal == Some(Signal::Light(Light::Amber)) {
+                words.watch_out()
+            } else {
+                words.go()
+            };
             html! { <strong>{ call }</strong> }
         }
         Phase::Playing { .. } => playing(words, keys, snapshot),
         Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };
-    let missing = match view_model::missing_side(snapshot) {
+    let missing = match arrow.or_else(|| view_model::missing_side(snapshot)) {
         // A player who must wait is not urged to press.
         _ if is_blocked => None,
         Some(Direction::Left) => Some("left"),
@@ -45,7 +54,8 @@ pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty
         None => None,
     };
     html! {
-        <p class="hint" data-missing={missing} data-late={is_blocked.then_some("")}>{ line }</p>
+        <p class="hint" data-missing={missing} data-arrow={arrow.map(|_| "")}
+            data-late={is_blocked.then_some("")}>{ line }</p>
     }
 }
 
@@ -54,11 +64,24 @@ fn playing(words: &Words, keys: Keys, snapshot: &Snapshot) -> Html {
         if snapshot.player(snapshot.me).is_some_and(|me| me.balanced == 0) {
             return keycaps(&keys.lesson(words, Lesson::ScoreStaysZero(side)));
         }
-        let word = if side == Direction::Left { words.left() } else { words.right() };
-        return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
+        return key_to_press(words, side);
+    }
+    if let Some(Signal::Beat(_)) = snapshot.signal() {
+        return html! { <strong>{ words.on_the_beat() }</strong> };
     }
     match canvas::written(words, Drawable::Place, snapshot) {
         Some(place) if !view_model::is_blind(snapshot) => place,
         _ => keycaps(keys.choose(words.tagline())),
     }
+}
+
+fn key_to_press(words: &Words, side: Direction) -> Html {
+    html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ words.side_name(side) }</strong> }
+}
+
+/// A foul that costs a wait is shown during that wait. A missed beat is shown until a press counts.
+fn foul_to_show(penalty: Penalty) -> Option<Foul> {
+    penalty
+        .last_foul
+        .filter(|foul| penalty.is_held || matches!(foul, Foul::TooFast | Foul::TooSlow))
 }

@@ -31,7 +31,7 @@ pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html
         _ => text::round_of(words, snapshot),
     };
     let clock = match snapshot.phase {
-        Phase::Countdown { left } => Some((words.countdown(), view_model::count(left))),
+        Phase::Countdown { left } => Some((words.countdown(), view_model::count(snapshot, left))),
         Phase::Playing { left } => Some((words.time_left(), view_model::seconds(left))),
         _ => None,
     };

@@ -119,7 +119,7 @@ fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control
     if !is_due {
         return None;
     }
-    let party = snapshot.settings.with_party(true);
+    let party = snapshot.settings.with_party_switched(true);
     let onclick = on_control.reform(move |_| Control::Rematch(party));
     Some(html! { <button class="party" {onclick}>{ words.try_party() }</button> })
 }

@@ -9,7 +9,7 @@ use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::canvas;
 use crate::components::{
-    Canvas, Clock, LostFocus, Paddles, TrafficLight, dots, is_announcing, keycaps, racetrack,
+    Canvas, Clock, LostFocus, Paddles, dots, is_announcing, keycaps, racetrack, signal,
     taps_beside_paddles, use_canvas, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
@@ -68,9 +68,7 @@ pub(crate) fn Round(
             { canvas::sand() }
             { racetrack(words, snapshot, canvas.race()) }
             <div class="play">
-                if let Some(signal) = snapshot.light() {
-                    <TrafficLight light={signal.light} {must_wait} />
-                }
+                { signal(words, snapshot, must_wait) }
                 { canvas::seesaw(words, Drawable::Seesaw) }
             </div>
             if is_start {
@@ -104,9 +102,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
                     <Clock {time} />
                 }
                 { stake(words, snapshot) }
-                if let Some(signal) = snapshot.light() {
-                    <TrafficLight light={signal.light} />
-                }
+                { signal(words, snapshot, false) }
             </div>
             { canvas::sand() }
             { racetrack(words, snapshot, race) }

@@ -54,9 +54,12 @@ mod tests {
     fn every_setting_is_stored_and_a_damaged_entry_is_none() {
         let chosen = Settings::new(5, 10).unwrap().with_pause_secs(None);
         let varied = Settings::default().with_twist(Some(Twist::Blind)).with_party(true);
-        for (settings, text) in
-            [(chosen.with_teams(true), "5 10 0 0 1 0"), (varied, "3 15 8 1 0 1")]
-        {
+        let party = Settings::default().with_party_switched(true);
+        for (settings, text) in [
+            (chosen.with_teams(true), "5 10 0 0 1 0"),
+            (varied, "3 15 8 1 0 1"),
+            (party, "3 15 8 8 0 1"),
+        ] {
             assert_eq!(encode(settings).as_str(), text);
             assert_eq!(decode(text), Some(settings));
         }

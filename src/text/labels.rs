@@ -1,7 +1,9 @@
-//! The names of teams, twists and symbols.
+//! The names of teams, sides and symbols, and the names, rules and fouls of twists.
 
+use game::Direction;
 use game::settings::Twist;
 use game::team::Team;
+use game::twist::Foul;
 use seesaw_protocol::profile::Colour;
 
 use super::Words;
@@ -19,6 +21,38 @@ impl Words {
         match twist {
             None => self.twist_none(),
             Some(Twist::Blind) => self.twist_blind(),
+            Some(Twist::Light) => self.twist_light(),
+            Some(Twist::Arrow) => self.twist_arrow(),
+            Some(Twist::Beat) => self.twist_beat(),
+            Some(Twist::Mix) => self.twist_mix(),
+        }
+    }
+
+    /// The rule of a twist, in about six words.
+    pub(crate) fn twist_rule(&self, twist: Twist) -> &'static str {
+        match twist {
+            Twist::Blind => self.blind_rule(),
+            Twist::Light => self.light_rule(),
+            Twist::Arrow => self.arrow_rule(),
+            Twist::Beat => self.beat_rule(),
+            Twist::Mix => self.mix_rule(),
+        }
+    }
+
+    /// What a player is told about a press that broke the rule.
+    pub(crate) fn foul(&self, foul: Foul) -> &'static str {
+        match foul {
+            Foul::OnRed => self.held_back(),
+            Foul::WrongSide => self.wrong_side(),
+            Foul::TooFast => self.too_fast(),
+            Foul::TooSlow => self.too_slow(),
+        }
+    }
+
+    pub(crate) fn side_name(&self, side: Direction) -> &'static str {
+        match side {
+            Direction::Left => self.left(),
+            Direction::Right => self.right(),
         }
     }
 

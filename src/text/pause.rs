@@ -2,7 +2,7 @@
 
 use core::time::Duration;
 
-use game::settings::{Settings, Twist};
+use game::settings::Settings;
 use game::{Phase, Snapshot};
 
 use super::{Words, fill, fill_in, listing};
@@ -102,22 +102,15 @@ pub(crate) fn settings(words: &Words, settings: Settings) -> String {
     if settings.teams() {
         text = text + " " + words.two_teams() + ".";
     }
-    if let Some(rule) = twist_rule(words, settings) {
-        text = text + " " + rule;
+    if let Some(twist) = settings.twist() {
+        text = text + " " + words.twist_rule(twist);
     }
     text
 }
 
-/// The rule of a match's twist, if it has one.
-#[must_use]
-pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static str> {
-    settings.twist().map(|twist| match twist {
-        Twist::Blind => words.blind_rule(),
-    })
-}
-
 #[cfg(test)]
 mod tests {
+    use game::settings::Twist;
     use seesaw_protocol::id::PlayerId;
 
     use super::*;

@@ -2,28 +2,37 @@
 //! the tab.
 
 use game::party::RoundKind;
+use game::settings::Twist;
+use game::twist::Rule;
 use game::{Phase, Snapshot};
 
 use super::attendance::who_waits;
 use super::number::seconds;
-use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule};
+use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of};
 use crate::view_model::{self, Feat};
 
 /// The name and the rule of what makes the present round special, if anything does.
 #[must_use]
 pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, &'static str)> {
     let settings = snapshot.settings;
-    match snapshot.round_kind() {
-        RoundKind::Final => Some((words.final_round(), final_rule(words, snapshot))),
-        RoundKind::LeaderLate => Some((words.chase(), words.chase_rule())),
-        RoundKind::Plain if settings.twist().is_none() && settings.teams() => {
-            Some((words.two_teams(), words.team_rule()))
-        }
-        RoundKind::Plain => {
-            let rule = twist_rule(words, settings)?;
-            Some((words.twist_name(settings.twist()), rule))
-        }
+    let of_twist = |twist| (words.twist_name(Some(twist)), words.twist_rule(twist));
+    if let Some(twist) = snapshot.rule().map(Rule::twist) {
+        return Some(of_twist(twist));
     }
+    if snapshot.round_kind() == RoundKind::LeaderLate {
+        return Some((words.chase(), words.chase_rule()));
+    }
+    if settings.twist() == Some(Twist::Blind) {
+        return Some(of_twist(Twist::Blind));
+    }
+    settings.teams().then(|| (words.two_teams(), words.team_rule()))
+}
+
+/// What the present round is played for, if it is a final.
+#[must_use]
+pub(crate) fn final_stakes(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let is_final = snapshot.round_kind() == RoundKind::Final;
+    is_final.then(|| format!("{}. {}", words.final_round(), final_rule(words, snapshot)))
 }
 
 /// The rule of a final. Teams play for no pot, so their scores count double instead.
@@ -61,8 +70,8 @@ pub(crate) fn feat(words: &Words, feat: Feat) -> String {
 #[must_use]
 pub(crate) fn title(words: &Words, snapshot: Option<&Snapshot>, knocker: Option<&str>) -> String {
     let news = match (snapshot.map(|snapshot| (snapshot, &snapshot.phase)), knocker) {
-        (Some((_, Phase::Countdown { left })), _) => {
-            fill_in(words.round_starts_in(), &[], &[view_model::count(*left)])
+        (Some((snapshot, Phase::Countdown { left })), _) => {
+            fill_in(words.round_starts_in(), &[], &[view_model::count(snapshot, *left)])
         }
         (Some((snapshot, Phase::Playing { .. })), _) if snapshot.starts_late => {
             words.you_start_late().into()
@@ -82,7 +91,6 @@ mod tests {
     use core::time::Duration;
 
     use game::Direction;
-    use game::settings::Twist;
 
     use super::super::language::tests::words_of;
     use super::*;
@@ -124,8 +132,13 @@ mod tests {
 
     #[test]
     fn each_twist_is_announced_with_its_rule() {
-        let mut snapshot = snapshot(&[("Ana", 0)]);
-        for (twist, beginning) in [(Twist::Blind, "In the last five seconds")] {
+        let mut snapshot = Snapshot { round: 1, ..snapshot(&[("Ana", 0)]) };
+        for (twist, beginning) in [
+            (Twist::Blind, "In the last five seconds"),
+            (Twist::Light, "Press on green"),
+            (Twist::Arrow, "Press fast where"),
+            (Twist::Beat, "One press per beat"),
+        ] {
             snapshot.settings = snapshot.settings.with_twist(Some(twist));
             let (_, rule) = special(&Words::english(), &snapshot).unwrap();
             assert!(rule.starts_with(beginning), "{twist:?}: {rule}");
@@ -143,7 +156,8 @@ mod tests {
             special(words, &snapshot).map(|(name, _)| name)
         };
         let party = [1, 2, 3].map(|round| announced(classic.with_party(true), round));
-        assert_eq!(party, [None, Some("Chase"), Some("Final")]);
+        assert_eq!(party, [None, Some("Chase"), Some("Traffic light")]);
+        assert_eq!(announced(classic.with_twist(Some(Twist::Mix)), 1), None);
         assert_eq!(announced(classic, 3), None);
         assert_eq!(announced(classic.with_twist(Some(Twist::Blind)), 1), Some("Blind finish"));
     }
@@ -168,9 +182,6 @@ mod tests {
     fn the_final_of_teams_promises_no_pot() {
         let mut snapshot = Snapshot { round: 3, ..snapshot(&[("Ana", 0)]) };
         snapshot.settings = snapshot.settings.with_party(true).with_teams(true);
-        assert_eq!(
-            special(&Words::english(), &snapshot),
-            Some(("Final", "It counts double. Stop on red!"))
-        );
+        assert_eq!(final_stakes(&Words::english(), &snapshot).unwrap(), "Final. It counts double.");
     }
 }

@@ -724,9 +724,28 @@ catalogue_with_groups! {
         twists {
             twist_none: "None",
             twist_blind: "Blind finish",
+            twist_light: "Traffic light",
+            twist_arrow: "Follow the arrow",
+            twist_beat: "Keep the beat",
+            twist_mix: "Mix",
         },
         twist_rules {
             blind_rule: "In the last five seconds nobody sees the scores.",
+            light_rule: "Press on green. Stop on red!",
+            arrow_rule: "Press fast where the arrow points.",
+            beat_rule: "One press per beat. Alternate sides.",
+            mix_rule: "Twists take turns: light, arrow, beat.",
+        },
+        /// Stands before the rule of the next round; 0 is the name of its twist.
+        next_twist: "Next: {0}",
+        /// Said by a screen reader after the rule.
+        arrow_by_ear: "A low sound means left, a high sound right.",
+        /// What the last press was, in a twisted round.
+        verdicts {
+            wrong_side: "Wrong side: wait!",
+            too_fast: "Too fast",
+            too_slow: "Too slow",
+            on_the_beat: "On the beat!",
         },
         /// The host's button that starts the next match with another twist; 0 is its name.
         try_twist: "Try “{0}”",
@@ -759,9 +778,9 @@ catalogue_with_groups! {
         chase: "Chase",
         chase_rule: "Whoever leads starts after the others.",
         final_round: "Final",
-        final_rule: "Double pot. Stop on red!",
+        final_rule: "Double pot.",
         /// The same between teams, who play for no pot.
-        final_rule_of_teams: "It counts double. Stop on red!",
+        final_rule_of_teams: "It counts double.",
         /// The light is amber.
         watch_out: "Watch out",
         /// The light is red.

@@ -53,7 +53,9 @@ impl Cues {
         let tunes = [abrupt_end(old, new), news.map(notes), beat(old, new)];
         let mut cues: Vec<_> =
             tunes.into_iter().flatten().filter(|it| !it.is_empty()).map(Cue::Play).collect();
-        cues.extend(self.rhythm.feedback(old, new).map(Cue::PressFeedback));
+        let refusal =
+            last.as_ref().and_then(|last| Feedback::of_refusal(last.penalty, view.penalty));
+        cues.extend(refusal.or_else(|| self.rhythm.feedback(old, new)).map(Cue::PressFeedback));
         if let (Some(doorbell), Some(old)) = (&mut self.doorbell, old) {
             let rings = doorbell.follow(old, new);
             if rings {
@@ -68,11 +70,12 @@ impl Cues {
 mod tests {
     use core::time::Duration;
 
+    use game::settings::Twist;
     use game::{Phase, Snapshot};
 
     use super::*;
-    use crate::view_model::News;
     use crate::view_model::round::rhythm::tests::playing;
+    use crate::view_model::{News, Penalty};
 
     fn first_cues(phase: Phase, is_undecided: bool) -> Vec<Cue> {
         let snapshot = Snapshot { phase, ..playing(0, 1, 0) };
@@ -111,6 +114,26 @@ mod tests {
 
             assert_eq!(heard, [Cue::Play(notes(News::TimeUp))], "{phases:?}");
         }
+    }
+
+    #[test]
+    fn under_an_arrow_a_press_that_counts_and_one_that_does_not_are_answered_differently() {
+        let view = |positive, refused| {
+            let mut snapshot = Snapshot { round: 1, ..playing(900, 0, 0) };
+            snapshot.settings = snapshot.settings.with_twist(Some(Twist::Arrow));
+            snapshot.players[0].positive = positive;
+            GameView { penalty: Penalty { refused, ..Penalty::default() }, ..snapshot.into() }
+        };
+        let mut cues = Cues::default();
+
+        let [_, counted, refused] = [view(0, 0), view(1, 0), view(1, 1)].map(|it| cues.follow(&it));
+
+        let ([Cue::PressFeedback(counted)], [Cue::PressFeedback(refused)]) = (&*counted, &*refused)
+        else {
+            panic!("{counted:?}, {refused:?}");
+        };
+        assert_ne!(counted.notes, refused.notes);
+        assert_ne!(counted.vibration_ms, refused.vibration_ms);
     }
 
     #[test]

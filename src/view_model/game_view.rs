@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use game::rules::Outcome;
 use game::stage::RoundId;
+use game::twist::Foul;
 use game::{Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
@@ -32,12 +33,16 @@ pub(crate) struct GameView {
     pub(crate) scorecard: Scorecard,
 }
 
-/// What this player's presses on red have cost it in a final.
+/// What the twist of a round has made of this player's presses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Penalty {
-    /// The number of such presses.
+    /// The number of presses that broke the rule.
     pub(crate) fouls: u32,
-    /// Whether the player's presses are ignored now, although the light is not red.
+    /// The number of presses that did not count.
+    pub(crate) refused: u32,
+    /// The latest foul, unless a press has counted since.
+    pub(crate) last_foul: Option<Foul>,
+    /// Whether the player must wait because of a foul.
     pub(crate) is_held: bool,
 }
 

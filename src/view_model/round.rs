@@ -11,4 +11,5 @@ pub(super) mod press_log;
 pub(super) mod race;
 pub(super) mod recording;
 pub(super) mod rhythm;
+pub(super) mod running_arrow;
 pub(super) mod sounds;

@@ -1,5 +1,5 @@
-//! Decides when a bot presses. It presses ← and → in turns at a pace that varies like a person's, and in a Party final
-//! it reacts to the traffic light.
+//! Decides when a bot presses. It presses ← and → in turns at a pace that varies like a person's, and it plays the
+//! twists with a person's mistakes.
 
 use core::ops::Range;
 use core::time::Duration;
@@ -71,21 +71,19 @@ impl Hands {
                 break;
             }
             let since_start = session.room_time(at).saturating_since(starts_at);
-            if let Some(wait) = session.lights().and_then(|it| self.attention.wait(it, since_start))
-            {
+            if let Some(wait) = self.attention.wait(session.rule(), since_start) {
                 self.press_at = Some(at + wait);
                 continue;
             }
             let percent = self.rng.between(100 - UNEVENNESS, 100 + UNEVENNESS);
             let percent = u32::try_from(percent).expect("it is about a hundred");
-            self.press_at = Some(at + self.pause * percent / 100);
+            let plain = (self.last.opposite(), self.pause * percent / 100);
+            let (direction, pause) = self.attention.adapt(session.rule(), since_start, plain);
+            self.press_at = Some(at + pause);
             // The session may have learned only now that the round begins later.
             if session.room_time(at) >= starts_at {
-                self.last = match self.last {
-                    Direction::Left => Direction::Right,
-                    Direction::Right => Direction::Left,
-                };
-                return Some((*round, self.last, at));
+                self.last = direction;
+                return Some((*round, direction, at));
             }
         }
         None

@@ -80,7 +80,7 @@ struct HostOptions {
     /// How long a result stands, in seconds, from 3 to 60
     #[arg(long, value_name = "SECONDS", requires = "host", default_value_t = 8)]
     pause: u8,
-    /// Play by the Party rules
+    /// Play by the Party rules, with a mix of twists
     #[arg(long, requires = "host")]
     party: bool,
 }
@@ -165,7 +165,7 @@ fn options(cli: &Cli) -> Result<Options> {
     let mut settings = Settings::default()
         .with_round_secs(cli.host.round_length)
         .with_pause_secs(Some(cli.host.pause))
-        .with_party(cli.host.party);
+        .with_party_switched(cli.host.party);
     if let Some(rounds) = cli.rounds {
         settings = settings.with_rounds(u8::try_from(rounds).unwrap_or(u8::MAX));
     }

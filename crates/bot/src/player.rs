@@ -137,9 +137,10 @@ impl Player {
             let made_at = self.clock.now();
             let before = self.session().writer(round).map(Writer::presses);
             self.handle(Queued::Action(Action::Press { direction, at }));
-            // The report is about presses that get lost, not about those that the Party rules exclude.
+            // The report is about presses that get lost, not about those that Party or a twist excludes.
             let is_party = self.session().state().stage().is_some_and(|it| it.settings.party());
-            if !is_party || self.session().writer(round).map(Writer::presses) != before {
+            let is_plain = !is_party && self.session().rule().is_none();
+            if is_plain || self.session().writer(round).map(Writer::presses) != before {
                 self.recorder.borrow_mut().record_press(self.number, round, made_at);
             }
         }

@@ -34,6 +34,17 @@ pub enum Direction {
     Right,
 }
 
+impl Direction {
+    /// The other key.
+    #[must_use]
+    pub const fn opposite(self) -> Self {
+        match self {
+            Self::Left => Self::Right,
+            Self::Right => Self::Left,
+        }
+    }
+}
+
 /// An intention of the player.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Control {

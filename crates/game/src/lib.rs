@@ -48,6 +48,7 @@
 //! # Contents
 //!
 //! - [`rules`]: how a round and a match are scored; [`party`]: the same by the Party rules.
+//! - [`twist`]: which presses count in a twisted round.
 //! - [`GameState`]: the replicated state, a product of CRDTs; [`Changes`] names what a merge changed.
 //! - [`settings`], [`stage`], [`delta`] and [`message`]: what players send each other, and its encoding.
 //! - [`Writer`]: how a replica proves its counts, so that nobody else can raise them.
@@ -87,6 +88,7 @@ mod snapshot;
 pub mod stage;
 mod state;
 pub mod team;
+pub mod twist;
 mod writer;
 
 pub use action::{Action, Control, Direction};

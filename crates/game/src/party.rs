@@ -3,10 +3,10 @@
 //!
 //! - Every place of a round earns a [share](shares) of the pot.
 //! - The match escalates ([`RoundKind`]): after the plain rounds the leader [starts late](late_start).
-//! - The final is played for a double [pot], under a [traffic light](Lights). A press on red costs
-//!   time ([`Fouls`]).
+//! - The final is played for a double [pot]. It has a [traffic light](crate::twist::Lights), unless the settings give
+//!   it another twist.
 //!
-//! A page applies the late start and the light to its own presses, by leaving them out of its count. So counts,
+//! A page applies the late start to its own presses, by leaving them out of its count. So counts,
 //! proofs and messages are those of a classic match.
 //!
 //! ```
@@ -22,9 +22,6 @@
 //! assert_eq!(party::shares(&tallies, 70), [20, 40, 10]);
 //! ```
 
-mod fouls;
-mod lights;
-
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -33,8 +30,6 @@ use seesaw_protocol::id::PlayerId;
 
 use crate::rules::{self, Outcome, Standing, Tally};
 use crate::settings::Settings;
-pub use fouls::Fouls;
-pub use lights::{Light, Lights, Signal, Stop};
 
 /// How much later the leader starts: about the lead that a fast player gains in a round. In a short round it is a
 /// fifth of the round.
@@ -50,7 +45,7 @@ pub enum RoundKind {
     Plain,
     /// The leader of the match starts late.
     LeaderLate,
-    /// The last round: the leader starts late, the pot is double, and there is a traffic light.
+    /// The last round: the leader starts late, the pot is double, and there is a [twist](crate::twist).
     Final,
 }
 
@@ -87,7 +82,7 @@ pub fn late_start(settings: Settings, round_no: u8) -> Duration {
 }
 
 /// The points that a round is played for. `balanced` is its global balanced count, and `largest` the largest pot of
-/// the rounds before it. The final doubles the greater of the two, because the light keeps its own count low.
+/// the rounds before it. The final doubles the greater of the two, because its twist keeps its own count low.
 #[must_use]
 pub fn pot(kind: RoundKind, balanced: u64, largest: u64) -> u64 {
     match kind {

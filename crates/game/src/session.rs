@@ -34,10 +34,10 @@ use seesaw_room::{Config, Connection, Input, Leadership, LinkId, Peer, Room, Ses
 use self::game::Game;
 use crate::action::Action;
 use crate::event::GameEvent;
-use crate::party::{Fouls, Lights};
 use crate::snapshot::{Away, Caveats, Snapshot};
 use crate::stage::RoundId;
 use crate::state::GameState;
+use crate::twist::{Referee, Rule};
 use crate::writer::Writer;
 
 /// The id by which the game's pages recognise each other.
@@ -187,22 +187,17 @@ impl Session {
         self.state().stage().map(|record| finality.caveats(record)).unwrap_or_default()
     }
 
-    /// The traffic light of the round that is played or shown, if it is a final.
+    /// The rule of the round that is played or shown, if that round is twisted.
     #[must_use]
-    pub fn lights(&self) -> Option<Lights> {
+    pub fn rule(&self) -> Option<Rule> {
         let record = self.state().stage()?;
-        Lights::of(self.room().view().identity.room, record.settings, record.round)
+        Rule::of(self.room().view().identity.room, record.settings, record.round)
     }
 
-    /// This player's presses on red, if it plays or has played the final that is shown.
+    /// What the twist has made of this player's presses, if the player plays or has played the round that is shown.
     #[must_use]
-    pub fn fouls(&self) -> Option<&Fouls> {
-        let is_final = self.lights().is_some();
-        if !is_final {
-            return None;
-        }
-        let round = self.state().stage()?.round;
-        self.game().rounds.fouls(round)
+    pub fn referee(&self) -> Option<&Referee> {
+        self.game().rounds.referee(self.state().stage()?.round)
     }
 
     /// This session's knowledge of who hosts.

@@ -22,11 +22,42 @@ use crate::limits::ROUNDS;
 pub enum Twist {
     /// Counts are hidden in the last five seconds of a round. This twist affects only what the pages show.
     Blind,
+    /// Every round has a [traffic light](crate::twist::Lights).
+    Light,
+    /// In every round, only the side that an [arrow](crate::twist::Arrows) shows counts.
+    Arrow,
+    /// In every round, presses must keep a [beat](crate::twist::Beats).
+    Beat,
+    /// The first of several rounds is plain. The others have the light, the arrow and the beat, in an order that
+    /// differs from match to match.
+    Mix,
+}
+
+impl Twist {
+    /// All twists, in the order in which a host is offered them.
+    pub const ALL: [Self; 5] = [Self::Mix, Self::Light, Self::Arrow, Self::Beat, Self::Blind];
+}
+
+/// A match's twist, and how the match came by it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum TwistChoice {
+    Chosen(Twist),
+    /// Mix came with the Party rules, and goes with them.
+    MixOfParty,
 }
 
 /// The twists by the numbers that messages, saved sessions and browsers' storage have for them. Add a twist at the end,
 /// and never reuse a number: stored settings may still name a twist that is gone, and then have none.
-const NUMBERED_TWISTS: [Option<Twist>; 3] = [Some(Twist::Blind), None, None];
+const NUMBERED_TWISTS: [Option<TwistChoice>; 8] = [
+    Some(TwistChoice::Chosen(Twist::Blind)),
+    None,
+    None,
+    Some(TwistChoice::Chosen(Twist::Light)),
+    Some(TwistChoice::Chosen(Twist::Arrow)),
+    Some(TwistChoice::Chosen(Twist::Beat)),
+    Some(TwistChoice::Chosen(Twist::Mix)),
+    Some(TwistChoice::MixOfParty),
+];
 
 /// The settings of a match, within the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -36,7 +67,7 @@ pub struct Settings {
     round_secs: u8,
     pause_secs: Option<u8>,
     teams: bool,
-    twist: Option<Twist>,
+    twist: Option<TwistChoice>,
     party: bool,
     graded: bool,
 }
@@ -145,7 +176,11 @@ impl Settings {
     /// The variation of the rules.
     #[must_use]
     pub const fn twist(self) -> Option<Twist> {
-        self.twist
+        match self.twist {
+            Some(TwistChoice::Chosen(twist)) => Some(twist),
+            Some(TwistChoice::MixOfParty) => Some(Twist::Mix),
+            None => None,
+        }
     }
 
     /// The number by which the twist is stored and sent.
@@ -199,21 +234,33 @@ impl Settings {
 
     /// With this variation of the rules, or none.
     #[must_use]
-    pub const fn with_twist(self, twist: Option<Twist>) -> Self {
-        Self { twist, ..self }
+    pub fn with_twist(self, twist: Option<Twist>) -> Self {
+        Self { twist: twist.map(TwistChoice::Chosen), ..self }
     }
 
     /// With the twist that has this [number](Self::twist_number). `None` if no twist has ever had it.
     #[must_use]
     pub fn with_twist_number(self, number: u8) -> Option<Self> {
         let twist = *NUMBERED_TWISTS.get(usize::from(number))?;
-        Some(self.with_twist(twist))
+        Some(Self { twist, ..self })
     }
 
     /// With the Party rules, or the classic ones.
     #[must_use]
     pub const fn with_party(self, party: bool) -> Self {
         Self { party, ..self }.with_graded(self.graded())
+    }
+
+    /// As a host switches Party on or off. Party brings [`Twist::Mix`] along if no twist is chosen, and takes only that
+    /// Mix away again.
+    #[must_use]
+    pub const fn with_party_switched(self, party: bool) -> Self {
+        let twist = match self.twist {
+            None if party => Some(TwistChoice::MixOfParty),
+            Some(TwistChoice::MixOfParty) if !party => None,
+            twist => twist,
+        };
+        Self { twist, ..self }.with_party(party)
     }
 
     /// With or without [graded shares](Self::graded). A classic match never has them.
@@ -257,6 +304,29 @@ mod tests {
             let fields = Fields { pause_secs: Some(pause), ..Settings::default().into() };
             assert_eq!(Settings::try_from(fields), Err(SettingsError));
         }
+    }
+
+    #[test]
+    fn party_brings_mix_along_and_leaves_a_chosen_twist_alone() {
+        let party = Settings::default().with_party_switched(true);
+        assert_eq!(party.twist(), Some(Twist::Mix));
+        assert_eq!(Settings::try_from(Fields::from(party)), Ok(party));
+        assert_eq!(party.with_party_switched(false), Settings::default());
+
+        for twist in Twist::ALL {
+            let chosen = Settings::default().with_twist(Some(twist));
+            assert_eq!(chosen.with_party_switched(true), chosen.with_party(true));
+            assert_eq!(chosen.with_party_switched(true).with_party_switched(false), chosen);
+        }
+    }
+
+    #[test]
+    fn twists_keep_their_numbers() {
+        let number = |twist| Settings::default().with_twist(Some(twist)).twist_number();
+        assert_eq!(Twist::ALL.map(number), [6, 3, 4, 5, 0].map(Some));
+        assert_eq!(Settings::default().with_party_switched(true).twist_number(), Some(7));
+        let unknown = Fields { twist: Some(8), ..Settings::default().into() };
+        assert_eq!(Settings::try_from(unknown), Err(SettingsError));
     }
 
     #[test]

@@ -17,6 +17,7 @@ use crate::stage::RoundId;
 use crate::team::Team;
 
 mod party;
+mod twist;
 
 pub use party::LateStart;
 

@@ -132,9 +132,7 @@ impl Bot {
         // Each press keeps its scheduled time, so a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
             let since_start = self.session.room_time(at).saturating_since(starts_at);
-            if let Some(lights) = self.session.lights()
-                && let Some(wait) = self.attention.wait(lights, since_start)
-            {
+            if let Some(wait) = self.attention.wait(self.session.rule(), since_start) {
                 self.press_at = Some(at + wait);
                 continue;
             }

@@ -15,9 +15,6 @@ use crate::view_model;
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
 const PAUSES: [Option<u8>; 2] = [None, Some(8)];
 
-/// The twists on offer, starting with "no twist".
-const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
-
 /// The minimum number of players for which teams are suggested.
 const TEAMS: usize = 4;
 
@@ -29,10 +26,17 @@ pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -
     let warning = text::without_host(words, words.starts_without(), snapshot);
     let now = snapshot.settings;
     let try_out = |name| text::fill(words.try_twist(), &[name]);
-    let mut offers = vec![(now.with_party(true), try_out(words.party()), Some(words.party_rule()))];
-    for &twist in &TWISTS[1..] {
-        let twisted = now.with_twist(twist);
-        offers.push((twisted, try_out(words.twist_name(twist)), text::twist_rule(words, twisted)));
+    let mut offers = Vec::new();
+    if !now.party() {
+        offers.push((
+            now.with_party_switched(true),
+            try_out(words.party()),
+            Some(words.party_rule()),
+        ));
+    }
+    for twist in Twist::ALL.into_iter().filter(|&twist| now.twist() != Some(twist)) {
+        let label = try_out(words.twist_name(Some(twist)));
+        offers.push((now.with_twist(Some(twist)), label, Some(words.twist_rule(twist))));
     }
     if view_model::waited_for(snapshot).count() >= TEAMS {
         offers.push((now.with_teams(true), try_out(words.two_teams()), Some(words.team_rule())));
@@ -60,7 +64,7 @@ pub(crate) fn party_card(
     settings: Settings,
     on_change: &Callback<Settings>,
 ) -> Html {
-    let onclick = on_change.reform(move |_| settings.with_party(!settings.party()));
+    let onclick = on_change.reform(move |_| settings.with_party_switched(!settings.party()));
     // Between teams, places earn nothing.
     let summary = (!settings.teams()).then(|| words.party_in_short());
     html! {
@@ -93,17 +97,25 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
         let onclick = on_change.reform(move |_| chosen);
         html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
     };
-    let twist = |twist| radio("twist", words.twist_name(twist).into(), settings.with_twist(twist));
+    let twist = |twist| {
+        // The twist that is on already stays as it is, also if it came with Party.
+        let chosen = if settings.twist() == twist { settings } else { settings.with_twist(twist) };
+        radio("twist", words.twist_name(twist).into(), chosen)
+    };
     let pause = |secs| radio("pause", pause_name(words, secs), settings.with_pause_secs(secs));
     html! {
         <div class="settings">
             { number(words.rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
             { number(words.seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
-            <fieldset class="choices"><legend>{ words.twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
-            <p class="hint" aria-live="polite" aria-atomic="true">{ text::twist_rule(words, settings) }</p>
+            <fieldset class="choices">
+                <legend>{ words.twist() }</legend>
+                { twist(None) }
+                { for Twist::ALL.map(Some).map(twist) }
+            </fieldset>
+            <p class="hint" aria-live="polite" aria-atomic="true">{ settings.twist().map(|it| words.twist_rule(it)) }</p>
             <div class="explained">
                 <Switch label={words.party()} is_on={settings.party()}
-                    on_change={on_change.reform(move |party| settings.with_party(party))} />
+                    on_change={on_change.reform(move |party| settings.with_party_switched(party))} />
                 <p class="hint">{ words.party_rule() }</p>
             </div>
             <div class="explained">

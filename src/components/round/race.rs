@@ -5,6 +5,7 @@ use game::{Phase, PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
 use super::canvas;
+use super::twist::picture;
 use crate::components::shared::name::fitted_name;
 use crate::text::{self, Words};
 use crate::view_model::canvas::Drawable;
@@ -29,9 +30,13 @@ pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html 
                 { sides(words, snapshot, race) }
             }
             if announces && let Some((name, rule)) = text::special(words, snapshot) {
-                <div class="announcement">
+                <div class="announcement" data-twisted={snapshot.rule().map(|_| "")}>
                     <h2 id="heading-note">{ name }</h2>
+                    { snapshot.rule().map(picture) }
                     <p>{ rule }</p>
+                    if let Some(stakes) = text::final_stakes(words, snapshot) {
+                        <p class="late">{ stakes }</p>
+                    }
                     <p class="late">{ text::late_start(words, snapshot) }</p>
                 </div>
             }

@@ -1,7 +1,6 @@
-//! The clock of a round, its light, and the place of the round in its match.
+//! The clock of a round, and the place of the round in its match.
 
 use game::Snapshot;
-use game::party::Light;
 use yew::prelude::*;
 
 use crate::components::use_words;
@@ -34,27 +33,6 @@ pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
             <div class="digits" role="timer" aria-label={label}>{ seconds }</div>
         </div>
     }
-}
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct TrafficLightProps {
-    pub(crate) light: Light,
-    /// Whether this player's presses do not count yet. The player's light is red until they do.
-    #[prop_or_default]
-    pub(crate) must_wait: bool,
-}
-
-/// The light of a final: a band with a word, and a tint over the page. The live region announces its changes.
-#[component]
-pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
-    let words = use_words();
-    let (colour, word) = match light {
-        Light::Green | Light::Amber if must_wait => ("wait", words.wait()),
-        Light::Green => ("green", words.go()),
-        Light::Amber => ("amber", words.watch_out()),
-        Light::Red => ("red", words.stop()),
-    };
-    html! { <p class="light" data-light={colour}><i /><i /><i />{ word }</p> }
 }
 
 /// A dot for each round, filled up to the present one.

@@ -3,12 +3,13 @@
 
 use core::time::Duration;
 
-use game::party::Light;
-use game::{Phase, Snapshot};
+use game::limits::COUNTDOWN;
+use game::settings::Twist;
+use game::twist::{Foul, Light, Rule, Signal};
+use game::{Direction, Phase, Snapshot};
 use seesaw_protocol::id::PlayerId;
 
-use super::numbers::light;
-use crate::view_model::{GameView, count, has_won};
+use crate::view_model::{GameView, arrow, count, has_won};
 
 /// The time left when a screen reader announces that the round is soon over.
 const SOON_OVER: Duration = Duration::from_secs(5);
@@ -16,6 +17,8 @@ const SOON_OVER: Duration = Duration::from_secs(5);
 /// A moment of the game that is announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum News {
+    /// The countdown of a twisted round has begun.
+    Rule(Twist),
     /// The countdown shows 3, 2 or 1.
     Count(u64),
     /// Presses count from now on.
@@ -26,8 +29,12 @@ pub(crate) enum News {
     HeldBack,
     /// Five seconds are left.
     SoonOver,
-    /// The light of a final has changed.
+    /// The light has changed.
     Light(Light),
+    /// Presses of this side count from now on.
+    Arrow(Direction),
+    /// This player has become too fast or too slow for the beat.
+    OffBeat(Foul),
     /// Presses no longer count.
     TimeUp,
     /// The round has a result.
@@ -53,14 +60,22 @@ impl News {
     }
 }
 
-/// The news between two views, if any. A player who has pressed on red is told to go only when the penalty ends, and no
+/// The news between two views, if any. A player who must wait for a foul is told to go only when the wait ends, and no
 /// winner is named while the result is undecided.
 #[must_use]
 pub(crate) fn news_of_view(before: Option<&GameView>, after: &GameView) -> Option<News> {
     let is_held = after.penalty.is_held;
     let is_released = !is_held && before.is_some_and(|before| before.penalty.is_held);
-    if is_released && light(&after.snapshot) == Some(Light::Green) {
-        return Some(News::Go);
+    let may_go =
+        matches!(after.snapshot.signal(), Some(Signal::Light(Light::Green) | Signal::Arrow(_)));
+    if is_released && may_go {
+        return Some(go(&after.snapshot));
+    }
+    if let Some(foul @ (Foul::TooFast | Foul::TooSlow)) = after.penalty.last_foul
+        && before.is_some_and(|before| before.penalty.last_foul != Some(foul))
+        && after.snapshot.signal().is_some()
+    {
+        return Some(News::OffBeat(foul));
     }
     match news(before.map(|before| &*before.snapshot), &after.snapshot)? {
         News::Light(Light::Green) if is_held => Some(News::HeldBack),
@@ -79,20 +94,11 @@ pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> 
         has_won(after, winners, after.me) || (is_display && !winners.is_empty())
     };
     match (before.map_or(&Phase::Unknown, |before| &before.phase), &after.phase) {
-        (Countdown { left: was }, Countdown { left }) if count(*was) == count(*left) => None,
-        (_, Countdown { left }) => Some(News::Count(count(*left))),
-        (Playing { .. }, Playing { .. }) if before.and_then(light) != light(after) => {
-            light(after).map(News::Light)
-        }
+        (was, Countdown { left }) => news_of_countdown(was, after, *left),
         (Playing { .. }, Playing { .. }) if after.starts_late => None,
         (_, Playing { .. }) if after.starts_late => Some(News::StartsLate),
-        (Playing { .. }, Playing { .. }) if before.is_some_and(|before| before.starts_late) => {
-            Some(News::Go)
-        }
-        (Playing { left: was }, Playing { left }) => {
-            (*was > SOON_OVER && *left <= SOON_OVER).then_some(News::SoonOver)
-        }
-        (_, Playing { .. }) => Some(News::Go),
+        (Playing { .. }, Playing { .. }) => news_of_round(before?, after),
+        (_, Playing { .. }) => Some(go(after)),
         (Playing { .. }, Tally { .. }) => Some(News::TimeUp),
         (Result { .. }, Result { .. }) | (Podium { .. }, Podium { .. }) | (Lobby, Lobby) => {
             let had_no_end = before.is_some_and(|before| before.next_in.is_none());
@@ -102,6 +108,40 @@ pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> 
         (_, Podium { winners }) => Some(News::MatchOver { won: won(winners) }),
         _ => None,
     }
+}
+
+/// The rule of a twisted round, and then each of the last three numbers.
+fn news_of_countdown(before: &Phase, after: &Snapshot, left: Duration) -> Option<News> {
+    let number = count(after, left);
+    let is_time_to_read = number > COUNTDOWN.as_secs();
+    match before {
+        Phase::Countdown { left } if is_time_to_read || count(after, *left) == number => None,
+        _ if is_time_to_read => after.rule().map(|rule| News::Rule(rule.twist())),
+        _ => Some(News::Count(number)),
+    }
+}
+
+/// The news between two snapshots of a running round, for a player who need not wait for a late start.
+fn news_of_round(before: &Snapshot, after: &Snapshot) -> Option<News> {
+    match after.signal().filter(|&signal| before.signal() != Some(signal)) {
+        Some(Signal::Light(light)) => return Some(News::Light(light)),
+        Some(Signal::Arrow(side)) => return Some(News::Arrow(side)),
+        // Beats come too often to be spoken.
+        Some(Signal::Beat(_)) | None => {}
+    }
+    if before.starts_late {
+        return Some(go(after));
+    }
+    // A tick would pass for an arrow or a beat.
+    let needs_ear = matches!(after.rule(), Some(Rule::Arrow(_) | Rule::Beat(_)));
+    let is_soon_over =
+        |it: &Snapshot| matches!(it.phase, Phase::Playing { left } if left <= SOON_OVER);
+    (is_soon_over(after) && !is_soon_over(before) && !needs_ear).then_some(News::SoonOver)
+}
+
+/// The news that a player may press. With an arrow, it names the side.
+fn go(snapshot: &Snapshot) -> News {
+    arrow(snapshot).map_or(News::Go, News::Arrow)
 }
 
 #[cfg(test)]
@@ -174,6 +214,53 @@ mod tests {
         assert_eq!(turns(&phases), expected);
     }
 
+    fn twisted(twist: Twist, phase: Phase) -> Snapshot {
+        let snapshot = snapshot(&[("Ana", 0)]);
+        Snapshot {
+            phase,
+            round: 1,
+            settings: snapshot.settings.with_twist(Some(twist)),
+            ..snapshot
+        }
+    }
+
+    #[test]
+    fn a_round_with_an_arrow_can_be_played_by_ear() {
+        let phases = (1..=6_400).rev().map(countdown).chain((1..=15_000).rev().map(playing));
+        let snapshots: Vec<_> = [Phase::Lobby]
+            .into_iter()
+            .chain(phases.step_by(50))
+            .map(|it| twisted(Twist::Arrow, it))
+            .collect();
+
+        let heard: Vec<_> =
+            snapshots.windows(2).filter_map(|it| news(Some(&it[0]), &it[1])).collect();
+
+        let Some(Rule::Arrow(arrows)) = snapshots[1].rule() else { panic!("there is no arrow") };
+        let mut expected =
+            vec![News::Rule(Twist::Arrow), News::Count(3), News::Count(2), News::Count(1)];
+        expected.extend(arrows.turns().map(|turn| News::Arrow(turn.side)));
+        assert_eq!(heard, expected);
+    }
+
+    #[test]
+    fn a_leader_who_starts_late_is_told_the_side_of_the_arrow() {
+        let waiting = Snapshot { starts_late: true, ..twisted(Twist::Arrow, playing(13_001)) };
+        let released = twisted(Twist::Arrow, playing(13_000));
+        assert_eq!(news(Some(&waiting), &released), Some(News::Arrow(arrow(&released).unwrap())));
+    }
+
+    #[test]
+    fn being_off_the_beat_is_said_once() {
+        let view = |last_foul| GameView {
+            penalty: Penalty { last_foul, ..Penalty::default() },
+            ..twisted(Twist::Beat, playing(9_000)).into()
+        };
+        let hasty = view(Some(Foul::TooFast));
+        assert_eq!(news_of_view(Some(&view(None)), &hasty), Some(News::OffBeat(Foul::TooFast)));
+        assert_eq!(news_of_view(Some(&hasty), &hasty), None);
+    }
+
     #[test]
     fn a_round_of_five_seconds_is_not_soon_over_at_its_start() {
         assert_eq!(turns(&[countdown(5), playing(4_995), playing(4_000)]), [News::Go]);
@@ -207,9 +294,12 @@ mod tests {
             let mut snapshot =
                 Snapshot { phase: playing(left), round: 3, ..snapshot(&[("Ana", 0)]) };
             snapshot.settings = snapshot.settings.with_party(true);
-            GameView { penalty: Penalty { fouls: 1, is_held }, ..snapshot.into() }
+            GameView {
+                penalty: Penalty { fouls: 1, is_held, ..Penalty::default() },
+                ..snapshot.into()
+            }
         };
-        let is_red = |left| light(&view(left, false).snapshot) == Some(Light::Red);
+        let is_red = |left| view(left, false).snapshot.signal() == Some(Signal::Light(Light::Red));
         let green = (0..15_000).rev().find(|&left| is_red(left + 1) && !is_red(left)).unwrap();
         let red = view(green + 1, false);
         let held = view(green, true);

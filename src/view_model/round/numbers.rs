@@ -2,8 +2,9 @@
 
 use core::time::Duration;
 
-use game::party::Light;
+use game::limits::COUNTDOWN;
 use game::settings::Twist;
+use game::twist::{self, Signal};
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use crate::view_model::{ConnectionQuality, Page};
@@ -18,20 +19,17 @@ const HALF_TILT: i64 = 6;
 /// The score per second of a fast player: ten presses a second, which few players reach.
 pub(super) const FAST_PACE: u64 = 5;
 
-/// The first number of a countdown. The host calls the start a little earlier than that, so that
-/// all players know of it in time.
-const COUNT_FROM: u64 = 3;
-
 /// The time at the end of a round in which a blind finish hides the scores.
 const BLIND: Duration = Duration::from_secs(5);
 
 /// The `|P − N|` at which a player is told which side to press.
 const LOPSIDED: i64 = 6;
 
-/// The number that a countdown shows: 3, 2 or 1.
+/// The number that a countdown shows: 3, 2 or 1, and before a twisted round the time to read its rule too. The host
+/// calls the start a little earlier than the first number, so that all players know of it in time.
 #[must_use]
-pub(crate) fn count(left: Duration) -> u64 {
-    seconds(left).min(COUNT_FROM)
+pub(crate) fn count(snapshot: &Snapshot, left: Duration) -> u64 {
+    seconds(left.min(COUNTDOWN + twist::reading_time(snapshot.settings, snapshot.round)))
 }
 
 /// The seconds left, rounded up, so that the last second is 1.
@@ -51,7 +49,7 @@ pub(crate) enum Time {
 impl Time {
     pub(crate) fn of(snapshot: &Snapshot) -> Self {
         match snapshot.phase {
-            Phase::Countdown { left } => Self::UntilStart(count(left)),
+            Phase::Countdown { left } => Self::UntilStart(count(snapshot, left)),
             Phase::Playing { left } => Self::Left(seconds(left)),
             _ => Self::Up,
         }
@@ -76,14 +74,15 @@ fn time_left(snapshot: &Snapshot) -> Option<Duration> {
     }
 }
 
-/// The time until the page changes without any input, because the clock ticks or the light changes.
+/// The time until the page changes without any input, because the clock ticks or the signal changes.
 /// `None` if no clock runs.
 #[must_use]
 pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     let left = time_left(snapshot).filter(|left| !left.is_zero())?;
     let second = Duration::from_secs(seconds(left).saturating_sub(1));
     let next = left.saturating_sub(second);
-    Some(snapshot.light().map_or(next, |signal| signal.left.min(next)))
+    let running_rule = snapshot.rule().zip(snapshot.since_start());
+    Some(running_rule.map_or(next, |(rule, since_start)| rule.next_change(since_start).min(next)))
 }
 
 /// Whether a page looks the same with both snapshots. The clock shows only whole seconds. Round-trip times change
@@ -121,7 +120,8 @@ pub(crate) fn can_defer_render(old: &Snapshot, new: &Snapshot) -> bool {
 
 /// Whether the clock, and all that follows the clock, is the same in both snapshots.
 fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
-    let timed = |it: &Snapshot| (time_left(it).map(seconds), light(it), it.late_start().is_some());
+    let timed =
+        |it: &Snapshot| (time_left(it).map(seconds), it.signal(), it.late_start().is_some());
     timed(old) == timed(new)
 }
 
@@ -130,11 +130,6 @@ fn set_time(phase: &mut Phase, time: Option<Duration>) {
     if let (Phase::Countdown { left } | Phase::Playing { left }, Some(time)) = (phase, time) {
         *left = time;
     }
-}
-
-/// The colour of the light, while a final is played.
-pub(super) fn light(snapshot: &Snapshot) -> Option<Light> {
-    snapshot.light().map(|signal| signal.light)
 }
 
 /// Whether a round runs, or its countdown.
@@ -154,12 +149,20 @@ pub(crate) fn is_blind(snapshot: &Snapshot) -> bool {
     is_late && snapshot.settings.twist() == Some(Twist::Blind)
 }
 
-/// The key that this player has neglected in the running round, if it leans far to one side.
+/// The side that the arrow shows, while a round with an arrow is played.
+#[must_use]
+pub(crate) fn arrow(snapshot: &Snapshot) -> Option<Direction> {
+    let Signal::Arrow(side) = snapshot.signal()? else { return None };
+    Some(side)
+}
+
+/// The key that this player has neglected in the running round, if it leans far to one side. With an arrow everybody
+/// leans, and must not press the other side.
 #[must_use]
 pub(crate) fn missing_side(snapshot: &Snapshot) -> Option<Direction> {
     let me = snapshot.player(snapshot.me).filter(|me| me.plays)?;
     let is_playing = matches!(snapshot.phase, Phase::Playing { .. });
-    if !is_playing || me.value.abs() < LOPSIDED {
+    if !is_playing || me.value.abs() < LOPSIDED || arrow(snapshot).is_some() {
         return None;
     }
     Some(if me.value < 0 { Direction::Right } else { Direction::Left })
@@ -180,7 +183,7 @@ pub(crate) struct Balance {
     /// The number of ← and → presses; `None` before the first press of a warm-up, in a blind
     /// finish, and outside of a game.
     pub(crate) counts: Option<[u64; 2]>,
-    /// The lighter side, which this player must press next; `None` in balance and for spectators.
+    /// The lighter side, which this player must press next; `None` in balance, under an arrow and for spectators.
     pub(crate) press: Option<&'static str>,
 }
 
@@ -192,7 +195,7 @@ impl Balance {
         let own = snapshot.player(snapshot.me).filter(|me| me.plays);
         let players = own.map_or(snapshot.players.as_slice(), core::slice::from_ref);
         let (mut sides, mut lean) = Self::sum(players);
-        let press = own.and(side_to_press(lean));
+        let press = if arrow(snapshot).is_some() { None } else { own.and(side_to_press(lean)) };
         if let Some(teams) = &snapshot.teams
             && own.is_none()
             && !is_blind(snapshot)
@@ -314,11 +317,23 @@ mod tests {
 
     #[test]
     fn a_countdown_starts_with_three() {
-        let millis = |millis| count(Duration::from_millis(millis));
+        let millis = |millis| count(&snapshot(&[]), Duration::from_millis(millis));
         assert_eq!(millis(3_300), 3);
         assert_eq!(millis(2_001), 3);
         assert_eq!(millis(2_000), 2);
         assert_eq!(millis(1), 1);
+    }
+
+    #[test]
+    fn the_countdown_of_a_twisted_round_starts_with_six() {
+        assert_eq!(count(&twisted(Twist::Beat, 0), Duration::from_millis(6_300)), 6);
+    }
+
+    #[test]
+    fn no_hint_contradicts_the_arrow() {
+        let round = twisted(Twist::Arrow, 9_000);
+        assert_eq!(missing_side(&round), None);
+        assert_eq!(Balance::of(&round).press, None);
     }
 
     #[test]
@@ -364,7 +379,11 @@ mod tests {
         snapshot.players[0].positive = 10;
         snapshot.players[0].value = 7;
         snapshot.settings = snapshot.settings.with_twist(Some(twist));
-        Snapshot { phase: Phase::Playing { left: Duration::from_millis(left) }, ..snapshot }
+        Snapshot {
+            phase: Phase::Playing { left: Duration::from_millis(left) },
+            round: 1,
+            ..snapshot
+        }
     }
 
     #[test]
@@ -456,7 +475,7 @@ mod tests {
         );
         let settings = snapshot(&[]).settings.with_party(true);
         let of_final = |left| Snapshot { settings, round: settings.rounds(), ..playing(left) };
-        let amber = 15_000 - millis(of_final(15_000).light().unwrap().left);
+        let amber = 15_000 - millis(of_final(15_000).rule().unwrap().next_change(Duration::ZERO));
         assert_eq!(next_change(&of_final(amber + 1)), Some(Duration::from_millis(1)));
         assert!(!can_defer_render(&of_final(amber + 1), &of_final(amber)));
     }

@@ -3,9 +3,9 @@
 use core::cmp::Reverse;
 use core::time::Duration;
 
-use game::party::Light;
 use game::stage::RoundId;
 use game::team::Team;
+use game::twist::{Light, Signal};
 use game::{Phase, PlayerSnapshot, Snapshot, order};
 use seesaw_protocol::id::PlayerId;
 
@@ -118,7 +118,7 @@ impl Race {
 
     /// A player's face.
     pub(crate) fn mood(self, player: &PlayerSnapshot, snapshot: &Snapshot) -> Mood {
-        if snapshot.light().is_some_and(|signal| signal.light == Light::Red) {
+        if snapshot.signal() == Some(Signal::Light(Light::Red)) {
             return Mood::Worried;
         }
         let cheers = self.runner(player.id).is_some_and(|runner| runner.cheers(snapshot));

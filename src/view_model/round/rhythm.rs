@@ -4,10 +4,12 @@
 use core::slice;
 use core::time::Duration;
 
-use game::{Phase, Snapshot};
+use game::twist::Rule;
+use game::{Phase, PlayerSnapshot, Snapshot};
 
 use super::numbers::{is_blind, millis};
-use super::sounds::{Note, OVERTAKING, POPS};
+use super::sounds::{Note, OVERTAKING, POPS, refusal};
+use crate::view_model::Penalty;
 
 /// The initial and maximum interval between two balanced presses, in milliseconds.
 const SLOW_MS: u64 = 1_000;
@@ -15,6 +17,9 @@ const SLOW_MS: u64 = 1_000;
 /// How long a phone vibrates for a balanced press and when another player is overtaken, in
 /// milliseconds.
 const VIBRATIONS_MS: [u32; 2] = [8, 30];
+
+/// How long a phone vibrates for a press that does not count, in milliseconds.
+const REFUSAL_VIBRATION_MS: u32 = 70;
 
 /// The rhythm so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,11 +30,19 @@ pub(crate) struct Rhythm {
     interval_ms: u64,
 }
 
-/// The sound and the vibration of a balanced press.
+/// The sound and the vibration of a press.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Feedback {
     pub(crate) notes: &'static [Note],
     pub(crate) vibration_ms: u32,
+}
+
+impl Feedback {
+    /// The feedback if the twist has refused a press between two views.
+    pub(crate) fn of_refusal(before: Penalty, after: Penalty) -> Option<Self> {
+        let feedback = Self { notes: refusal(after.last_foul), vibration_ms: REFUSAL_VIBRATION_MS };
+        (after.refused > before.refused).then_some(feedback)
+    }
 }
 
 impl Default for Rhythm {
@@ -56,10 +69,12 @@ impl Rhythm {
     }
 
     /// The feedback on a new snapshot; `self` is the rhythm after it. `None` without a new balanced
-    /// press.
+    /// press. With an arrow or a beat, each press that counts has feedback.
     #[must_use]
     pub(crate) fn feedback(self, before: Option<&Snapshot>, after: &Snapshot) -> Option<Feedback> {
-        if new_pairs(before, after) == 0 {
+        let answers_each_press = matches!(after.rule(), Some(Rule::Arrow(_) | Rule::Beat(_)));
+        let number = if answers_each_press { new_presses } else { new_pairs };
+        if number(before, after) == 0 {
             return None;
         }
         let rank = |snapshot: &Snapshot| snapshot.player(snapshot.me).map(|me| me.rank);
@@ -75,12 +90,22 @@ impl Rhythm {
 
 /// The number of balanced presses that this player made between two snapshots of a running round.
 pub(super) fn new_pairs(before: Option<&Snapshot>, after: &Snapshot) -> u64 {
-    let balanced = |snapshot: &Snapshot| {
+    growth(before, after, |me| me.balanced)
+}
+
+/// As [`new_pairs`], for all presses that count.
+fn new_presses(before: Option<&Snapshot>, after: &Snapshot) -> u64 {
+    growth(before, after, |me| me.positive + me.negative)
+}
+
+/// By how much a number of this player has grown between two snapshots of a running round.
+fn growth(before: Option<&Snapshot>, after: &Snapshot, number: fn(&PlayerSnapshot) -> u64) -> u64 {
+    let own_number = |snapshot: &Snapshot| {
         let Phase::Playing { .. } = snapshot.phase else { return None };
-        Some(snapshot.player(snapshot.me)?.balanced)
+        snapshot.player(snapshot.me).map(number)
     };
     let before = before.filter(|before| before.round_id() == after.round_id());
-    match (before.and_then(balanced), balanced(after)) {
+    match (before.and_then(own_number), own_number(after)) {
         (Some(before), Some(after)) => after.saturating_sub(before),
         _ => 0,
     }

@@ -1,7 +1,7 @@
 //! The sounds of the game: a few notes for each notable moment.
 
-use game::party::Light;
-use game::{Phase, Snapshot};
+use game::twist::{Foul, Light, Signal};
+use game::{Direction, Phase, Snapshot};
 
 use super::news::News;
 use super::numbers::seconds;
@@ -57,6 +57,24 @@ const WARNING: &[Note] = &[note(740.0, 0.0, 0.1), note(740.0, 0.15, 0.1), note(7
 /// The light turns red: two low notes that clash.
 const STOP: &[Note] = &[note(196.0, 0.0, 0.6), note(207.7, 0.0, 0.6)];
 
+/// The arrow turns left: low and falling, as on the left of a piano.
+const LEFT: &[Note] = &[note(392.0, 0.0, 0.12), note(261.6, 0.08, 0.35)];
+
+/// The arrow turns right: high and rising.
+const RIGHT: &[Note] = &[note(1174.7, 0.0, 0.12), note(1568.0, 0.08, 0.35)];
+
+/// The beat that players must keep: tick and tock.
+const METRONOME: [&[Note]; 2] = [
+    &[note(440.0, 0.0, 0.15), note(220.0, 0.0, 0.15)],
+    &[note(329.6, 0.0, 0.15), note(164.8, 0.0, 0.15)],
+];
+
+/// A press does not count: a short clash.
+const REFUSED: &[Note] = &[note(233.1, 0.0, 0.08), note(246.9, 0.0, 0.08)];
+
+/// A press came too fast for the beat: a high clash. One that came too slowly has the low clash.
+const TOO_FAST: &[Note] = &[note(1864.7, 0.0, 0.08), note(1975.5, 0.0, 0.08)];
+
 /// The others have started, and this player must wait: two low notes of one pitch.
 const LATE: &[Note] = &[note(293.7, 0.0, 0.25), note(293.7, 0.25, 0.25)];
 
@@ -97,6 +115,8 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
         News::Go | News::Light(Light::Green) => GO,
         News::Light(Light::Amber) => WARNING,
         News::Light(Light::Red) => STOP,
+        News::Arrow(Direction::Left) => LEFT,
+        News::Arrow(Direction::Right) => RIGHT,
         News::StartsLate => LATE,
         News::HeldBack => PENALTY,
         News::TimeUp => END,
@@ -104,9 +124,16 @@ pub(crate) fn notes(news: News) -> &'static [Note] {
         News::MatchOver { won: true } => FANFARE,
         News::RoundOver { won: false }
         | News::MatchOver { won: false }
+        | News::Rule(_)
+        | News::OffBeat(_)
         | News::MatchEnded
         | News::PauseEnds => &[],
     }
+}
+
+/// The sound of a press that does not count, after this foul.
+pub(super) fn refusal(foul: Option<Foul>) -> &'static [Note] {
+    if foul == Some(Foul::TooFast) { TOO_FAST } else { REFUSED }
 }
 
 /// The sound of the end, if a round has ended between two snapshots without the tally that brings [`News::TimeUp`].
@@ -118,13 +145,18 @@ pub(crate) fn abrupt_end(before: Option<&Snapshot>, after: &Snapshot) -> Option<
     (was_running && is_past_tally).then_some(END)
 }
 
-/// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises.
+/// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises. A round
+/// whose players must keep a beat has only that beat.
 #[must_use]
 pub(crate) fn beat(before: Option<&Snapshot>, after: &Snapshot) -> Option<&'static [Note]> {
     let (Phase::Playing { left: was }, Phase::Playing { left }) = (&before?.phase, &after.phase)
     else {
         return None;
     };
+    if let Some(signal @ Signal::Beat(number)) = after.signal() {
+        return (before?.signal() != Some(signal))
+            .then_some(METRONOME[usize::from(number % 2 == 1)]);
+    }
     let thirds_left = seconds(*left).saturating_sub(1) * 3 / after.round_length().as_secs();
     let beats = BEATS.iter().rev().nth(usize::try_from(thirds_left).ok()?)?;
     (seconds(*was) != seconds(*left)).then_some(beats)
@@ -146,6 +178,8 @@ mod tests {
             News::Light(Light::Amber),
             News::Light(Light::Red),
             News::HeldBack,
+            News::Arrow(Direction::Left),
+            News::Arrow(Direction::Right),
             News::TimeUp,
         ];
         for (index, signal) in signals.into_iter().enumerate() {
@@ -154,6 +188,22 @@ mod tests {
                 assert_ne!(notes(signal), notes(earlier), "{signal:?} sounds like {earlier:?}");
             }
         }
+    }
+
+    #[test]
+    fn a_round_with_a_beat_has_no_other_drum() {
+        let at = |millis| {
+            let phase = Phase::Playing { left: Duration::from_millis(millis) };
+            let mut snapshot = Snapshot { phase, round: 1, ..snapshot(&[("Ana", 0)]) };
+            snapshot.settings = snapshot.settings.with_twist(Some(game::settings::Twist::Beat));
+            snapshot
+        };
+
+        let heard: Vec<_> =
+            (1..1_500).rev().filter_map(|it| beat(Some(&at(it * 10 + 10)), &at(it * 10))).collect();
+
+        assert_eq!(heard.len(), 40, "2.75 a second on average");
+        assert!(heard.iter().all(|notes| METRONOME.contains(notes)));
     }
 
     #[test]

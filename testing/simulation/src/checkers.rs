@@ -13,9 +13,11 @@ mod results;
 mod stages;
 mod step;
 mod succession;
+mod twists;
 
 pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
+pub(crate) use twists::TwistedPresses;
 
 use game::{GameEvent, Session};
 use seesaw_proof::key::Statement;

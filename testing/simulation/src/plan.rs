@@ -343,8 +343,9 @@ fn path_fault(rng: &mut Rng) -> FaultKind {
 /// Short rounds, in most runs with teams, a twist or the Party rules.
 fn settings(rng: &mut Rng, rounds: u8) -> Settings {
     let classic = Settings::default();
-    let blind = classic.with_twist(Some(Twist::Blind));
-    rng.pick(&[classic, classic, classic, classic.with_party(true), blind])
+    let twisted = classic.with_twist(Some(rng.pick(&Twist::ALL)));
+    let party = classic.with_party(true);
+    rng.pick(&[classic, classic, party, twisted, twisted, twisted.with_party(true)])
         .with_rounds(rounds)
         .with_round_secs(5)
         .with_pause_secs(rng.pick(&[None, Some(3), Some(3), Some(8)]))

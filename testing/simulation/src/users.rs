@@ -157,14 +157,14 @@ impl Users {
         // Mostly left and right in turn.
         let deviates = self.rng.percent(12);
         let right = user.presses.is_multiple_of(2) != deviates;
-        let direction = if right { Direction::Right } else { Direction::Left };
+        let mut direction = if right { Direction::Right } else { Direction::Left };
         let pace = u64::try_from(user.pace.as_micros()).unwrap_or(u64::MAX);
         let mut after = Duration::from_micros(self.rng.between(pace / 2, pace * 3 / 2));
-        if let (Some(session), Some((_, starts_at))) = (tab.session(), user.round)
-            && let Some(lights) = session.lights()
-        {
-            let next = session.room_time(tab.local(now)).saturating_since(starts_at) + after;
-            after += user.attention.wait(lights, next).unwrap_or_default();
+        if let (Some(session), Some((_, starts_at))) = (tab.session(), user.round) {
+            let since_start = session.room_time(tab.local(now)).saturating_since(starts_at);
+            let rule = session.rule();
+            (direction, after) = user.attention.adapt(rule, since_start, (direction, after));
+            after += user.attention.wait(rule, since_start + after).unwrap_or_default();
         }
         Some((Action::Press { direction, at: tab.local(now) }, NextPress { after, run }))
     }

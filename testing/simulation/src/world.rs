@@ -12,7 +12,7 @@ use seesaw_room::engine::{Queued, Transfer};
 use seesaw_room::{Command, Input, RefusalReason};
 
 use crate::byzantine::{Act, ByzantinePlayers};
-use crate::checkers::{BeforeInput, Checkers, Verdict};
+use crate::checkers::{BeforeInput, Checkers, TwistedPresses, Verdict};
 use crate::describe;
 use crate::environment::Environment;
 use crate::event::Event;
@@ -37,6 +37,7 @@ pub(crate) struct World<'o> {
     users: Users,
     byzantine: ByzantinePlayers,
     checkers: Checkers,
+    twisted_presses: TwistedPresses,
     /// For each tab, the last term in which it was asked to take over.
     handed_over_in: Vec<Option<Term>>,
     /// The outputs of the session's change that has not been checked yet.
@@ -51,7 +52,16 @@ impl<'o> World<'o> {
         let byzantine = ByzantinePlayers::new(scene.env.rng.fork());
         let checkers = Checkers::new(scene.tabs.len());
         let handed_over_in = vec![None; scene.tabs.len()];
-        Self { scene, users, byzantine, checkers, handed_over_in, outputs: 0, observer }
+        Self {
+            scene,
+            users,
+            byzantine,
+            checkers,
+            twisted_presses: TwistedPresses::default(),
+            handed_over_in,
+            outputs: 0,
+            observer,
+        }
     }
 
     /// Plans when each page is opened and each user first looks at it.
@@ -150,8 +160,9 @@ impl Shell for World<'_> {
         let Some((session, loaded_at)) = tabs[tab].session().zip(tabs[tab].loaded_at()) else {
             return;
         };
+        let now = tabs[tab].local(env.now());
         let before =
-            BeforeInput::of_action(session, &action, loaded_at, tabs[tab].local(env.now()));
+            BeforeInput::of_action(session, &action, loaded_at, now, &mut self.twisted_presses);
         if let Some((round, direction)) = before.due() {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;

@@ -29,9 +29,10 @@ use super::replication::Replication;
 use crate::action::Direction;
 use crate::gesture::Reaction;
 use crate::limits;
-use crate::party::{self, Fouls, Lights};
+use crate::party;
 use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
+use crate::twist::{Press, Referee, Rule};
 use crate::writer::Writer;
 pub(super) use finality::Declaration;
 use finality::Finality;
@@ -161,8 +162,9 @@ impl Rounds {
 
     /// Handles a key press with the time stamp `at`, and returns [`Event::Wrote`] if it counts.
     ///
-    /// A press counts if the round was running at `at`, no late start or red light holds the player back, and the
-    /// player is within the limit on the [pace](crate::pace). In the lobby a press is only a warm-up.
+    /// A press counts if the round was running at `at`, no late start holds the player back, the round's
+    /// [twist](crate::twist) allows it, and the player is within the limit on the [pace](crate::pace). In the lobby a
+    /// press is only a warm-up.
     pub(super) fn press(
         &mut self,
         direction: Direction,
@@ -190,9 +192,9 @@ impl Rounds {
             return None;
         }
 
-        let OwnRound { writer, rhythm, fouls, .. } = self.writers.get_mut(span.round)?;
-        if let Some(lights) = Lights::of(context.identity.room, record.settings, span.round) {
-            let is_allowed = fouls.judge(lights, since_start);
+        let OwnRound { writer, rhythm, referee, .. } = self.writers.get_mut(span.round)?;
+        if let Some(rule) = Rule::of(context.identity.room, record.settings, span.round) {
+            let is_allowed = referee.judge(rule, Press { direction, since_start, at: pressed_at });
             if !is_allowed {
                 return None;
             }
@@ -253,9 +255,9 @@ impl Rounds {
         // This player's times differ from the stage's only if partitioned groups began the round at different times.
         let own_span = context.replication.own_span().unwrap_or(span);
         let closes_at = span.ends_at + limits::SEAL_GRACE;
-        let party_rule_change = self.next_party_rule_change(own_span, context);
+        let rule_change = self.next_rule_change(own_span, context);
         for room_time in
-            [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(party_rule_change)
+            [own_span.starts_at, own_span.ends_at, closes_at].into_iter().chain(rule_change)
         {
             let at = context.clock.local(room_time);
             if at > context.now {
@@ -315,26 +317,18 @@ impl Rounds {
         Some(Event::Wrote(span.round))
     }
 
-    /// The next time at which the leader's late start ends, the traffic light changes or this player's penalty ends.
-    /// The session wakes then, so that the page shows the change at once. `None` in a classic match, or if no change is
-    /// left.
-    fn next_party_rule_change(&self, span: Span, context: &Context) -> Option<RoomTime> {
+    /// The next time at which the leader's late start ends, the twist's signal changes or this player's wait ends. The
+    /// session wakes then, so that the page shows the change at once. `None` if no such change is left.
+    fn next_rule_change(&self, span: Span, context: &Context) -> Option<RoomTime> {
         let settings = context.state().stage()?.settings;
-        if !settings.party() {
-            return None;
-        }
-
         let since_start = context.room_time().saturating_since(span.starts_at);
-        let lights = Lights::of(context.identity.room, settings, span.round);
+        let rule = Rule::of(context.identity.room, settings, span.round);
         let late_start_left =
             party::late_start(settings, span.round.round_no).checked_sub(since_start);
-        let light_left = lights.map(|lights| lights.at(since_start).left);
-        let penalty_left = match self.fouls(span.round) {
-            Some(fouls) if lights.is_some() => fouls.held_for(since_start),
-            _ => None,
-        };
+        let signal_left = rule.map(|rule| rule.next_change(since_start));
+        let wait_left = self.referee(span.round).and_then(|referee| referee.held_for(since_start));
 
-        let waits = [late_start_left, light_left, penalty_left].into_iter().flatten();
+        let waits = [late_start_left, signal_left, wait_left].into_iter().flatten();
         let shortest_wait = waits.filter(|wait| !wait.is_zero()).min()?;
         Some(span.starts_at + since_start + shortest_wait)
     }
@@ -372,8 +366,8 @@ impl Rounds {
         self.writers.get(round).map(|own| &own.writer)
     }
 
-    /// This player's presses on red, if it has played this round.
-    pub(super) fn fouls(&self, round: RoundId) -> Option<&Fouls> {
-        self.writers.get(round).map(|own| &own.fouls)
+    /// What the twist has made of this player's presses, if the player has played this round.
+    pub(super) fn referee(&self, round: RoundId) -> Option<&Referee> {
+        self.writers.get(round).map(|own| &own.referee)
     }
 }

@@ -7,7 +7,7 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::profile::Participation;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
-use crate::party::{self, Lights, RoundKind, Signal};
+use crate::party::{self, RoundKind};
 use crate::rules::{self, Tally};
 use crate::team::Team;
 
@@ -63,13 +63,6 @@ impl Snapshot {
             return None;
         }
         Some(LateStart { players, by, left })
-    }
-
-    /// The light, while a final is played.
-    #[must_use]
-    pub fn light(&self) -> Option<Signal> {
-        let lights = Lights::of(self.invitation.room, self.settings, self.round_id())?;
-        Some(lights.at(self.since_start()?))
     }
 
     /// The points that each of [`players`](Self::players) gets for the round that is shown, in the same order. During

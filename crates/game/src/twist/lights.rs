@@ -1,19 +1,17 @@
-//! The traffic light of a final. Its times follow from the game's id and the round, so every page shows the same
-//! without a message.
+//! "Traffic light": no press counts on red, and each press on red costs time once the light is green again.
 
+use core::ops::Range;
 use core::time::Duration;
 
-use seesaw_protocol::id::RoomId;
-
-use super::RoundKind;
-use crate::settings::Settings;
-use crate::stage::RoundId;
+use super::dice::Dice;
+use super::referee::{Foul, Press, Verdict};
+use super::{GRACE, Signal};
 
 /// The shortest and the longest green, in milliseconds. It varies so much that nobody can count on it.
 const GREEN_MS: (u64, u64) = (2_000, 3_500);
 
-/// The warning before red. A player who watches the light stops within 400 ms.
-const AMBER: Duration = Duration::from_millis(450);
+/// The warning before red.
+const AMBER: Duration = GRACE;
 
 /// The shortest and the longest red, in milliseconds.
 const RED_MS: (u64, u64) = (600, 900);
@@ -28,17 +26,8 @@ pub enum Light {
     Green,
     /// Presses count, and red is next.
     Amber,
-    /// A press does not count, and is a [foul](super::Fouls).
+    /// A press does not count, and is a [foul](Foul::OnRed).
     Red,
-}
-
-/// The light at one instant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Signal {
-    /// Its colour.
-    pub light: Light,
-    /// The time until it changes, or until the round ends.
-    pub left: Duration,
 }
 
 /// One amber and red phase of the light, in times since the start of the round.
@@ -55,28 +44,30 @@ pub struct Stop {
 /// The light of one round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Lights {
-    seed: u64,
+    dice: Dice,
     length: Duration,
 }
 
 impl Lights {
-    /// The light of a round; `None` unless the round is a [final](RoundKind::Final).
-    #[must_use]
-    pub fn of(game: RoomId, settings: Settings, round: RoundId) -> Option<Self> {
-        let seed = u64::from_be_bytes(game.into()) ^ u64::from(round.match_no) << 32;
-        let is_final = RoundKind::of(settings, round.round_no) == RoundKind::Final;
-        is_final.then(|| Self { seed, length: settings.round_length() })
+    /// For how long each press on red holds the player back once the light is green.
+    pub const WAIT: Duration = Duration::from_secs(1);
+
+    /// The longest wait after one stop. It equals the shortest green phase.
+    pub const MAX_WAIT: Duration = Duration::from_secs(2);
+
+    pub(super) const fn new(dice: Dice, length: Duration) -> Self {
+        Self { dice, length }
     }
 
     /// The stops, in order. Even the shortest round has one.
     pub fn stops(self) -> impl Iterator<Item = Stop> {
         let sprint_start = self.length.saturating_sub(SPRINT);
-        let mut random = self.seed;
+        let mut dice = self.dice;
         // When the light last turned green.
         let mut green = Duration::ZERO;
         core::iter::from_fn(move || {
-            let green_length = random_duration(&mut random, GREEN_MS);
-            let red_length = random_duration(&mut random, RED_MS);
+            let green_length = dice.duration(GREEN_MS);
+            let red_length = dice.duration(RED_MS);
             let latest_amber = sprint_start.saturating_sub(AMBER + red_length);
             // The first stop is moved forward if necessary, so that it fits into a short round.
             let amber =
@@ -86,88 +77,87 @@ impl Lights {
         })
     }
 
-    /// The light at a time since the start of the round.
-    #[must_use]
-    pub fn at(self, since_start: Duration) -> Signal {
+    pub(super) fn signal_until(self, since_start: Duration) -> (Signal, Duration) {
         let (light, until) = match self.stops().find(|stop| since_start < stop.green) {
             Some(stop) if since_start < stop.amber => (Light::Green, stop.amber),
             Some(stop) if since_start < stop.red => (Light::Amber, stop.red),
             Some(stop) => (Light::Red, stop.green),
             None => (Light::Green, self.length),
         };
-        Signal { light, left: until.saturating_sub(since_start) }
+        (Signal::Light(light), until)
     }
-}
 
-/// Advances the generator `random`, and returns a duration from `min_ms` to `max_ms`. The generator is linear
-/// congruential, with the constants of Knuth's MMIX.
-fn random_duration(random: &mut u64, (min_ms, max_ms): (u64, u64)) -> Duration {
-    *random =
-        random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-    // The low bits of such a generator are the least random.
-    Duration::from_millis(min_ms + (*random >> 33) % (max_ms - min_ms + 1))
+    /// `wait` is what the player's earlier presses on red have cost last.
+    pub(super) fn judge(self, press: Press, wait: &Range<Duration>) -> Verdict {
+        let (Signal::Light(Light::Red), green) = self.signal_until(press.since_start) else {
+            return Verdict::Counts;
+        };
+        let is_same_stop = wait.start == green;
+        let waits_until = if is_same_stop { wait.end } else { green };
+        let end = (waits_until + Self::WAIT).min(green + Self::MAX_WAIT);
+        Verdict::Foul { foul: Foul::OnRed, wait: green..end }
+    }
 }
 
 #[cfg(test)]
-pub(super) mod tests {
-    use alloc::vec::Vec;
-
+mod tests {
+    use super::super::tests::{MICRO, dice, press};
+    use super::super::{Referee, Rule};
     use super::*;
+    use crate::action::Direction::Left;
 
-    const MICRO: Duration = Duration::from_micros(1);
-
-    pub(in crate::party) fn lights(game: u64, match_no: u16, secs: u8) -> Lights {
-        let settings = Settings::default().with_party(true).with_round_secs(secs);
-        Lights::of(RoomId::from_random(game), settings, RoundId { match_no, round_no: 3 }).unwrap()
-    }
-
-    #[test]
-    fn only_a_final_has_a_light() {
-        let game = RoomId::from_random(1);
-        let party = Settings::default().with_party(true);
-        assert_eq!(Lights::of(game, party, RoundId { match_no: 1, round_no: 2 }), None);
-        assert_eq!(
-            Lights::of(game, Settings::default(), RoundId { match_no: 1, round_no: 3 }),
-            None
-        );
-    }
-
-    /// Pages of different versions must agree on these times.
-    #[test]
-    fn the_stops_follow_from_the_game_and_the_match() {
-        let millis = |lights: Lights| {
-            let times = lights.stops().map(|stop| (stop.red.as_millis(), stop.green.as_millis()));
-            times.collect::<Vec<_>>()
-        };
-        assert_eq!(millis(lights(1, 1, 15)), [(3_153, 3_923), (7_538, 8_436), (11_370, 12_172)]);
-        assert_ne!(millis(lights(1, 1, 15)), millis(lights(1, 2, 15)));
-        assert_ne!(millis(lights(1, 1, 15)), millis(lights(2, 1, 15)));
+    fn lights(game: u64, secs: u64) -> Lights {
+        Lights::new(dice(game), Duration::from_secs(secs))
     }
 
     #[test]
     fn every_round_has_a_stop_and_ends_with_a_sprint() {
         for (game, secs) in (0..200).flat_map(|game| [5, 6, 15, 60].map(|secs| (game, secs))) {
-            let lights = lights(game, 1, secs);
+            let lights = lights(game, secs);
             let last = lights.stops().last().expect("there is a stop");
             assert!(last.green + SPRINT <= lights.length, "game {game}, {secs} s");
-            assert_eq!(lights.at(last.green).left, lights.length - last.green);
+            assert_eq!(
+                lights.signal_until(last.green),
+                (Signal::Light(Light::Green), lights.length)
+            );
         }
     }
 
     #[test]
     fn amber_warns_of_red() {
-        let lights = lights(1, 1, 15);
+        let lights = lights(1, 15);
         for Stop { amber, red, green } in lights.stops() {
-            assert_eq!(lights.at(amber - MICRO).light, Light::Green);
-            assert_eq!(lights.at(amber - MICRO).left, MICRO);
-
-            assert_eq!(lights.at(amber).light, Light::Amber);
-            assert_eq!(lights.at(amber).left, AMBER);
-
-            assert_eq!(lights.at(red).light, Light::Red);
-            assert_eq!(lights.at(red).left, green - red);
-
-            assert_eq!(lights.at(green).light, Light::Green);
+            assert_eq!(lights.signal_until(amber - MICRO), (Signal::Light(Light::Green), amber));
+            assert_eq!(lights.signal_until(amber), (Signal::Light(Light::Amber), amber + AMBER));
+            assert_eq!(lights.signal_until(red), (Signal::Light(Light::Red), green));
         }
+    }
+
+    #[test]
+    fn a_press_on_red_holds_the_player_back_for_a_second_of_green() {
+        let lights = lights(1, 15);
+        let stop = lights.stops().next().unwrap();
+        let mut referee = Referee::default();
+        let mut judge = |at| referee.judge(Rule::Light(lights), press(Left, at));
+
+        assert!(judge(stop.red - MICRO), "amber is only a warning");
+        assert!(!judge(stop.red));
+        assert!(!judge(stop.green + Lights::WAIT - MICRO));
+        assert!(judge(stop.green + Lights::WAIT));
+
+        assert_eq!(referee.fouls(), 1);
+    }
+
+    #[test]
+    fn each_stop_costs_two_seconds_at_most() {
+        let lights = lights(1, 15);
+        let mut referee = Referee::default();
+
+        for stop in lights.stops().take(2) {
+            assert!((0..5).all(|_| !referee.judge(Rule::Light(lights), press(Left, stop.red))));
+            assert_eq!(referee.held_for(stop.green), Some(Lights::MAX_WAIT));
+        }
+
+        assert_eq!(referee.fouls(), 10);
     }
 }

@@ -5,4 +5,5 @@ mod guard;
 mod lattice;
 mod parts;
 mod teams;
+mod twists;
 mod wire;

@@ -38,7 +38,7 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ben.press_alternately(3).await?;
         let rows = [ResultRow::of("Ana", 6, 6, 6), ResultRow::of("Ben", 3, 3, 3)];
         wait_for_result(players, "Ana wins round 1", 9, &rows).await?;
-        tv.wait_for_text("Next is the final. Double pot. Stop on red!").await?;
+        tv.wait_for_text("Next is the final. Double pot.").await?;
 
         ben.browser().script::<()>(STOP_AT_RED, vec![]).await?;
         ana.result().await?.next_round().await?;

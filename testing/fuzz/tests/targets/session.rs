@@ -149,11 +149,8 @@ fn delta(choices: &mut Choices) -> Delta {
 }
 
 fn settings(choices: &mut Choices) -> Settings {
-    let twist = [None, Some(Twist::Blind)];
-    Settings::new(1, 5)
-        .expect("in bounds")
-        .with_teams(choices.below(2) == 0)
-        .with_twist(twist[usize::from(choices.below(2))])
+    let twist = Twist::ALL.get(usize::from(choices.below(7))).copied();
+    Settings::new(1, 5).expect("in bounds").with_teams(choices.below(2) == 0).with_twist(twist)
 }
 
 fn reaction(choices: &mut Choices) -> Reaction {

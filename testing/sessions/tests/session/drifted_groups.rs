@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use game::party::Light;
 use game::settings::Settings;
+use game::twist::{Light, Signal};
 use game::{Control, Direction, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
@@ -122,8 +122,8 @@ impl Played {
         let now = session.room_time(clients.local(client));
         let Some(times) = session.playing_time().filter(|it| it.contains(&now)) else { return };
         self.steps += 1;
-        let light = session.lights().map(|it| it.at(now.saturating_since(times.start)).light);
-        if light != Some(Light::Red) {
+        let signal = session.rule().map(|rule| rule.signal(now.saturating_since(times.start)));
+        if signal != Some(Signal::Light(Light::Red)) {
             let key =
                 if self.presses.is_multiple_of(2) { Direction::Left } else { Direction::Right };
             clients.press(client, key, 1);

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use game::party::{Fouls, Light, RoundKind};
-use game::settings::Settings;
+use game::party::RoundKind;
+use game::settings::{Settings, Twist};
+use game::twist::{Light, Lights, Referee, Signal};
 use game::{Control, Direction, LateStart, Phase};
 use practice::Clients;
 use practice::clients::{config, player};
@@ -25,7 +26,8 @@ fn playing(players: usize, settings: Settings) -> Clients {
 
 fn start(clients: &mut Clients, control: Control) {
     clients.control(0, control);
-    clients.pass(Duration::from_millis(3_400));
+    let Phase::Countdown { left } = clients.snapshot(0).phase else { panic!("no round is called") };
+    clients.pass(left);
 }
 
 fn score(clients: &mut Clients, balanced: &[usize]) {
@@ -42,7 +44,7 @@ fn finish(clients: &mut Clients) {
 }
 
 fn pass_until_light(clients: &mut Clients, light: Light) {
-    let shows = |it: &Clients| it.snapshot(0).light().is_some_and(|signal| signal.light == light);
+    let shows = |it: &Clients| it.snapshot(0).signal() == Some(Signal::Light(light));
     clients.pass_until("the light", 5 * SECOND, shows);
 }
 
@@ -112,30 +114,33 @@ fn a_press_on_red_costs_a_second_of_green() {
     score(&mut clients, &[1, 1]);
 
     pass_until_light(&mut clients, Light::Red);
-    assert_eq!(clients.snapshot(1).light(), clients.snapshot(0).light());
+    assert_eq!(clients.snapshot(1).signal(), clients.snapshot(0).signal());
     clients.press(1, Direction::Left, 1);
 
     pass_until_light(&mut clients, Light::Green);
     score(&mut clients, &[2, 2]);
-    clients.pass(Fouls::COST);
+    clients.pass(Lights::WAIT);
     score(&mut clients, &[4, 4]);
     finish(&mut clients);
 
     let counts = clients.snapshot(0).players.into_iter().map(|it| (it.positive, it.negative));
     assert_eq!(counts.collect::<Vec<_>>(), [(7, 7), (5, 5)]);
-    let fouls = |client| clients.session(client).fouls().expect("it plays the final");
-    assert_eq!([0, 1].map(|client| fouls(client).presses()), [0, 1]);
-    assert_eq!([0, 1].map(|client| fouls(client).cost()), [Duration::ZERO, Fouls::COST]);
+    let fouls = |client| clients.session(client).referee().map(Referee::fouls);
+    assert_eq!([0, 1].map(fouls), [Some(0), Some(1)]);
 }
 
 #[test]
-fn a_session_is_woken_when_the_light_changes() {
-    let mut clients = playing(2, party(1));
-    for _ in 0..6 {
-        clients.pass(clients.snapshot(0).light().expect("it is a final").left - SECOND / 1_000);
-        let change = clients.local(0) + SECOND / 1_000;
-        assert!(clients.session(0).next_wake() <= Some(change));
-        clients.pass(SECOND / 1_000);
+fn a_session_is_woken_when_the_signal_changes() {
+    for twist in [Twist::Light, Twist::Arrow, Twist::Beat] {
+        let mut clients = playing(2, Settings::default().with_twist(Some(twist)));
+        for _ in 0..6 {
+            let snapshot = clients.snapshot(0);
+            let (rule, since_start) = snapshot.rule().zip(snapshot.since_start()).expect("it runs");
+            clients.pass(rule.next_change(since_start) - SECOND / 1_000);
+            let change = clients.local(0) + SECOND / 1_000;
+            assert!(clients.session(0).next_wake() <= Some(change));
+            clients.pass(SECOND / 1_000);
+        }
     }
 }
 
@@ -187,25 +192,21 @@ fn a_foul_costs_nothing_in_the_next_match() {
     pass_until_light(&mut clients, Light::Red);
     clients.press(1, Direction::Left, 1);
     finish(&mut clients);
-    assert_eq!(clients.session(1).fouls().map(Fouls::presses), Some(1));
+    assert_eq!(clients.session(1).referee().map(Referee::fouls), Some(1));
 
     clients.control(0, Control::Next);
     start(&mut clients, Control::Rematch(party(1)));
 
-    let fouls = clients.session(1).fouls().expect("it plays the final");
-    assert_eq!(fouls.presses(), 0);
-    assert_eq!(fouls.cost(), Duration::ZERO);
+    assert_eq!(clients.session(1).referee(), Some(&Referee::default()));
 }
 
 #[test]
-fn fouls_are_shown_only_in_a_final_that_the_player_plays() {
-    assert!(playing(2, party(2)).session(1).fouls().is_none());
-
+fn a_latecomer_sees_the_light_and_has_no_fouls() {
     let mut clients = playing(2, party(1));
     let latecomer = clients.join(config(2, Opening::Join), Duration::ZERO);
     clients.pass(SECOND);
 
     let session = clients.session(latecomer);
-    assert!(session.lights().is_some());
-    assert!(session.fouls().is_none());
+    assert!(session.rule().is_some());
+    assert!(session.referee().is_none());
 }

@@ -1,36 +1,35 @@
 //! How often the fastest of four wins a match, among the bots of a practice. Their paces differ by about a fifth,
-//! as those of people do. The bots play by the rules' pure functions, so that a thousand matches take a moment.
+//! as those of people do, and their attention and rhythm are independent of their paces. The bots play by the rules'
+//! pure functions, so that a thousand matches take a moment.
 
 use std::time::Duration;
 
 use game::Direction;
-use game::party::{self, Fouls, Lights, RoundKind};
+use game::party::{self, RoundKind};
 use game::rules::{self, Tally};
-use game::settings::Settings;
+use game::settings::{Settings, Twist};
 use game::stage::RoundId;
+use game::twist::{Press, Referee, Rule};
 use practice::{Attention, User};
 use seesaw_protocol::id::{PlayerId, RoomId};
+use seesaw_protocol::time::Instant;
 
 const MATCHES: u64 = 1_000;
 const LENGTH: Duration = Duration::from_secs(15);
 
 /// The presses of a round that count.
-fn play(
-    user: &mut User,
-    attention: &mut Attention,
-    late: Duration,
-    lights: Option<Lights>,
-) -> Tally {
+fn play(user: &mut User, attention: &mut Attention, late: Duration, rule: Option<Rule>) -> Tally {
     let mut at = user.start_round();
-    let mut fouls = Fouls::default();
+    let mut referee = Referee::default();
     let mut tally = Tally::default();
     while at < LENGTH {
-        if let Some(wait) = lights.and_then(|lights| attention.wait(lights, at)) {
+        if let Some(wait) = attention.wait(rule, at) {
             at += wait;
             continue;
         }
-        let (direction, pause) = user.press();
-        if at >= late && lights.is_none_or(|lights| fouls.judge(lights, at)) {
+        let (direction, pause) = attention.adapt(rule, at, user.press());
+        let press = Press { direction, since_start: at, at: Instant::from_micros(0) + at };
+        if at >= late && rule.is_none_or(|rule| referee.judge(rule, press)) {
             tally.positive += u64::from(direction == Direction::Right);
             tally.negative += u64::from(direction == Direction::Left);
         }
@@ -55,12 +54,12 @@ fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
     let mut largest = 0;
     for round_no in 1..=settings.rounds() {
         let round = RoundId { match_no: 1, round_no };
-        let lights = Lights::of(RoomId::from_random(seeds[0]), settings, round);
+        let rule = Rule::of(RoomId::from_random(seeds[0]), settings, round);
         let leaders = rules::leaders(&standings);
         let late = party::late_start(settings, round_no);
         let tallies = players.iter_mut().map(|(id, user, attention)| {
             let late = if leaders == [*id] { late } else { Duration::ZERO };
-            (*id, play(user, attention, late, lights))
+            (*id, play(user, attention, late, rule))
         });
         let tallies = tallies.collect();
         let kind = RoundKind::of(settings, round_no);
@@ -80,7 +79,7 @@ fn percent_won_by_the_fastest(settings: Settings) -> u64 {
         winners(settings, seeds).contains(&PlayerId::from_random(fastest))
     };
     let percent = (0..MATCHES).filter(is_won).count() as u64 * 100 / MATCHES;
-    println!("the fastest wins {percent} % of the matches");
+    println!("{settings:?}: the fastest wins {percent} % of the matches");
     percent
 }
 
@@ -99,6 +98,22 @@ fn the_fastest_of_four_wins_most_classic_matches() {
 }
 
 #[test]
-fn the_fastest_of_four_wins_a_little_more_than_half_of_the_party_matches() {
+fn the_fastest_of_four_wins_a_little_more_than_half_of_the_party_matches_without_mix() {
     assert!((50..=65).contains(&percent_won_by_the_fastest(Settings::default().with_party(true))));
+}
+
+#[test]
+fn mix_takes_more_party_matches_from_the_fastest_of_four() {
+    let party = Settings::default().with_party_switched(true);
+    assert!((25..=48).contains(&percent_won_by_the_fastest(party)));
+}
+
+#[test]
+fn speed_matters_less_in_each_twist_and_hardly_at_all_with_the_beat() {
+    let percent =
+        |twist| percent_won_by_the_fastest(Settings::default().with_rounds(1).with_twist(twist));
+    let plain = percent(None);
+    assert!(percent(Some(Twist::Light)) < plain);
+    assert!(percent(Some(Twist::Arrow)) < plain);
+    assert!(percent(Some(Twist::Beat)) < 40);
 }

@@ -3,13 +3,14 @@
 
 use core::time::Duration;
 
-use game::party::{self, Light};
 use game::stage::{RoundId, Stage};
 use game::{Action, Direction, GameEvent, Session, Writer};
+use game::{party, twist};
 use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::Input;
 use seesaw_room::engine::Transfer;
 
+use super::TwistedPresses;
 use crate::counts::counts_of;
 use crate::ids::TabId;
 use crate::violation::Violation;
@@ -39,10 +40,11 @@ impl BeforeInput {
         action: &Action,
         loaded_at: Instant,
         now: Instant,
+        twisted: &mut TwistedPresses,
     ) -> Self {
         let press = match *action {
             Action::Press { direction, at } => {
-                let due = due(session, direction, at.min(now), loaded_at);
+                let due = due(session, direction, at.min(now), loaded_at, twisted);
                 Some(Press { due, total: total(session) })
             }
             _ => None,
@@ -91,15 +93,14 @@ impl BeforeInput {
 /// The round and the direction in which a press at the local time `at` must count, or `None` if it must not count.
 ///
 /// This applies the rules again, independently of the session: the time lies within the round, the player is in the
-/// roster, and the player's count is not closed.
-///
-/// Three things are taken from the session: whether the player leads and so starts late, the light of a final, and the
-/// player's fouls.
+/// roster, the player's count is not closed, and the round's twist allows the press. Only whether the player leads, and
+/// so starts late, is taken from the session.
 fn due(
     session: &Session,
     key: Direction,
     at: Instant,
     loaded_at: Instant,
+    twisted: &mut TwistedPresses,
 ) -> Option<(RoundId, Direction)> {
     let me = session.replica().player;
     let state = session.state();
@@ -124,10 +125,15 @@ fn due(
     let since_start = room_time.saturating_since(times.start);
     let awaits_late_start = since_start < party::late_start(record.settings, record.round.round_no)
         && session.snapshot(at).starts_late;
-    let is_red = session.lights().is_some_and(|lights| lights.at(since_start).light == Light::Red);
-    let is_held = session.fouls().is_some_and(|fouls| fouls.held_for(since_start).is_some());
-    if awaits_late_start || is_red || is_held {
+    if awaits_late_start {
         return None;
+    }
+    if let Some(rule) = session.rule() {
+        let press = twist::Press { direction: key, since_start, at };
+        let is_allowed = twisted.judge((record.round, session.replica()), rule, length, press);
+        if !is_allowed {
+            return None;
+        }
     }
 
     let page_age = at.saturating_since(loaded_at);

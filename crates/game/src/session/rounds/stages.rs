@@ -21,6 +21,7 @@ use crate::snapshot::StartGate;
 use crate::stage::{RoundId, Stage, StageRecord};
 use crate::state::{GameState, following_round};
 use crate::team::Team;
+use crate::twist;
 use crate::{limits, order, rules};
 use seesaw_room::Presence;
 
@@ -94,8 +95,9 @@ fn next_round(
     }
     let roster = present_players(state, presence);
     let teams = assign_teams(state, record, &roster);
-    let stage = Stage::Round { starts_at: next_start(now), roster };
     let round = following_round(record);
+    let starts_at = next_start(now) + twist::reading_time(record.settings, round.round_no);
+    let stage = Stage::Round { starts_at, roster };
     Some(StageRecord { round, teams, next_at: None, stage, ..record.clone() })
 }
 

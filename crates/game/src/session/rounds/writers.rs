@@ -8,9 +8,9 @@ use seesaw_protocol::time::Instant;
 
 use super::rhythm::Rhythm;
 use crate::limits;
-use crate::party::Fouls;
 use crate::stage::RoundId;
 use crate::state::GameState;
+use crate::twist::Referee;
 use crate::writer::Writer;
 
 /// All that this page knows of its own presses in one round.
@@ -18,7 +18,7 @@ use crate::writer::Writer;
 pub(super) struct OwnRound {
     pub(super) writer: Writer,
     pub(super) rhythm: Rhythm,
-    pub(super) fouls: Fouls,
+    pub(super) referee: Referee,
     /// Until when this is kept if the state has lost the writer's entries.
     expires_at: Instant,
 }
@@ -78,7 +78,7 @@ impl Writers {
         self.0.push(OwnRound {
             writer: make(),
             rhythm: Rhythm::default(),
-            fouls: Fouls::default(),
+            referee: Referee::default(),
             expires_at: now + limits::OWN_ENTRIES,
         });
         self.0.last().map(|own| &own.writer)

@@ -13,7 +13,7 @@ use crate::delta::Delta;
 use crate::message::{Message, Report};
 use crate::session::replication::Replication;
 use crate::stage::{RoundId, Stage, StageRecord};
-use crate::{Action, Control, Direction, GameEvent, Session, Snapshot, limits};
+use crate::{Action, Control, Direction, GameEvent, Session, Snapshot, limits, twist};
 
 /// A session whose peers say what the test lets them say. Its game begins in the lobby.
 pub(super) type Script = seesaw_room::testing::Script<Session>;
@@ -89,7 +89,8 @@ impl Play for Script {
     fn in_round(mut self) -> Self {
         if self.session.is_host() {
             self.control(Control::Start);
-            self.pass(limits::COUNTDOWN_LEAD + limits::COUNTDOWN);
+            let reading_time = twist::reading_time(self.snapshot().settings, 1);
+            self.pass(limits::COUNTDOWN_LEAD + limits::COUNTDOWN + reading_time);
         } else {
             let starts_at = self.session.room_time(self.now);
             let roster = self.session.leadership().presence.to_vec();

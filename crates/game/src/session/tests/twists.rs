@@ -1,9 +1,63 @@
 //! The twists in a session.
 
+use seesaw_protocol::handshake::Side;
 use seesaw_room::{Config, Opening};
 
-use super::{Play, Script, config};
-use crate::settings::Settings;
+use super::{Play, SECOND, Script, config, hello};
+use crate::settings::{Settings, Twist};
+use crate::twist::Signal;
+use crate::{Action, Control, Direction, Phase, limits};
+
+/// The host of two players, in the lobby of a match with this twist.
+fn lobby(twist: Twist) -> Script {
+    let mut script = Script::host(1);
+    script.connect(Side::Answerer, &hello(1, None));
+    script.control(Control::Settings(Settings::default().with_twist(Some(twist))));
+    script
+}
+
+fn own_presses(script: &Script) -> u64 {
+    let snapshot = script.snapshot();
+    let me = snapshot.player(snapshot.me).unwrap();
+    me.positive + me.negative
+}
+
+#[test]
+fn only_a_twisted_round_has_a_longer_countdown() {
+    for (twist, secs) in [(Twist::Blind, 3), (Twist::Mix, 3), (Twist::Beat, 6)] {
+        let mut script = lobby(twist);
+
+        script.control(Control::Start);
+
+        let left = limits::COUNTDOWN_LEAD + secs * SECOND;
+        assert_eq!(script.snapshot().phase, Phase::Countdown { left }, "{twist:?}");
+    }
+}
+
+#[test]
+fn only_the_side_of_the_arrow_counts() {
+    let mut script = lobby(Twist::Arrow).in_round();
+    let Some(Signal::Arrow(side)) = script.snapshot().signal() else { panic!("there is no arrow") };
+
+    script.press(side.opposite());
+    assert_eq!(own_presses(&script), 0);
+
+    script.press(side);
+    assert_eq!(own_presses(&script), 1);
+}
+
+#[test]
+fn the_beat_is_judged_by_time_stamps_however_late_a_slow_page_handles_them() {
+    let mut script = lobby(Twist::Beat).in_round();
+    let start = script.now;
+    script.pass(2 * SECOND);
+
+    for at in [start, start + SECOND / 2, start + SECOND] {
+        script.act(Action::Press { direction: Direction::Left, at });
+    }
+
+    assert_eq!(own_presses(&script), 3);
+}
 
 /// Version 0.1.15 saved these sessions of a host in its lobby.
 #[test]

@@ -1,0 +1,106 @@
+//! Applies the rule of a round to one player's presses.
+
+use core::ops::Range;
+use core::time::Duration;
+
+use seesaw_protocol::time::Instant;
+
+use super::Rule;
+use crate::action::Direction;
+
+/// A press in a running round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Press {
+    /// The key.
+    pub direction: Direction,
+    /// The time since the start of the round, by the room's clock.
+    pub since_start: Duration,
+    /// The time stamp of the key's event. Unlike the room's clock, the page's own clock is never corrected.
+    pub at: Instant,
+}
+
+/// A press that breaks the rule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Foul {
+    /// The light was red.
+    OnRed,
+    /// The arrow showed the other side, and the grace was over.
+    WrongSide,
+    /// The press came less than a beat after the previous press.
+    TooFast,
+    /// The press came more than a beat after the previous press.
+    TooSlow,
+}
+
+/// What a twist makes of a press, before a running wait is considered.
+pub(super) enum Verdict {
+    Counts,
+    /// The press does not count, and costs nothing.
+    Ignored,
+    /// The press does not count. Nor does any press within the `wait`, which replaces an earlier wait.
+    Foul {
+        foul: Foul,
+        wait: Range<Duration>,
+    },
+}
+
+/// The record of one player's presses in a twisted round. Times are those since the start of the round.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Referee {
+    previous: Option<Press>,
+    wait: Range<Duration>,
+    last_foul: Option<Foul>,
+    fouls: u32,
+    refused: u32,
+}
+
+impl Referee {
+    /// Records a press, and returns whether it counts.
+    pub fn judge(&mut self, rule: Rule, press: Press) -> bool {
+        let verdict = match rule {
+            Rule::Light(lights) => lights.judge(press, &self.wait),
+            Rule::Arrow(arrows) => arrows.judge(press),
+            Rule::Beat(beats) => beats.judge(press, self.previous),
+        };
+        self.previous = Some(press);
+
+        match verdict {
+            Verdict::Counts if self.held_for(press.since_start).is_none() => {
+                self.last_foul = None;
+                return true;
+            }
+            Verdict::Counts | Verdict::Ignored => {}
+            Verdict::Foul { foul, wait } => {
+                self.last_foul = Some(foul);
+                self.fouls = self.fouls.saturating_add(1);
+                self.wait = wait;
+            }
+        }
+        self.refused = self.refused.saturating_add(1);
+        false
+    }
+
+    /// How many presses have broken the rule.
+    #[must_use]
+    pub const fn fouls(&self) -> u32 {
+        self.fouls
+    }
+
+    /// How many presses have not counted: the fouls, and the presses during a wait or a grace.
+    #[must_use]
+    pub const fn refused(&self) -> u32 {
+        self.refused
+    }
+
+    /// The latest foul, unless a press has counted since.
+    #[must_use]
+    pub const fn last_foul(&self) -> Option<Foul> {
+        self.last_foul
+    }
+
+    /// How much is left of the wait that a foul has cost; `None` if no wait is running.
+    #[must_use]
+    pub fn held_for(&self, since_start: Duration) -> Option<Duration> {
+        self.wait.contains(&since_start).then(|| self.wait.end - since_start)
+    }
+}
