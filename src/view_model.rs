@@ -74,7 +74,7 @@ pub(crate) use shared::wakefulness::Wakefulness;
 /// Snapshots and statistics for the tests of other folders.
 #[cfg(test)]
 pub(crate) mod tests {
-    pub(crate) use super::results::scorecard::tests::scorecard;
+    pub(crate) use super::results::scorecard::tests::podium_after;
     pub(crate) use super::shared::player::tests::snapshot;
     pub(crate) use super::shared::statistics::tests::statistics_at;
 }

@@ -8,7 +8,7 @@ use seesaw_room::engine::Engine;
 use seesaw_room::transport::{Transport, WebRtc};
 
 use crate::browser::address;
-use crate::view_model::{Contact, GameView, Obstacle, Penalty, Scorecard};
+use crate::view_model::{Contact, GameView, Obstacle, Penalty};
 
 /// Builds the view for `now`: the session's snapshot, and the details that the pages need besides.
 pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> GameView {
@@ -28,8 +28,7 @@ pub(super) fn read(engine: &Engine<Session>, contact: Contact, now: Instant) -> 
         last_foul: referee.last_foul(),
         is_held: snapshot.since_start().and_then(|time| referee.held_for(time)).is_some(),
     });
-    let scorecard = Scorecard::of(state, &snapshot);
-    let local_view = GameView { penalty, scorecard, ..snapshot.into() };
+    let local_view = GameView { penalty, ..snapshot.into() };
     let Some(transport) = engine.transport() else {
         // The remaining details concern the network, which a practice or a duel does not have.
         return local_view;

@@ -26,14 +26,13 @@ pub(super) fn draw(
     let snapshot = &view.snapshot;
     let shareable_origin = game_page.window_state.shareable_origin.as_deref();
     let on_control = ctx.link().callback(Msg::Control);
-    let scorecard = || view.scorecard.clone();
     // Only an online game has reactions.
     let reaction_switch = || game_page.is_online(ctx).then(|| reactions(ctx));
 
     match shown.page() {
         _ if props.mode.is_display() && view.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.mode.is_display() => html! {
-            <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()}
+            <Tv {snapshot} canvas={driver.canvas()}
                 link={sharing::game_link(snapshot.invitation, shareable_origin)} />
         },
         Page::Result | Page::Podium if view.is_undecided => {
@@ -44,10 +43,10 @@ pub(super) fn draw(
         }
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
-                fouls={view.penalty.fouls} scorecard={scorecard()} reaction_switch={reaction_switch()} {on_control} />
+                fouls={view.penalty.fouls} reaction_switch={reaction_switch()} {on_control} />
         },
         Page::Podium => html! {
-            <Podium {snapshot} scorecard={scorecard()} reaction_switch={reaction_switch()}
+            <Podium {snapshot} reaction_switch={reaction_switch()}
                 challenge={challenge_sheet(game_page, playing.challenge(), words.challenge_of_match())} {on_control} />
         },
         _ if shown.mode() == GameMode::Duel => {

@@ -19,8 +19,6 @@ const AWARDS: usize = 3;
 #[derive(PartialEq, Properties)]
 pub(crate) struct PodiumProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    #[prop_or_default]
-    pub(crate) scorecard: Scorecard,
     /// The switch for reactions; `None` in a duel, which has neither reactions nor a choice of rules.
     pub(crate) reaction_switch: Option<Html>,
     /// The way to challenge a friend with this player's best round.
@@ -32,11 +30,12 @@ pub(crate) struct PodiumProps {
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let words = use_words();
-    let PodiumProps { snapshot, scorecard: card, reaction_switch, challenge, on_control } = props;
+    let PodiumProps { snapshot, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
+    let card = Scorecard::of(snapshot);
     let is_online = reaction_switch.is_some();
     let (place, distance) = text::own_place(words, snapshot).unzip();
-    let note = text::came_close(words, snapshot, card).or(distance.flatten());
+    let note = text::came_close(words, snapshot).or(distance.flatten());
     let label = text::without_host(words, words.start_without(), snapshot)
         .unwrap_or(words.play_again().into());
     let again = (label.into(), Control::Rematch(snapshot.settings));
@@ -77,7 +76,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 </div>
             </div>
             <div class="honours">
-                { awards(words, snapshot, card, AWARDS) }
+                { awards(words, snapshot, AWARDS) }
                 <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 if is_online {
                     { count_for_world(snapshot) }
@@ -89,7 +88,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     }
 }
 
-fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
+fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: Scorecard<'_>) -> Html {
     // Between teams the points decide nothing.
     let columns: &[_] = match snapshot.teams {
         Some(_) => &[Column::Total],
@@ -106,7 +105,7 @@ fn numbers(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
             if snapshot.late > 0 {
                 <p class="why">{ text::fill_in(words.late(), &[], &[snapshot.late]) }</p>
             }
-            { awards(words, snapshot, card, usize::MAX) }
+            { awards(words, snapshot, usize::MAX) }
             { match_chart(words, snapshot) }
         </Sheet>
     }

@@ -24,8 +24,6 @@ pub(crate) struct RoundResultProps {
     /// This player's presses on red.
     #[prop_or_default]
     pub(crate) fouls: u32,
-    #[prop_or_default]
-    pub(crate) scorecard: Scorecard,
     /// The switch for reactions; `None` in a duel, where nobody would see them or get ready.
     pub(crate) reaction_switch: Option<Html>,
     /// Further links.
@@ -71,7 +69,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
                     }
                 </div>
             </div>
-            { standing(words, snapshot, &props.scorecard) }
+            { standing(words, snapshot, Scorecard::of(snapshot)) }
             { rest(words) }
             { confetti(snapshot) }
         </Frame>

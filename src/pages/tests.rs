@@ -131,7 +131,7 @@ fn snapshot(phase: Phase) -> Snapshot {
         settings: Settings::default(),
         match_no: 1,
         round: 1,
-        outcomes: Vec::new(),
+        result: game::result::MatchResult::default(),
         players: vec![player(0, "Ana", 2, 4), player(1, "Ben", 5, 4)],
         away: game::Away::default(),
         contradicted: vec![],

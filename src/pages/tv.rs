@@ -30,16 +30,16 @@ pub(crate) struct TvProps {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) canvas: Canvas,
     pub(crate) link: SharedLink,
-    pub(crate) scorecard: Scorecard,
 }
 
 /// The page of a display, for each page that players see.
 #[component]
-pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Html {
+pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
     let words = use_words();
     let canvas_element = use_canvas(canvas);
     let room = use_room();
     let has_code = room.code.is_some();
+    let scorecard = Scorecard::of(snapshot);
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(words, snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
@@ -134,20 +134,20 @@ fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
             <div class="title">{ winners_heading(words, snapshot) }{ dots(snapshot) }</div>
             { line_up(words, snapshot) }
             <Verdict {snapshot} omits_pot={is_party} />
-            <div class="list">{ standing(words, snapshot, &Scorecard::default()) }{ omitted(words, snapshot) }</div>
+            <div class="list">{ standing(words, snapshot, Scorecard::default()) }{ omitted(words, snapshot) }</div>
             { confetti(snapshot) }
         </>
     }
 }
 
-fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
+fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: Scorecard<'_>) -> Html {
     let rows = snapshot.teams.map_or_else(|| view_model::ranking(snapshot).len(), |it| it.len());
     // A single round has no scorecard. Its ranking lists the players who may have no step.
     let has_list = !card.is_empty() || rows > 3;
     let room =
         if has_list { (LIST_ROWS.saturating_sub(rows) / 2).clamp(1, AWARDS) } else { AWARDS };
     let layout =
-        (view_model::awards(snapshot, card).is_empty() && !has_list).then_some("without-honours");
+        (view_model::awards(snapshot).is_empty() && !has_list).then_some("without-honours");
     html! {
         <>
             <div class={classes!("title", layout)}>{ winners_heading(words, snapshot) }</div>
@@ -161,7 +161,7 @@ fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
             <div class="honours">
                 { has_list.then(|| standing(words, snapshot, card)) }
                 { omitted(words, snapshot) }
-                { awards(words, snapshot, card, room) }
+                { awards(words, snapshot, room) }
             </div>
             { confetti(snapshot) }
         </>

@@ -68,12 +68,9 @@ pub(crate) fn place_in_a_line(words: &Words, snapshot: &Snapshot) -> Option<Stri
 
 /// Tells a player who has not won the match which rounds were close. `None` if none was.
 #[must_use]
-pub(crate) fn came_close(
-    words: &Words,
-    snapshot: &Snapshot,
-    scorecard: &Scorecard,
-) -> Option<String> {
-    let rounds: Vec<_> = scorecard.close_rounds(snapshot).iter().map(u8::to_string).collect();
+pub(crate) fn came_close(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let rounds = Scorecard::of(snapshot).close_rounds(snapshot);
+    let rounds: Vec<_> = rounds.iter().map(u8::to_string).collect();
     let has_won = view_model::has_won(snapshot, view_model::winners(snapshot), snapshot.me);
     if has_won || rounds.is_empty() {
         return None;
@@ -190,11 +187,9 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Vec<Step> {
     };
     let scores = team_numbers(words, teams.map(|team| team.per_head));
     let step = |team: Team| {
-        let per_head = teams[team as usize].per_head;
-        let is_second = teams.iter().any(|other| other.per_head > per_head);
         let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
         Step {
-            place: 1 + u32::from(is_second),
+            place: if teams[team as usize].won { 1 } else { 2 },
             name: words.team_name(team).into(),
             number: fill(words.score_of(), &[&scores[team as usize]]),
             tie_break: None,
@@ -209,7 +204,7 @@ fn step_of(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> Step 
     let is_tied = |other: &PlayerSnapshot| {
         other.points == player.points && other.rank > 0 && other.rank != player.rank
     };
-    let (number, tie_break) = match snapshot.outcomes.len() {
+    let (number, tie_break) = match snapshot.result.rounds.len() {
         1 => (score, None),
         _ => (points(words, player.points), snapshot.players.iter().any(is_tied).then_some(score)),
     };
@@ -234,7 +229,7 @@ mod tests {
 
     use super::*;
     use crate::text::language::tests::words_of;
-    use crate::view_model::tests::{scorecard, snapshot};
+    use crate::view_model::tests::{podium_after, snapshot};
 
     fn own(snapshot: &Snapshot) -> String {
         let words = &Words::english();
@@ -299,19 +294,15 @@ mod tests {
     #[test]
     fn only_a_loser_is_told_of_close_rounds() {
         let words = &Words::english();
-        let card = scorecard(&[&[35, 36], &[18, 35], &[30, 32]]);
-        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
-        snapshot.phase = Phase::Podium { winners: vec![snapshot.players[1].id] };
+        let told = |rounds: &[&[u64]]| {
+            came_close(words, &podium_after(snapshot(&[("Ana", 0), ("Ben", 0)]), rounds))
+        };
         assert_eq!(
-            came_close(words, &snapshot, &card).unwrap(),
+            told(&[&[35, 36], &[18, 35], &[30, 32]]).unwrap(),
             "You came close in rounds 1 and 3"
         );
-        assert_eq!(
-            came_close(words, &snapshot, &scorecard(&[&[35, 36][..]; 5])).unwrap(),
-            "You came close in rounds 1, 2, 3, 4 and 5"
-        );
-        snapshot.phase = Phase::Podium { winners: vec![snapshot.me] };
-        assert_eq!(came_close(words, &snapshot, &card), None);
+        assert_eq!(told(&[&[35, 36][..]; 5]).unwrap(), "You came close in rounds 1, 2, 3, 4 and 5");
+        assert_eq!(told(&[&[35, 36], &[50, 35]]), None);
     }
 
     #[test]

@@ -125,7 +125,7 @@ pub(crate) fn best_before(words: &Words, progress: &Progress) -> Option<String> 
 
 /// The sentence of an award for the player of this name.
 #[must_use]
-pub(crate) fn award(words: &Words, award: Award, name: &str, card: &Scorecard) -> String {
+pub(crate) fn award(words: &Words, award: Award, name: &str, card: Scorecard<'_>) -> String {
     let rounds: Vec<_> = award.deed.rounds(award.player, card).iter().map(u8::to_string).collect();
     let template = match award.deed {
         Deed::PhotoFinish => words.award_photo_finish(),
@@ -222,13 +222,14 @@ mod tests {
             (Deed::SteadiestHand, "Ana was the steadiest: 7\u{202f}% in balance."),
         ] {
             let earned = Award { player: PlayerId::from_random(0), deed, number: 7 };
-            assert_eq!(award(&Words::english(), earned, "Ana", &Scorecard::default()), sentence);
+            assert_eq!(award(&Words::english(), earned, "Ana", Scorecard::default()), sentence);
         }
     }
 
     #[test]
     fn an_award_names_all_its_rounds() {
-        let card = view_model::tests::scorecard(&[&[40, 39], &[40, 38], &[59, 60]]);
+        let players = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let podium = view_model::tests::podium_after(players, &[&[40, 39], &[40, 38], &[59, 60]]);
         for (player, deed, number, sentence) in [
             (0, Deed::WonRound, 2, "Jo won rounds 1 and 2."),
             (1, Deed::WonRound, 1, "Jo won round 3."),
@@ -236,7 +237,7 @@ mod tests {
             (1, Deed::CameClose, 2, "Jo almost won rounds 1 and 2."),
         ] {
             let earned = Award { player: PlayerId::from_random(player), deed, number };
-            assert_eq!(award(&Words::english(), earned, "Jo", &card), sentence);
+            assert_eq!(award(&Words::english(), earned, "Jo", Scorecard::of(&podium)), sentence);
         }
     }
 

@@ -22,7 +22,7 @@ pub(crate) struct Cell {
 pub(crate) struct ScorecardText<'a> {
     pub(crate) words: &'a Words,
     pub(crate) snapshot: &'a Snapshot,
-    pub(crate) card: &'a Scorecard,
+    pub(crate) card: Scorecard<'a>,
 }
 
 impl ScorecardText<'_> {
@@ -58,8 +58,7 @@ impl ScorecardText<'_> {
         if !self.shows_points() {
             return entries.map(|entry| cell(entry, |it| it.score.to_string())).collect();
         }
-        let earned = entries.zip(self.card.points(player, self.snapshot));
-        let rounds = earned.map(|(entry, points)| cell(entry, |_| format!("+{points}")));
+        let rounds = entries.map(|entry| cell(entry, |it| format!("+{}", it.points)));
         rounds.chain([Cell { number: player.points.to_string(), ..Cell::default() }]).collect()
     }
 
@@ -69,7 +68,7 @@ impl ScorecardText<'_> {
             own
         };
         let mut cells = Vec::new();
-        for (round, entry) in self.card.rounds().zip(self.card.of_team(team, self.snapshot)) {
+        for (round, entry) in self.card.rounds().zip(self.card.of_team(team)) {
             cells.push(Cell { counts_double: self.is_final(round), ..cell(entry, average) });
         }
         if self.has_totals()
@@ -86,7 +85,7 @@ impl ScorecardText<'_> {
         if !self.is_on_podium() || self.has_totals() {
             return None;
         }
-        Some(self.snapshot.outcomes.iter().map(|(_, outcome)| outcome.pot).collect())
+        Some(self.snapshot.result.rounds.iter().map(|round| round.outcome.pot).collect())
     }
 
     /// What a reader must know to add up a row, if anything.
@@ -103,7 +102,7 @@ impl ScorecardText<'_> {
         if has_final {
             sentences.push(self.words.final_counts_double());
         }
-        let entries = self.card.of_team(Team::Left, self.snapshot);
+        let entries = self.card.of_team(Team::Left);
         if entries.iter().flatten().any(|it| is_rounded(it.score) || is_rounded(it.against)) {
             sentences.push(self.words.averages_are_rounded());
         }
@@ -134,38 +133,31 @@ fn cell(entry: Option<Entry>, number: impl FnOnce(Entry) -> String) -> Cell {
 
 #[cfg(test)]
 mod tests {
-    use game::TeamSnapshot;
-    use game::rules::Outcome;
+    use game::settings::Settings;
 
     use super::*;
-    use crate::view_model::tests::{scorecard, snapshot};
+    use crate::view_model::tests::{podium_after, snapshot};
 
-    /// The podium of a Party match of two rounds.
-    fn podium() -> Snapshot {
+    /// The players of a Party match of two rounds.
+    fn party() -> Snapshot {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0), ("Dan", 0)]);
-        snapshot.phase = Phase::Podium { winners: Vec::new() };
         snapshot.settings = snapshot.settings.with_party(true).with_rounds(2);
-        snapshot.outcomes =
-            [42, 84].map(|pot| (snapshot.round_id(), Outcome { winners: Vec::new(), pot })).into();
-        snapshot.players[0].points = 70;
         snapshot
     }
 
-    /// The same for Ana against all others.
-    fn podium_of_teams(totals: [u64; 2]) -> Snapshot {
-        let mut snapshot = podium();
+    /// The podium of Ana against all others.
+    fn podium_of_teams(settings: Settings, rounds: &[&[u64]]) -> Snapshot {
+        let mut snapshot = Snapshot { settings, ..party() };
         for player in &mut snapshot.players {
             player.team = Some(if player.host { Team::Left } else { Team::Right });
         }
-        snapshot.teams = Some(
-            totals.map(|match_per_head| TeamSnapshot { match_per_head, ..TeamSnapshot::default() }),
-        );
-        snapshot
+        podium_after(snapshot, rounds)
     }
 
     /// The headings, the row of Ana or her team, and the note.
-    fn table(snapshot: &Snapshot, rounds: &[&[u64]]) -> [String; 3] {
-        let text = ScorecardText { words: &Words::english(), snapshot, card: &scorecard(rounds) };
+    fn table(snapshot: &Snapshot) -> [String; 3] {
+        let card = Scorecard::of(snapshot);
+        let text = ScorecardText { words: &Words::english(), snapshot, card };
         let ana = &snapshot.players[0];
         let row = ana.team.map_or_else(|| text.of_player(ana), |team| text.of_team(team));
         let written = |cell: Cell| cell.number + if cell.counts_double { "×2" } else { "" };
@@ -175,34 +167,32 @@ mod tests {
 
     #[test]
     fn a_team_that_wins_by_its_final_has_a_row_that_adds_up() {
-        let shown = table(&podium_of_teams([54_000_000, 53_000_000]), &[&[20, 25], &[17, 14]]);
+        let shown = table(&podium_of_teams(party().settings, &[&[20, 25], &[17, 14]]));
         assert_eq!(shown, ["1 Final Total", "20 17×2 54", "The final counts double."]);
     }
 
     #[test]
     fn nothing_is_doubled_in_a_classic_match_or_in_one_that_ended_before_its_final() {
-        let mut snapshot = podium_of_teams([37_000_000, 39_000_000]);
-        for settings in [snapshot.settings.with_party(false), snapshot.settings.with_rounds(3)] {
-            snapshot.settings = settings;
-            assert_eq!(table(&snapshot, &[&[20, 25], &[17, 14]]), ["1 2 Total", "20 17 37", ""]);
+        for settings in [party().settings.with_party(false), party().settings.with_rounds(3)] {
+            let podium = podium_of_teams(settings, &[&[20, 25], &[17, 14]]);
+            assert_eq!(table(&podium), ["1 2 Total", "20 17 37", ""]);
         }
     }
 
     #[test]
     fn thirds_that_miss_their_total_by_a_hundredth_are_called_rounded() {
-        let [.., note] = table(&podium_of_teams([12_000_000, 13_000_000]), &[&[4, 4, 4, 5][..]; 2]);
+        let [.., note] = table(&podium_of_teams(party().settings, &[&[4, 4, 4, 5][..]; 2]));
         assert_eq!(note, "The final counts double. Averages are rounded.");
     }
 
     #[test]
     fn a_players_party_points_add_up_on_the_podium_and_are_secret_before_it() {
-        let mut snapshot = podium();
-        let rounds: &[&[u64]] = &[&[12, 30], &[11, 10]];
+        let mut snapshot = podium_after(party(), &[&[12, 30], &[11, 10]]);
         assert_eq!(
-            table(&snapshot, rounds),
+            table(&snapshot),
             ["1 Final Points", "+14 +56 70", "The final had a double pot."]
         );
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
-        assert_eq!(table(&snapshot, rounds), ["1 Final", "12 11", ""]);
+        assert_eq!(table(&snapshot), ["1 Final", "12 11", ""]);
     }
 }

@@ -2,10 +2,10 @@
 //! about that player, and a shared screen about the leader.
 
 use game::party::RoundKind;
-use game::team::Team;
 use game::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use super::number::{points, team_numbers};
+use super::place::names;
 use super::show::final_rule;
 use super::{Words, fill, fill_in, late_start, listing, name};
 use crate::view_model::{self, Gap, Goal};
@@ -88,10 +88,8 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
         }
         _ if leader.number == 0 => words.nobody_has_scored().into(),
         _ if lead == 0 => {
-            let is_level = |it: &&PlayerSnapshot| it.plays && it.points == leader.number;
-            let level =
-                snapshot.players.iter().filter(is_level).map(|it| name(words, snapshot, it));
-            fill(words.are_level(), &[&listing(words, &level.collect::<Vec<_>>())])
+            let level = names(words, snapshot, &snapshot.result.winners);
+            fill(words.are_level(), &[&listing(words, &level)])
         }
         Some(_) => fill(words.own_lead(), &[&points(words, lead)]),
         None => fill(words.leads_by(), &[&leaders_name, &points(words, lead)]),
@@ -100,7 +98,7 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
 
 fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
     let [left, right] = teams.map(|team| team.match_per_head);
-    let leader = if right > left { Team::Right } else { Team::Left };
+    let [leader, _] = view_model::better_first([left, right]);
     let [.., lead] = team_numbers(words, [left, right]);
     match reader(snapshot).and_then(|me| Some((me, me.team?))) {
         _ if left == 0 && right == 0 => words.nobody_has_scored().into(),
@@ -143,12 +141,28 @@ fn reader(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
 
 #[cfg(test)]
 mod tests {
-    use game::Phase;
+    use game::result::PlayerStanding;
+    use game::rules::{self, Standing};
+    use game::team::Team;
     use seesaw_protocol::id::PlayerId;
 
     use super::*;
     use crate::text::language::tests::words_of;
     use crate::view_model::tests::snapshot;
+
+    fn set_points(snapshot: &mut Snapshot, points: &[u64]) {
+        let standing = |&points| Standing { points, ..Standing::default() };
+        let standings: Vec<_> = points.iter().map(standing).collect();
+        let places = rules::match_ranks(&standings);
+        snapshot.result = game::result::MatchResult::default();
+        for ((player, standing), place) in snapshot.players.iter_mut().zip(standings).zip(places) {
+            player.points = standing.points;
+            snapshot.result.standings.push(PlayerStanding { id: player.id, standing, place });
+            if place == 1 && standing.points > 0 {
+                snapshot.result.winners.push(player.id);
+            }
+        }
+    }
 
     /// Ben has won the second of three rounds, and Ana still leads.
     fn result(reader: u64) -> Snapshot {
@@ -156,8 +170,7 @@ mod tests {
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
         snapshot.me = PlayerId::from_random(reader);
         snapshot.round = 2;
-        snapshot.players[0].points = 149;
-        snapshot.players[1].points = 170;
+        set_points(&mut snapshot, &[149, 170]);
         snapshot.players[1].rank = 2;
         snapshot.pot = 149;
         snapshot
@@ -171,9 +184,7 @@ mod tests {
     #[test]
     fn the_spoken_standings_name_the_leaders_and_the_reader_but_not_before_the_podium() {
         let mut game = snapshot(&["Ana", "Ben", "Cy", "Dan", "Eva"].map(|name| (name, 1)));
-        for (player, points) in game.players.iter_mut().zip([0, 13, 20, 5, 7]) {
-            player.points = points;
-        }
+        set_points(&mut game, &[0, 13, 20, 5, 7]);
         let spoken = |last| {
             let phase = Phase::Result { winners: Vec::new(), last };
             spoken_standings(&Words::english(), &Snapshot { phase, ..game.clone() })
@@ -192,16 +203,18 @@ mod tests {
         ];
         assert_eq!([0, 1, 2].map(|reader| story(&result(reader))), expected);
         let mut level = result(0);
-        level.players[0].points = 170;
+        set_points(&mut level, &[170, 170]);
         level.settings = level.settings.with_party(true);
-        assert!(story(&level).ends_with("are level. Next is the final. Double pot. Stop on red!"));
+        assert!(
+            story(&level)
+                .ends_with("Ben and Ana are level. Next is the final. Double pot. Stop on red!")
+        );
     }
 
     #[test]
     fn a_goal_that_is_out_of_reach_gives_way_to_a_nearer_one() {
         let mut snapshot = result(1);
-        snapshot.players[0].points = 300;
-        snapshot.players[1].points = 0;
+        set_points(&mut snapshot, &[300, 0]);
         assert_eq!(story(&snapshot), "Win the last round. One round to go");
         snapshot.players[1].balanced = 12;
         snapshot.players[1].total_balanced = 20;
@@ -244,8 +257,7 @@ mod tests {
     #[test]
     fn players_and_teams_who_have_nothing_are_not_called_level() {
         let mut snapshot = result(0);
-        snapshot.players[0].points = 0;
-        snapshot.players[1].points = 0;
+        set_points(&mut snapshot, &[0, 0]);
         for teams in [None, Some(Default::default())] {
             snapshot.teams = teams;
             assert_eq!(outlook(&Words::english(), &snapshot).unwrap(), "Nobody has scored yet");

@@ -4,6 +4,7 @@
 use std::rc::Rc;
 
 use game::gesture::Reaction;
+use game::rules::Outcome;
 use game::settings::Settings;
 use game::stage::RoundId;
 use game::{GameEvent, Snapshot, StartGate};
@@ -164,7 +165,7 @@ impl Shown {
             return None;
         }
         let old = self.view()?;
-        let is_corrected = old.snapshot.outcomes != new.snapshot.outcomes
+        let is_corrected = outcomes(&old.snapshot).ne(outcomes(&new.snapshot))
             || new.corrected.iter().any(|it| !old.corrected.contains(it));
         if old.is_undecided || is_corrected { announce_winners(&new.snapshot) } else { None }
     }
@@ -277,6 +278,11 @@ fn is_denied_team(snapshot: &Snapshot) -> bool {
     Page::of(snapshot) == Page::Lobby && chosen != team
 }
 
+/// The winners and the pot of each round of the match.
+fn outcomes(snapshot: &Snapshot) -> impl Iterator<Item = &Outcome> {
+    snapshot.result.rounds.iter().map(|round| &round.outcome)
+}
+
 /// The announcement of a result or the podium, if the snapshot has one.
 fn announce_winners(snapshot: &Snapshot) -> Option<Effect<'static>> {
     news(None, snapshot).filter(|news| news.names_winners()).map(Effect::AnnounceToScreenReader)
@@ -328,10 +334,9 @@ mod tests {
         let mut shown = Shown::default();
         shown.show(Rc::new(result().into()));
         let winners = vec![PlayerId::from_random(0)];
-        let outcomes =
-            vec![(result().round_id(), game::rules::Outcome { winners: winners.clone(), pot: 51 })];
+        let outcomes = vec![(result().round_id(), Outcome { winners: winners.clone(), pot: 51 })];
         let snapshot = Snapshot {
-            outcomes: outcomes.clone(),
+            result: crate::view_model::tests::podium_after(result(), &[&[26, 25]]).result,
             ..guest(Phase::Result { winners, last: false })
         };
         let corrected = GameView { corrected: outcomes, ..snapshot.clone().into() };

@@ -10,7 +10,6 @@ use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::name::Name;
 use seesaw_room::Connection;
 
-use super::results::scorecard::Scorecard;
 use super::shared::page::Page;
 use super::shared::player::is_alone;
 
@@ -30,7 +29,6 @@ pub(crate) struct GameView {
     /// Whether a display is linked with this page.
     pub(crate) has_display: bool,
     pub(crate) penalty: Penalty,
-    pub(crate) scorecard: Scorecard,
 }
 
 /// What the twist of a round has made of this player's presses.
@@ -68,7 +66,6 @@ impl From<Snapshot> for GameView {
             corrected: Vec::new(),
             has_display: false,
             penalty: Penalty::default(),
-            scorecard: Scorecard::default(),
         }
     }
 }
@@ -85,11 +82,10 @@ impl GameView {
             corrected,
             has_display,
             penalty,
-            scorecard,
         } = other;
         (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
             && (self.has_display, self.penalty) == (*has_display, *penalty)
-            && (&self.missing, &self.corrected, &self.scorecard) == (missing, corrected, scorecard)
+            && (&self.missing, &self.corrected) == (missing, corrected)
             && self.is_out_of_touch == *is_out_of_touch
     }
 

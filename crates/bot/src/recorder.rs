@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use game::limits::HIDDEN_FINISH;
-use game::rules::Tally;
+use game::result::PlayerResult;
 use game::stage::RoundId;
 use game::{Phase, PlayerSnapshot, Session, Snapshot};
 use seesaw_protocol::id::PlayerId;
@@ -135,10 +135,11 @@ impl Recorder {
             return false;
         }
         let state = session.state();
-        for (id, outcome) in &snapshot.outcomes {
-            let tallies = state.tallies(*id);
-            let sum = |tally: &Tally| tally.positive + tally.negative;
-            let presses = tallies.values().map(sum).sum();
+        for result in &snapshot.result.rounds {
+            let id = &result.id;
+            let outcome = &result.outcome;
+            let sum = |player: &PlayerResult| player.tally.presses();
+            let presses = result.players.iter().map(sum).sum();
             let winners = || -> Vec<String> {
                 let winners = state.members().into_iter().filter(|it| outcome.winners.contains(it));
                 winners.filter_map(|it| Some(snapshot.player(it)?.name.to_string())).collect()
@@ -146,7 +147,7 @@ impl Recorder {
             if let Some(round) = self.rounds.get_mut(id) {
                 let counted = round.counted[player].insert(vec![0; self.names.len()]);
                 for (bot, &number) in &self.numbers {
-                    counted[number] = tallies.get(bot).map_or(0, sum);
+                    counted[number] = result.player(*bot).map_or(0, sum);
                 }
                 round.settled[player] = is_settled(session);
                 if presses >= round.presses {

@@ -47,7 +47,7 @@
 //!
 //! # Contents
 //!
-//! - [`rules`]: how a round and a match are scored; [`party`]: the same by the Party rules.
+//! - [`rules`] and [`party`]: the rules of scoring; [`result`]: the result that they give a match.
 //! - [`twist`]: which presses count in a twisted round.
 //! - [`GameState`]: the replicated state, a product of CRDTs; [`Changes`] names what a merge changed.
 //! - [`settings`], [`stage`], [`delta`] and [`message`]: what players send each other, and its encoding.
@@ -81,6 +81,7 @@ pub mod party;
 mod plausible;
 mod profile;
 pub mod reception;
+pub mod result;
 pub mod rules;
 mod session;
 pub mod settings;

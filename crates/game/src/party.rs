@@ -25,10 +25,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use litemap::LiteMap;
-use seesaw_protocol::id::PlayerId;
-
-use crate::rules::{self, Outcome, Standing, Tally};
+use crate::rules::{self, Tally};
 use crate::settings::Settings;
 
 /// How much later the leader starts: about the lead that a fast player gains in a round. In a short round it is a
@@ -149,33 +146,6 @@ fn halving_shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
     let share =
         |&tally| if tally == Tally::default() { 0 } else { active_shares.next().unwrap_or(0) };
     tallies.iter().map(share).collect()
-}
-
-/// As [`rules::score`], by the Party rules. `largest` is the largest pot of the rounds before.
-pub fn score(
-    standings: &mut LiteMap<PlayerId, Standing>,
-    tallies: &LiteMap<PlayerId, Tally>,
-    kind: RoundKind,
-    largest: u64,
-) -> Outcome {
-    score_with(shares, standings, tallies, kind, largest)
-}
-
-/// As [`score`], by the given rule for shares.
-pub(crate) fn score_with(
-    sharing: SharingRule,
-    standings: &mut LiteMap<PlayerId, Standing>,
-    tallies: &LiteMap<PlayerId, Tally>,
-    kind: RoundKind,
-    largest_pot: u64,
-) -> Outcome {
-    let mut outcome = rules::outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
-    outcome.pot = pot(kind, outcome.pot, largest_pot);
-    let shares = sharing(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
-    for ((&player, &tally), share) in tallies.iter().zip(shares) {
-        standings.entry(player).or_default().add(tally, share);
-    }
-    outcome
 }
 
 #[cfg(test)]

@@ -38,9 +38,16 @@ impl Tally {
         self.positive.min(self.negative)
     }
 
+    /// The presses of both sides, `P + N`.
+    #[must_use]
+    pub fn presses(self) -> u64 {
+        self.positive.saturating_add(self.negative)
+    }
+
     /// A key that orders tallies from the best: by the greater balanced count, then by the smaller
     /// `|P − N|`. Equal keys are ties.
-    fn rank_key(self) -> (Reverse<u64>, u64) {
+    #[must_use]
+    pub fn rank_key(self) -> (Reverse<u64>, u64) {
         (Reverse(self.balanced()), self.positive.abs_diff(self.negative))
     }
 }
@@ -97,26 +104,12 @@ impl Standing {
     pub(crate) fn add(&mut self, tally: Tally, points: u64) {
         self.points = self.points.saturating_add(points);
         self.balanced = self.balanced.saturating_add(tally.balanced());
-        self.presses = self.presses.saturating_add(tally.positive.saturating_add(tally.negative));
+        self.presses = self.presses.saturating_add(tally.presses());
     }
-}
-
-/// Adds a round with these tallies to the standings of a match, and returns its outcome.
-pub fn score(
-    standings: &mut LiteMap<PlayerId, Standing>,
-    tallies: &LiteMap<PlayerId, Tally>,
-) -> Outcome {
-    let outcome = outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
-    for (&player, &tally) in tallies {
-        let points = if outcome.winners.contains(&player) { outcome.pot } else { 0 };
-        standings.entry(player).or_default().add(tally, points);
-    }
-    outcome
 }
 
 /// The players with the most points. Several may share the win, and nobody wins without points.
-#[must_use]
-pub fn leaders(standings: &LiteMap<PlayerId, Standing>) -> Vec<PlayerId> {
+pub(crate) fn leaders(standings: &LiteMap<PlayerId, Standing>) -> Vec<PlayerId> {
     let top_points = most_points(standings.values());
     let leads =
         |&(_, standing): &(&PlayerId, &Standing)| standing.points == top_points && top_points > 0;
@@ -233,16 +226,20 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
     dealt
 }
 
-/// The rank of each value: one more than the number of values with a lower key. For a hundred players, this quadratic
-/// comparison takes less time than loading the code of a sort.
-fn ranks_of<T, K: Ord>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
-    let better = |own: &T| values.iter().filter(|&other| key(other) < key(own)).count();
-    values.iter().map(|own| u32::try_from(1 + better(own)).unwrap_or(u32::MAX)).collect()
+/// The rank of each value: one more than the number of values with a lower key.
+fn ranks_of<T, K: Ord + Copy>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
+    let mut sorted: Vec<K> = values.iter().map(&key).collect();
+    order::sort_by_key(&mut sorted, |&key| key);
+    let better = |own: K| sorted.partition_point(|&other| other < own);
+    values.iter().map(|own| u32::try_from(1 + better(key(own))).unwrap_or(u32::MAX)).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::result::MatchResult;
+    use crate::settings::Settings;
+    use crate::stage::RoundId;
     use alloc::vec;
 
     const A: PlayerId = PlayerId::from_random(1);
@@ -255,12 +252,12 @@ mod tests {
 
     /// The standings after rounds with the tallies of A, B and C.
     fn after(rounds: &[[(u64, u64); 3]]) -> LiteMap<PlayerId, Standing> {
-        let mut standings = LiteMap::new();
-        for round in rounds {
+        let rounds = (1..).zip(rounds).map(|(round_no, round)| {
             let tallies = [A, B, C].into_iter().zip(round.map(|(p, n)| tally(p, n)));
-            score(&mut standings, &tallies.collect());
-        }
-        standings
+            (RoundId { match_no: 1, round_no }, tallies.collect())
+        });
+        let result = MatchResult::new(Settings::default(), &[], rounds);
+        result.standings.iter().map(|player| (player.id, player.standing)).collect()
     }
 
     /// The teams of players with these wishes and strengths, in their order.

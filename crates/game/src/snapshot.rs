@@ -11,6 +11,7 @@ use seesaw_protocol::profile::{Colour, Participation};
 use seesaw_room::Connection;
 
 use crate::admission::Admission;
+use crate::result::{MatchResult, RoundResult};
 use crate::rules::{Outcome, Tally};
 use crate::settings::Settings;
 use crate::stage::RoundId;
@@ -40,9 +41,9 @@ pub struct Snapshot {
     pub match_no: u16,
     /// The round that is played or shown, from 1; 0 in the lobby.
     pub round: u8,
-    /// The rounds of the match that have a result, in order. A count that arrives late may still
-    /// change an outcome.
-    pub outcomes: Vec<(RoundId, Outcome)>,
+    /// The result of the match so far. The scores, ranks and winners in the other fields are copied from it. While a
+    /// round runs, they are those that the round would have if it ended now.
+    pub result: MatchResult,
     /// The players to show: those who are connected or away, and those who have counts or points
     /// in the match, without displays. They are in order of arrival in the lobby, and in order of rank in a
     /// round, at its result and on the podium; those without a rank come last.
@@ -105,6 +106,12 @@ impl Snapshot {
         RoundId { match_no: self.match_no, round_no: self.round }
     }
 
+    /// The result of the round that is shown, once it has one.
+    #[must_use]
+    pub fn round_result(&self) -> Option<&RoundResult> {
+        self.result.round(self.round_id())
+    }
+
     /// The length of the round that is played or shown.
     #[must_use]
     pub fn round_length(&self) -> Duration {
@@ -159,14 +166,14 @@ pub enum Phase {
     },
     /// The round's result.
     Result {
-        /// The winners of the round: none if nobody scored, several if tied.
+        /// The winners of the round: none if nobody scored, several if tied or in a team.
         winners: Vec<PlayerId>,
         /// Whether it was the last round of the match.
         last: bool,
     },
     /// The match is over.
     Podium {
-        /// The winners of the match: none if nobody has points, several if tied.
+        /// The winners of the match: none if nobody has points, several if tied or in a team.
         winners: Vec<PlayerId>,
     },
 }

@@ -26,18 +26,17 @@ pub(crate) fn facts(words: &Words, snapshot: &Snapshot) -> Html {
 }
 
 /// The first awards of a match, this player's own before all others.
-pub(crate) fn awards(
-    words: &Words,
-    snapshot: &Snapshot,
-    card: &Scorecard,
-    max_awards: usize,
-) -> Html {
-    let (own, others): (Vec<_>, Vec<_>) = view_model::awards(snapshot, card)
-        .into_iter()
-        .partition(|award| award.player == snapshot.me);
+pub(crate) fn awards(words: &Words, snapshot: &Snapshot, max_awards: usize) -> Html {
+    let (own, others): (Vec<_>, Vec<_>) =
+        view_model::awards(snapshot).into_iter().partition(|award| award.player == snapshot.me);
     let item = |award: Award| {
         let player = snapshot.player(award.player)?;
-        let sentence = text::award(words, award, &text::name(words, snapshot, player), card);
+        let sentence = text::award(
+            words,
+            award,
+            &text::name(words, snapshot, player),
+            Scorecard::of(snapshot),
+        );
         Some(html! { <li>{ character(player.colour, Mood::Glad) }<span>{ sentence }</span></li> })
     };
     let items = own.into_iter().chain(others).take(max_awards).filter_map(item);

@@ -38,8 +38,8 @@ pub(crate) fn line_up(words: &Words, snapshot: &Snapshot) -> Html {
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> Html {
     let &Row { player, number, is_near, .. } = row;
     let has_won = view_model::winners(snapshot).contains(&player.id);
-    let mut shares = snapshot.players.iter().zip(snapshot.shares());
-    let gain = shares.find(|(it, _)| has_won && it.id == player.id).map(|(_, gain)| gain);
+    let result = snapshot.round_result().and_then(|round| round.player(player.id));
+    let gain = result.filter(|_| has_won).map(|result| result.points);
     // With more players, a phone omits some.
     let has_place = snapshot.players.iter().filter(|it| it.rank > 0).count() > 3;
     html! {

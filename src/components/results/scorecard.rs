@@ -11,7 +11,7 @@ use crate::text::{self, Cell, ScorecardText, Words};
 use crate::view_model::{self, Mood, Row, Scorecard};
 
 /// A row for each of the best players and the reader, or for each team. Nothing if the scorecard is empty.
-pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> Html {
+pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: Scorecard<'_>) -> Html {
     if card.is_empty() {
         return Html::default();
     }

@@ -53,7 +53,7 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &Ver
 
 /// The ranking on a result page: the players or teams in the match so far. After the last round it shows scores and no
 /// points, because the podium follows.
-pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> Html {
+pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: Scorecard<'_>) -> Html {
     if !card.is_empty() {
         return scorecard(words, snapshot, card);
     }

@@ -1,5 +1,5 @@
-//! Awards at the end of a match. Everybody sees them, so each is a compliment. They follow from the standings and the
-//! outcomes of the match, which all pages share, so every page gives the same ones.
+//! Awards at the end of a match. Everybody sees them, so each is a compliment. They follow from the result of the
+//! match, which all pages share, so every page gives the same ones.
 
 use game::{PlayerSnapshot, Snapshot};
 use seesaw_protocol::id::PlayerId;
@@ -38,7 +38,7 @@ impl Deed {
     const CONSOLATIONS: [Self; 3] = [Self::Improved, Self::WonRound, Self::CameClose];
 
     /// The numbers of the rounds in which a player did this deed. Empty for a deed of the whole match.
-    pub(crate) fn rounds(self, player: PlayerId, card: &Scorecard) -> Vec<u8> {
+    pub(crate) fn rounds(self, player: PlayerId, card: Scorecard<'_>) -> Vec<u8> {
         let qualifies = |entry: Entry| match self {
             Self::WonRound => entry.has_won,
             Self::CameClose => entry.came_close(),
@@ -59,7 +59,8 @@ pub(crate) struct Award {
 
 /// The awards of a finished match. Those of the winner come last, because the winner has the podium already.
 #[must_use]
-pub(crate) fn awards(snapshot: &Snapshot, card: &Scorecard) -> Vec<Award> {
+pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
+    let card = Scorecard::of(snapshot);
     let has_won = |id| snapshot.player(id).is_some_and(|player| player.rank == 1);
     let (of_winners, mut awards): (Vec<_>, Vec<_>) =
         contests(snapshot, card).into_iter().partition(|award| has_won(award.player));
@@ -78,7 +79,7 @@ pub(crate) fn awards(snapshot: &Snapshot, card: &Scorecard) -> Vec<Award> {
 }
 
 /// The awards that go to the single best player, and are not given on a tie.
-fn contests(snapshot: &Snapshot, card: &Scorecard) -> Vec<Award> {
+fn contests(snapshot: &Snapshot, card: Scorecard<'_>) -> Vec<Award> {
     let players = || snapshot.players.iter().filter(|player| player.total_presses > 0);
     let award = |deed| {
         let number = |player| measure(deed, player, snapshot, card);
@@ -95,7 +96,7 @@ fn measure(
     deed: Deed,
     player: &PlayerSnapshot,
     snapshot: &Snapshot,
-    card: &Scorecard,
+    card: Scorecard<'_>,
 ) -> Option<u64> {
     let &PlayerSnapshot { id, total_balanced: balanced, total_presses: presses, rank, .. } = player;
     let others = snapshot.players.iter().filter(|other| other.id != id && other.rank > 0);
@@ -131,31 +132,21 @@ fn deserves(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> bool {
 
 /// The most points by which a player was behind the leader after a round of the match.
 fn max_deficit(player: PlayerId, snapshot: &Snapshot) -> u64 {
-    let behind = |rounds| {
-        let points = |id| {
-            let rounds = snapshot.outcomes[..rounds].iter().map(|(_, outcome)| outcome);
-            let won = rounds.filter(|outcome| outcome.winners.contains(&id));
-            won.map(|outcome| outcome.pot).sum::<u64>()
-        };
-        let max_points = snapshot.players.iter().map(|player| points(player.id)).max();
-        max_points.unwrap_or(0) - points(player)
-    };
-    (1..snapshot.outcomes.len()).map(behind).max().unwrap_or(0)
+    let result = &snapshot.result;
+    let own: Vec<u64> = result.points_after_each_round(player).collect();
+    let deficits = result.standings.iter().flat_map(|other| {
+        let others = result.points_after_each_round(other.id);
+        others.zip(&own).map(|(others, &own)| others.saturating_sub(own))
+    });
+    deficits.max().unwrap_or(0)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use game::rules::Outcome;
-    use game::stage::RoundId;
+    use game::team::Team;
 
-    use crate::view_model::results::scorecard::tests::scorecard;
-    use crate::view_model::shared::player::tests::snapshot;
-
-    /// The awards that need no scorecard.
-    fn awards(snapshot: &Snapshot) -> Vec<Award> {
-        super::awards(snapshot, &Scorecard::default())
-    }
+    use crate::view_model::tests::{podium_after, snapshot};
 
     fn id(player: u64) -> PlayerId {
         PlayerId::from_random(player)
@@ -165,66 +156,65 @@ mod tests {
         Award { player: id(player), deed, number }
     }
 
-    /// A match of three players. `players` has the number of balanced presses and of other presses of
-    /// each, and `rounds` the winner and the pot of each round.
-    fn podium(players: [(u64, u64); 3], rounds: [(u64, u64); 3]) -> Snapshot {
-        let [ana, ben, cid] = players.map(|(balanced, _)| balanced);
-        let mut snapshot = snapshot(&[("Ana", ana), ("Ben", ben), ("Cid", cid)]);
-        snapshot.outcomes = (1..)
-            .zip(rounds)
-            .map(|(round, (winner, pot))| {
-                let outcome = Outcome { winners: vec![id(winner)], pot };
-                (RoundId { match_no: 1, round_no: round }, outcome)
-            })
-            .collect();
-        for ((player, rank), (_, others)) in snapshot.players.iter_mut().zip(1..).zip(players) {
-            player.rank = rank;
-            player.total_presses += others;
-        }
-        for (winner, pot) in rounds {
-            snapshot.players.iter_mut().find(|it| it.id == id(winner)).unwrap().points += pot;
+    fn players() -> Snapshot {
+        snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0)])
+    }
+
+    /// The podium of three players, who also made so many presses without a counterpart.
+    fn podium(rounds: &[&[u64]], wasted: [u64; 3]) -> Snapshot {
+        let mut snapshot = podium_after(players(), rounds);
+        for (player, wasted) in snapshot.players.iter_mut().zip(wasted) {
+            player.total_presses += wasted;
         }
         snapshot
     }
 
+    fn podium_of_teams(rounds: &[&[u64]]) -> Snapshot {
+        let mut snapshot = players();
+        for player in &mut snapshot.players {
+            player.team = Some(if player.host { Team::Left } else { Team::Right });
+        }
+        podium_after(snapshot, rounds)
+    }
+
+    fn has(snapshot: &Snapshot, deed: Deed) -> bool {
+        awards(snapshot).iter().any(|award| award.deed == deed)
+    }
+
+    /// Ben takes a pot of 31, and Ana then pots of 17 and 16.
+    const COMEBACK: &[&[u64]] = &[&[10, 18, 3], &[10, 4, 3], &[10, 3, 3]];
+
     #[test]
     fn a_clear_lead_in_points_is_no_photo_finish_however_close_the_scores_are() {
-        let awards = awards(&podium([(50, 5), (49, 0), (9, 30)], [(1, 31), (0, 40), (0, 36)]));
-        assert!(awards.iter().all(|award| award.deed != Deed::PhotoFinish), "{awards:?}");
+        assert!(!has(&podium(&[&[25, 24, 4], &[25, 24, 5]], [0; 3]), Deed::PhotoFinish));
     }
 
     #[test]
     fn each_award_goes_to_the_best() {
-        let snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 17), (0, 16)]);
         let expected = [
             award(1, Deed::SteadiestHand, 100),
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
         ];
-        assert_eq!(awards(&snapshot), expected);
+        assert_eq!(awards(&podium(COMEBACK, [5, 0, 30])), expected);
     }
 
     #[test]
     fn pots_give_no_awards_to_the_players_of_teams_and_equal_players_no_photo_finish() {
-        let mut snapshot = podium([(50, 0), (50, 0), (9, 0)], [(1, 31), (0, 40), (0, 36)]);
-        snapshot.teams = Some(Default::default());
-        let awards = awards(&snapshot);
-        let takes_pots = |award: &Award| award.deed == Deed::Comeback;
-        assert!(!awards.iter().any(takes_pots), "{awards:?}");
-        assert!(!awards.iter().any(|award| award.deed == Deed::PhotoFinish), "{awards:?}");
+        assert!(!has(&podium_of_teams(COMEBACK), Deed::Comeback));
+        assert!(!has(&podium_of_teams(COMEBACK), Deed::PhotoFinish));
+        assert!(!has(&podium(&[&[9, 9, 1], &[9, 9, 1]], [0; 3]), Deed::PhotoFinish));
     }
 
     #[test]
     fn a_match_of_one_round_has_no_comeback_and_equally_steady_players_get_no_award() {
-        let mut snapshot = podium([(9, 0), (4, 0), (0, 0)], [(0, 13), (0, 1), (0, 1)]);
-        snapshot.outcomes.truncate(1);
-        assert_eq!(awards(&snapshot), []);
+        assert_eq!(awards(&podium(&[&[9, 4, 0]], [0; 3])), []);
     }
 
     /// A page that was reloaded, or came late, has seen nothing of the match.
     #[test]
     fn every_page_gives_the_same_awards() {
-        let mut snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 17), (0, 16)]);
+        let mut snapshot = podium(COMEBACK, [5, 0, 30]);
         let anas = awards(&snapshot);
         snapshot.me = id(2);
         snapshot.players[0].round_trip = Some(core::time::Duration::from_millis(80));
@@ -234,47 +224,38 @@ mod tests {
 
     #[test]
     fn nobody_is_the_steadiest_beside_a_steadier_player_and_the_last_has_no_photo_finish() {
-        let snapshot = podium([(50, 8), (10, 0), (9, 1)], [(0, 31), (0, 40), (0, 36)]);
-        let is_false =
-            |award: &Award| matches!(award.deed, Deed::SteadiestHand | Deed::PhotoFinish);
-        let awards = awards(&snapshot);
-        assert!(!awards.iter().any(is_false), "{awards:?}");
+        let snapshot = podium(&[&[25, 5, 5], &[25, 5, 4]], [8, 0, 1]);
+        assert!(!has(&snapshot, Deed::SteadiestHand));
+        assert!(!has(&snapshot, Deed::PhotoFinish));
     }
 
     #[test]
     fn nobody_gets_an_award_for_leaning_to_one_side() {
-        let snapshot = podium([(20, 60), (15, 70), (2, 90)], [(0, 31), (0, 40), (0, 36)]);
-        assert_eq!(awards(&snapshot), []);
+        assert_eq!(awards(&podium(&[&[10, 8, 1], &[10, 7, 1]], [60, 70, 90])), []);
     }
 
     #[test]
     fn those_who_lost_every_round_get_what_is_true_of_them_before_the_winners_award() {
-        let snapshot = podium([(150, 0), (128, 9), (75, 9)], [(0, 31), (0, 40), (0, 36)]);
-        let card = scorecard(&[&[40, 38, 20], &[50, 48, 25], &[60, 42, 30]]);
+        let snapshot = podium(&[&[40, 38, 20], &[50, 48, 25], &[60, 42, 30]], [0, 9, 9]);
 
         let expected = [
             award(2, Deed::Improved, 10),
             award(1, Deed::CameClose, 2),
             award(0, Deed::SteadiestHand, 100),
         ];
-        assert_eq!(super::awards(&snapshot, &card), expected);
+        assert_eq!(awards(&snapshot), expected);
     }
 
     #[test]
     fn a_won_round_is_a_compliment_except_between_teams() {
-        let mut snapshot = podium([(120, 0), (100, 0), (30, 0)], [(0, 31), (1, 20), (0, 36)]);
-        let card = scorecard(&[&[40, 30, 10], &[40, 45, 10], &[40, 25, 10]]);
-        assert_eq!(super::awards(&snapshot, &card), [award(1, Deed::WonRound, 1)]);
-
-        snapshot.teams = Some(Default::default());
-        assert_eq!(super::awards(&snapshot, &card), []);
+        let rounds: &[&[u64]] = &[&[40, 30, 10], &[40, 25, 10], &[10, 15, 10]];
+        assert_eq!(awards(&podium(rounds, [0; 3])), [award(1, Deed::WonRound, 1)]);
+        assert_eq!(awards(&podium_of_teams(rounds)), []);
     }
 
     #[test]
     fn no_compliment_is_invented_for_getting_worse_or_for_sleeping_through_a_round() {
-        let snapshot = podium([(150, 0), (75, 0), (40, 0)], [(0, 31), (0, 40), (0, 36)]);
-        let card = scorecard(&[&[50, 30, 0], &[50, 25, 20], &[50, 20, 20]]);
-
-        assert_eq!(super::awards(&snapshot, &card), []);
+        let snapshot = podium(&[&[50, 30, 0], &[50, 25, 20], &[50, 20, 20]], [0; 3]);
+        assert_eq!(awards(&snapshot), []);
     }
 }

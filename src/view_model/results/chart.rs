@@ -92,8 +92,8 @@ pub(crate) fn of_round<'snapshot>(
 /// round has a result.
 #[must_use]
 pub(crate) fn of_match(snapshot: &Snapshot) -> Option<Chart<'_>> {
-    let last = u64::from(snapshot.outcomes.last()?.0.round_no);
-    // One straight line says nothing, and outcomes do not tell the shares of a Party match or a team's score.
+    let last = u64::from(snapshot.result.rounds.last()?.id.round_no);
+    // One straight line says nothing, and the podium's table already adds up the rounds of a Party match or of teams.
     let has_contest = snapshot.players.iter().filter(|player| player.points > 0).count() > 1;
     if last < 2 || !has_contest || snapshot.settings.party() || snapshot.teams.is_some() {
         return None;
@@ -101,12 +101,9 @@ pub(crate) fn of_match(snapshot: &Snapshot) -> Option<Chart<'_>> {
     let mut curves = Vec::new();
     for player in snapshot.players.iter().filter(|player| player.points > 0) {
         let mut points = vec![(0, 0)];
-        let mut total = 0_u64;
-        for (id, outcome) in &snapshot.outcomes {
-            if outcome.winners.contains(&player.id) {
-                total = total.saturating_add(outcome.pot);
-            }
-            points.push((u64::from(id.round_no) * ROUND_WIDTH, total));
+        let totals = snapshot.result.points_after_each_round(player.id);
+        for (round, total) in snapshot.result.rounds.iter().zip(totals) {
+            points.push((u64::from(round.id.round_no) * ROUND_WIDTH, total));
         }
         curves.push((player, points));
     }
@@ -250,11 +247,10 @@ mod tests {
     use super::*;
     use crate::view_model::round::recording::tests::recorded;
     use crate::view_model::shared::player::tests::snapshot;
+    use crate::view_model::tests::podium_after;
     use core::time::Duration;
     use game::Phase;
-    use game::rules::Outcome;
     use game::settings::Settings;
-    use game::stage::RoundId;
     use seesaw_protocol::id::PlayerId;
 
     const NAMES: [&str; 12] = ["A", "B", "C", "D", "E", "F", "G", "H", "I", "J", "K", "L"];
@@ -348,16 +344,10 @@ mod tests {
 
     #[test]
     fn a_match_chart_adds_up_the_points_round_by_round() {
-        let [a, b] = [0, 1].map(PlayerId::from_random);
-        let mut snapshot = snapshot(&[("A", 0), ("B", 0), ("C", 0)]);
-        snapshot.players[0].points = 30;
-        snapshot.players[1].points = 20;
-        let outcome = |round, winners, pot| {
-            (RoundId { match_no: 1, round_no: round }, Outcome { winners, pot })
-        };
-        snapshot.outcomes = vec![outcome(1, vec![b], 20)];
-        assert_eq!(of_match(&snapshot), None, "one round has no course");
-        snapshot.outcomes.extend([outcome(2, vec![a], 30), outcome(3, vec![], 9)]);
+        let players = snapshot(&[("A", 0), ("B", 0), ("C", 0)]);
+        let after_one_round = podium_after(players.clone(), &[&[5, 5]]);
+        assert_eq!(of_match(&after_one_round), None, "one round has no course");
+        let snapshot = podium_after(players, &[&[5, 15], &[20, 10], &[0, 0]]);
         let chart = of_match(&snapshot).unwrap();
         assert_eq!(chart.lines.len(), 2, "C has no points");
         assert_eq!(chart.lines[0].points, [(0, 1000), (100, 1000), (200, 0), (300, 0)]);

@@ -14,7 +14,7 @@ pub(crate) fn was_ended_early(before: &Snapshot, after: &Snapshot) -> bool {
         && match after.phase {
             Phase::Podium { .. } => {
                 after.match_no == before.match_no
-                    && after.outcomes.iter().all(|(round, _)| round.round_no < rounds)
+                    && after.result.rounds.iter().all(|round| round.id.round_no < rounds)
             }
             Phase::Lobby => {
                 after.match_no.checked_sub(1) == Some(before.match_no)
@@ -39,21 +39,17 @@ fn is_first_round(snapshot: &Snapshot) -> bool {
 mod tests {
     use core::time::Duration;
 
-    use game::rules::Outcome;
-    use game::stage::RoundId;
-
     use super::*;
-    use crate::view_model::tests::snapshot;
+    use crate::view_model::tests::{podium_after, snapshot};
 
     const PLAYING: Phase = Phase::Playing { left: Duration::from_secs(3) };
     const PODIUM: Phase = Phase::Podium { winners: Vec::new() };
 
     /// A match of three rounds, of which some have a result.
     fn at(phase: Phase, round: u8, results: u8) -> Snapshot {
-        let outcome =
-            |round_no| (RoundId { match_no: 1, round_no }, Outcome { winners: Vec::new(), pot: 0 });
-        let outcomes = (1..=results).map(outcome).collect();
-        Snapshot { phase, round, outcomes, ..snapshot(&[("Ana", 0), ("Ben", 0)]) }
+        let players = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let rounds = vec![[0, 0].as_slice(); results.into()];
+        Snapshot { phase, round, ..podium_after(players, &rounds) }
     }
 
     #[test]

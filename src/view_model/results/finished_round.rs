@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use game::result::MatchResult;
 use game::rules::Tally;
 use game::settings::Settings;
 use game::{Phase, PlayerSnapshot, Snapshot, StartGate};
@@ -145,7 +146,7 @@ fn result(
         settings,
         match_no: 1,
         round: 1,
-        outcomes: Vec::new(),
+        result: MatchResult::default(),
         players,
         pot: 0,
         away: game::Away::default(),

@@ -51,7 +51,8 @@ const fn can_beat(own: u64, other: u64) -> bool {
 
 /// The most points that a player gains on the leader in one round, if the pot is an eighth above the largest so far.
 fn gain_on_leader(snapshot: &Snapshot) -> u64 {
-    let largest = snapshot.outcomes.iter().map(|(_, it)| it.pot).fold(snapshot.pot, u64::max);
+    let pots = snapshot.result.rounds.iter().map(|round| round.outcome.pot);
+    let largest = pots.fold(snapshot.pot, u64::max);
     let pot = largest.saturating_add(largest / 8);
     if !snapshot.settings.party() {
         return pot;

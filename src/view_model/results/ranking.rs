@@ -1,7 +1,5 @@
 //! The short ranking on a result page, and the one remark that the page makes about the reader's round.
 
-use core::cmp::Reverse;
-
 use game::team::Team;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, order};
 
@@ -50,22 +48,21 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
     if snapshot.teams.is_some() || !matches!(snapshot.phase, Phase::Result { .. }) {
         return None;
     }
-    let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
-    let mut players: Vec<_> = snapshot.players.iter().zip(snapshot.shares()).collect();
-    players.retain(|(player, _)| is_in_standing(player));
-    order::sort_by_key(&mut players, |(player, _)| key(player));
-    let rows = players.iter().map(|&(player, gain)| Row {
-        player,
-        place: 1 + players.partition_point(|(other, _)| key(other) < key(player)),
-        number: player.points,
-        gain: (gain > 0).then_some(gain),
-        is_near: false,
-    });
-    Some(shortened(rows.collect(), snapshot))
-}
-
-const fn is_in_standing(player: &PlayerSnapshot) -> bool {
-    player.rank > 0 || player.points > 0
+    let row = |player| {
+        let &PlayerSnapshot { id, .. } = player;
+        let in_match = snapshot.result.player(id)?;
+        let in_round = snapshot.round_result().and_then(|round| round.player(id));
+        Some(Row {
+            player,
+            place: in_match.place as usize,
+            number: in_match.standing.points,
+            gain: in_round.map(|it| it.points).filter(|&gain| gain > 0),
+            is_near: false,
+        })
+    };
+    let mut rows: Vec<_> = snapshot.players.iter().filter_map(row).collect();
+    order::sort_by_key(&mut rows, |row| row.place);
+    Some(shortened(rows, snapshot))
 }
 
 /// How many players are missing from the list that a display shows on a result or beside the podium.
@@ -75,7 +72,7 @@ pub(crate) fn omitted_on_display(snapshot: &Snapshot) -> usize {
     }
     let shows_standing = snapshot.next_round_kind().is_some();
     let is_listed = |player: &&PlayerSnapshot| {
-        if shows_standing { is_in_standing(player) } else { player.rank > 0 }
+        if shows_standing { snapshot.result.player(player.id).is_some() } else { player.rank > 0 }
     };
     snapshot.players.iter().filter(is_listed).count().saturating_sub(ROWS_ON_DISPLAY)
 }
@@ -148,7 +145,7 @@ mod tests {
     use seesaw_protocol::id::PlayerId;
 
     use super::*;
-    use crate::view_model::tests::snapshot;
+    use crate::view_model::tests::{podium_after, snapshot};
 
     #[test]
     fn a_phone_shows_the_winner_the_nearest_rival_and_its_own_player() {
@@ -164,13 +161,10 @@ mod tests {
 
     #[test]
     fn the_standing_is_ordered_by_points_and_then_by_scores_as_the_podium_is() {
-        let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 5), ("Cid", 5), ("Dan", 0)]);
+        let players = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0), ("Dan", 0)]);
+        // Dan has won the first round, and watches the second one.
+        let mut snapshot = podium_after(players, &[&[0, 0, 0, 30], &[9, 5, 5]]);
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
-        snapshot.pot = 19;
-        snapshot.players[0].points = 19;
-        // Dan has won the first round, and watches this one.
-        snapshot.players[3].rank = 0;
-        snapshot.players[3].points = 30;
         let rows = standing(&snapshot).unwrap();
         let rows = rows.iter().map(|row| (row.place, row.player.name.as_str(), row.gain));
         let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
@@ -198,12 +192,10 @@ mod tests {
     #[test]
     fn a_display_lists_twelve_players_and_counts_the_rest() {
         for (players, listed, omitted) in [(10, 10, 0), (12, 12, 0), (15, 12, 3)] {
-            let mut snapshot = snapshot(&vec![("Ana", 5); players]);
+            let mut snapshot =
+                podium_after(snapshot(&vec![("Ana", 5); players]), &[&vec![5; players]]);
             snapshot.me = PlayerId::from_random(99);
             snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
-            for player in &mut snapshot.players {
-                player.rank = 1;
-            }
 
             assert_eq!(ranking(&snapshot).len(), listed);
             assert_eq!(standing(&snapshot).unwrap().len(), listed);

@@ -91,7 +91,7 @@ pub(crate) fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
 /// A player's number on the podium: the points, or after a single round the score, which shows how close the match was.
 #[must_use]
 pub(crate) fn match_score(snapshot: &Snapshot, player: &PlayerSnapshot) -> u64 {
-    if snapshot.outcomes.len() == 1 { player.total_balanced } else { player.points }
+    if snapshot.result.rounds.len() == 1 { player.total_balanced } else { player.points }
 }
 
 #[cfg(test)]
@@ -141,8 +141,7 @@ mod tests {
         let mut snapshot = ranked(&[("Me", 5, 2), ("Ana", 9, 1)]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
         assert_eq!(rival(&snapshot), Some(("Ana", Gap::Behind(40))));
-        snapshot.outcomes =
-            vec![(snapshot.round_id(), game::rules::Outcome { winners: vec![], pot: 129 })];
+        let snapshot = crate::view_model::tests::podium_after(snapshot, &[&[5, 9]]);
         let after_one_round = snapshot.players.iter().map(|it| match_score(&snapshot, it));
         assert!(after_one_round.eq(snapshot.players.iter().map(|it| it.total_balanced)));
     }

@@ -206,7 +206,7 @@ pub(crate) mod tests {
             settings: Settings::default(),
             match_no: 1,
             round: 1,
-            outcomes: Vec::new(),
+            result: game::result::MatchResult::default(),
             players: (0..).zip(players).map(player).collect(),
             away: game::Away::default(),
             contradicted: Vec::new(),

@@ -46,9 +46,9 @@ const EDITS: [Edit; 16] = [
     },
     Edit {
         name: "Heads",
-        file: "game/src/session/rounds/scores.rs",
-        place: "idle == player",
-        text: "$0 && (!$on || state.is_sealed(round, player))",
+        file: "game/src/result.rs",
+        place: "record.idle_in(round.round_no)",
+        text: "$0.filter(|&player| !$on || state.is_sealed(round, player))",
     },
     Edit {
         name: "Correction",

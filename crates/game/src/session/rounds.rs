@@ -11,7 +11,6 @@ mod log;
 mod meeting;
 mod pauses;
 mod rhythm;
-pub(super) mod scores;
 mod sealing;
 pub(super) mod stages;
 #[cfg(test)]
@@ -30,6 +29,7 @@ use crate::action::Direction;
 use crate::gesture::Reaction;
 use crate::limits;
 use crate::party;
+use crate::result::MatchResult;
 use crate::stage::{RoundId, StageRecord};
 use crate::state::{GameState, Span};
 use crate::twist::{Press, Referee, Rule};
@@ -40,7 +40,6 @@ use gestures::Gestures;
 use log::MatchLog;
 use meeting::Meeting;
 use pauses::Votes;
-use scores::Scores;
 use sealing::Sealing;
 use seesaw_room::Clock;
 use seesaw_room::Command;
@@ -186,7 +185,7 @@ impl Rounds {
         let since_start = room_time.saturating_since(span.starts_at);
         let late_start = party::late_start(record.settings, span.round.round_no);
         let awaits_late_start =
-            since_start < late_start && stages::leads_alone(state, &Scores::of(state), me);
+            since_start < late_start && stages::leads_alone(state, &MatchResult::of(state), me);
         let is_in_time = (span.starts_at..span.ends_at).contains(&room_time);
         if state.is_sealed(span.round, me) || !is_in_time || awaits_late_start {
             return None;

@@ -9,10 +9,10 @@ use seesaw_protocol::invitation::Invitation;
 use seesaw_room::{Connection, Presence};
 
 use super::replication::Replication;
-use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
 use crate::profile::GameProfile;
-use crate::rules::{self, Standing, Tally};
+use crate::result::{self, MatchResult, RoundResult};
+use crate::rules::Tally;
 use crate::settings::Settings;
 use crate::snapshot::{Away, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::stage::{RoundId, Stage, StageRecord};
@@ -34,11 +34,11 @@ impl View<'_> {
     /// Builds the snapshot. While no stage is known, the fields that depend on it have their defaults.
     pub(super) fn snapshot(&self) -> Snapshot {
         let record = self.state().stage();
-        let tallies = record.map(|record| self.tallies(record)).unwrap_or_default();
-        let scores = Scores::of(self.state());
-        let phase = record.map_or(Phase::Unknown, |record| self.phase(record, &scores));
+        let result = MatchResult::of(self.state());
+        let round = record.map(|record| self.shown_round(record, &result));
+        let phase = record.map_or(Phase::Unknown, |record| self.phase(record, &result));
         let teams = record.map(|record| self.teams(record)).unwrap_or_default();
-        let players = self.players(&phase, &tallies, &scores.standings, &teams);
+        let players = self.players(&phase, round.as_ref(), &result, &teams);
         let invite_codes =
             record.map_or(*self.room.membership.codes(), |record| record.invite_codes);
 
@@ -50,22 +50,20 @@ impl View<'_> {
             settings: record.map_or_else(Settings::default, |record| record.settings),
             match_no: record.map_or(0, |record| record.round.match_no),
             round: record.map_or(0, |record| record.round.round_no),
-            pot: record.map_or(0, |record| scores.pot(record, rules::outcome_of(tallies).pot)),
+            pot: round.as_ref().map_or(0, |round| round.outcome.pot),
             contradicted: self.contradicted_players(&phase),
-            late: record.map_or(0, |record| self.late_presses(record, &scores)),
-            pressed: self.own_match_presses(&phase, &scores),
+            late: record.map_or(0, |record| self.late_presses(record, &result)),
+            pressed: self.own_match_presses(&phase, &result),
             start: stages::start_gate(self.state(), self.presence(), self.room.role.is_host()),
             next_in: record.and_then(|record| self.pause_time_left(record)),
-            starts_late: record.is_some_and(|record| self.starts_late(record, &scores, &phase)),
-            wins: record.map(|record| stages::wins(record, &scores)).unwrap_or_default(),
+            starts_late: record.is_some_and(|record| self.starts_late(record, &result, &phase)),
+            wins: record.map(|record| stages::wins(record, &result)).unwrap_or_default(),
             admission: record.and_then(|record| record.admission),
-            teams: record.filter(|record| record.settings.teams()).map(|record| {
-                self.team_snapshots(record, &players, &phase, &teams, scores.per_head())
-            }),
+            teams: round.and_then(|round| team_snapshots(&phase, &round, &result, &teams)),
             players,
             away: self.away.clone(),
             phase,
-            outcomes: scores.outcomes,
+            result,
         }
     }
 
@@ -98,8 +96,8 @@ impl View<'_> {
     }
 
     /// The number of late presses: those that the scores have beyond the total which the host announced with the stage.
-    fn late_presses(&self, record: &StageRecord, scores: &Scores) -> u64 {
-        let late_by_host = scores.presses().saturating_sub(record.presses);
+    fn late_presses(&self, record: &StageRecord, result: &MatchResult) -> u64 {
+        let late_by_host = result.presses().saturating_sub(record.presses);
         if !record.has_result(record.round) {
             return late_by_host;
         }
@@ -108,28 +106,51 @@ impl View<'_> {
         late_by_host.max(self.rounds.late_presses(self.state(), record.round, self.me()))
     }
 
-    /// The tallies of the round that is shown. While it runs, they include what is not proved yet, and this player's
-    /// hidden presses.
-    fn tallies(&self, record: &StageRecord) -> LiteMap<PlayerId, Tally> {
-        if record.stage.is_pause() {
-            return self.state().tallies(record.round);
+    /// The round that is shown. One that has no result is scored as if it ended now.
+    fn shown_round(&self, record: &StageRecord, result: &MatchResult) -> RoundResult {
+        if let Some(round) = result.round(record.round) {
+            return round.clone();
         }
+        let tallies = if record.stage.is_pause() {
+            result::final_tallies(self.state(), record, record.round)
+        } else {
+            self.running_tallies(record)
+        };
+        RoundResult::new(record.settings, &record.teams, record.round, &tallies, &result.rounds)
+    }
+
+    /// The tallies of all players of the running round. They include what is not proved yet, and this player's hidden
+    /// presses.
+    fn running_tallies(&self, record: &StageRecord) -> LiteMap<PlayerId, Tally> {
         let own = self
             .rounds
             .writer(record.round)
             .map(|writer| (self.room.identity.me, writer.presses()));
-        self.replication.tallies_with_unproved(record.round, own)
+        let mut tallies = self.replication.tallies_with_unproved(record.round, own);
+        for player in self.running_players() {
+            if !tallies.contains_key(&player) && self.state().is_scored(player) {
+                tallies.insert(player, Tally::default());
+            }
+        }
+        tallies
+    }
+
+    /// The players of the running round. A player can appear more than once.
+    fn running_players(&self) -> impl Iterator<Item = PlayerId> {
+        let state = self.state();
+        // After two groups have met, the roster may lack this player and those who have already finished.
+        let me = self.replication.own_span().map(|_| self.me());
+        let sealed = state.stage().into_iter().flat_map(|record| state.sealed(record.round));
+        state.roster().iter().copied().chain(me).chain(sealed)
     }
 
     /// This player's presses in all rounds of the match, if it is over.
-    fn own_match_presses(&self, phase: &Phase, scores: &Scores) -> Tally {
+    fn own_match_presses(&self, phase: &Phase, result: &MatchResult) -> Tally {
         let mut pressed = Tally::default();
         if matches!(phase, Phase::Podium { .. }) {
-            for (round, _) in &scores.outcomes {
-                let tallies = self.state().tallies(*round);
-                let tally = tallies.get(&self.me()).copied().unwrap_or_default();
-                pressed.positive += tally.positive;
-                pressed.negative += tally.negative;
+            for own in result.rounds.iter().filter_map(|round| round.player(self.me())) {
+                pressed.positive += own.tally.positive;
+                pressed.negative += own.tally.negative;
             }
         }
         pressed
@@ -157,14 +178,14 @@ impl View<'_> {
     }
 
     /// Whether this player leads the match alone, and is still waiting for its late start in this round.
-    fn starts_late(&self, record: &StageRecord, scores: &Scores, phase: &Phase) -> bool {
+    fn starts_late(&self, record: &StageRecord, result: &MatchResult, phase: &Phase) -> bool {
         let since_start = match *phase {
             Phase::Countdown { .. } => Duration::ZERO,
             Phase::Playing { left } => record.settings.round_length().saturating_sub(left),
             _ => return false,
         };
         since_start < party::late_start(record.settings, record.round.round_no)
-            && stages::leads_alone(self.state(), scores, self.me())
+            && stages::leads_alone(self.state(), result, self.me())
     }
 
     /// The teams of the match. In the lobby, the teams that would be dealt now.
@@ -181,40 +202,8 @@ impl View<'_> {
         }
     }
 
-    /// The two teams with their scores: those of the whole match on the podium, and otherwise those of the round.
-    fn team_snapshots(
-        &self,
-        record: &StageRecord,
-        players: &[PlayerSnapshot],
-        phase: &Phase,
-        teams: &[(PlayerId, Team)],
-        match_per_head: [u64; 2],
-    ) -> [TeamSnapshot; 2] {
-        let tallies = self.tallies(record);
-        let scores = scores::team_scores(self.state(), record, record.round, &tallies);
-        let is_over = matches!(phase, Phase::Podium { .. });
-        let per_head =
-            if is_over { match_per_head } else { scores.map(|score| rules::per_head([score])) };
-        let won = rules::teams_won(per_head);
-
-        Team::ALL.map(|team| {
-            let index = team as usize;
-            let score = |player: &PlayerSnapshot| {
-                if is_over { player.total_balanced } else { player.balanced }
-            };
-            let players = players.iter().filter(|player| player.team == Some(team));
-            TeamSnapshot {
-                balanced: players.map(score).sum(),
-                members: teams.iter().filter(|(_, other)| *other == team).count(),
-                per_head: per_head[index],
-                match_per_head: match_per_head[index],
-                won: won[index],
-            }
-        })
-    }
-
     /// Derives the phase from the stage and, in a round, from the time.
-    fn phase(&self, record: &StageRecord, scores: &Scores) -> Phase {
+    fn phase(&self, record: &StageRecord, result: &MatchResult) -> Phase {
         match record.stage {
             Stage::Lobby => Phase::Lobby,
             Stage::Round { starts_at, .. } => {
@@ -235,14 +224,12 @@ impl View<'_> {
                 }
             }
             Stage::Result => {
-                let outcome = scores.outcomes.iter().find(|(round, _)| *round == record.round);
-                let winners = outcome.map(|(_, outcome)| outcome.winners.as_slice());
+                let round = result.round(record.round);
+                let winners = round.map(|round| round.outcome.winners.as_slice());
                 let last = record.round.round_no >= record.settings.rounds();
                 Phase::Result { winners: self.sorted_by_seat(winners.unwrap_or_default()), last }
             }
-            Stage::Podium { .. } => {
-                Phase::Podium { winners: self.sorted_by_seat(&rules::leaders(&scores.standings)) }
-            }
+            Stage::Podium { .. } => Phase::Podium { winners: self.sorted_by_seat(&result.winners) },
         }
     }
 
@@ -259,11 +246,13 @@ impl View<'_> {
     fn players(
         &self,
         phase: &Phase,
-        tallies: &LiteMap<PlayerId, Tally>,
-        standings: &LiteMap<PlayerId, Standing>,
+        round: Option<&RoundResult>,
+        result: &MatchResult,
         teams: &[(PlayerId, Team)],
     ) -> Vec<PlayerSnapshot> {
-        let participants = self.participants(phase, tallies, standings);
+        let participants = self.participants(phase, round, result);
+        let in_round = |id| round?.player(id);
+        let tally_of = |id| in_round(id).map(|player| player.tally).unwrap_or_default();
         let record = self.state().stage();
         let proved_tallies =
             record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
@@ -275,16 +264,22 @@ impl View<'_> {
             let takes_part = self.presence().contains(*player)
                 || *player == self.me()
                 || self.away.players.contains(player)
-                || tallies.contains_key(player)
-                || standings.contains_key(player)
+                || tally_of(*player).presses() > 0
+                || result.standing(*player).presses > 0
                 || is_head(player);
             takes_part && !self.state().room().is_display(*player)
         };
 
         let snapshot = |id: PlayerId| {
             let profile = self.state().profile(id)?;
-            let standing = standings.get(&id).copied().unwrap_or_default();
-            let tally = tallies.get(&id).copied().unwrap_or_default();
+            let standing = result.standing(id);
+            let tally = tally_of(id);
+            let plays = participants.contains(&id);
+            let place = match phase {
+                Phase::Lobby | Phase::Unknown => None,
+                Phase::Podium { .. } => result.player(id).map(|player| player.place),
+                _ => in_round(id).filter(|_| plays).map(|player| player.place),
+            };
             let positive = i64::try_from(tally.positive).unwrap_or(i64::MAX);
             let negative = i64::try_from(tally.negative).unwrap_or(i64::MAX);
             Some(PlayerSnapshot {
@@ -296,7 +291,7 @@ impl View<'_> {
                 is_removed: self.state().is_removed(id),
                 round_trip: self.room.round_trip(id),
                 participation: profile.participation,
-                plays: participants.contains(&id),
+                plays,
                 team: teams.iter().find(|&&(player, _)| player == id).map(|&(_, team)| team),
                 chosen_team: profile.team(),
                 ready: self.rounds.is_ready(id, self.state()),
@@ -304,82 +299,63 @@ impl View<'_> {
                 positive: tally.positive,
                 negative: tally.negative,
                 balanced: tally.balanced(),
-                is_proved: id == self.me() || proved_tallies.get(&id) == tallies.get(&id),
+                is_proved: id == self.me()
+                    || proved_tallies.get(&id).copied().unwrap_or_default() == tally,
                 is_mechanical: profile.mechanical_in().is_some()
                     && profile.mechanical_in() == record.map(|record| record.round),
                 value: positive - negative,
                 points: standing.points,
                 total_balanced: standing.balanced,
                 total_presses: standing.presses,
-                // `ranked` fills this in.
-                rank: 0,
+                rank: place.unwrap_or(0),
             })
         };
 
         let players = self.state().scored_players().into_iter().filter(is_shown);
-        ranked(players.filter_map(snapshot).collect(), phase)
+        let mut players: Vec<_> = players.filter_map(snapshot).collect();
+        order::sort_by_key(&mut players, |player| (player.rank == 0, player.rank));
+        players
     }
 
     /// The players of the round that is shown: in the lobby those of the first round, and on the podium those of the
-    /// match. At a result, a player is included if it has a count or a seal in the round, or was idle in it. A player
-    /// can appear more than once.
+    /// match. A player can appear more than once.
     fn participants(
         &self,
         phase: &Phase,
-        tallies: &LiteMap<PlayerId, Tally>,
-        standings: &LiteMap<PlayerId, Standing>,
+        round: Option<&RoundResult>,
+        result: &MatchResult,
     ) -> Vec<PlayerId> {
-        let round = self.state().stage().map(|record| record.round);
-        let sealed = |round| self.state().sealed(round);
-        let idle = |round: RoundId| {
-            self.state().stage().into_iter().flat_map(move |record| record.idle_in(round.round_no))
-        };
-        let finished = |round| sealed(round).chain(idle(round));
         match phase {
             Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-                // After two groups have met, the roster may lack this player and those who have already finished.
-                let me = self.replication.own_span().map(|_| self.me());
-                let sealed = round.into_iter().flat_map(sealed);
-                self.state().roster().iter().copied().chain(me).chain(sealed).collect()
+                self.running_players().collect()
             }
             Phase::Result { .. } => {
-                tallies.keys().copied().chain(round.into_iter().flat_map(finished)).collect()
+                round.iter().flat_map(|round| &round.players).map(|player| player.id).collect()
             }
-            Phase::Podium { .. } => {
-                standings.keys().copied().chain(self.state().rounds().flat_map(finished)).collect()
-            }
+            Phase::Podium { .. } => result.standings.iter().map(|player| player.id).collect(),
         }
     }
 }
 
-/// Ranks everybody who plays, by the match on the podium and otherwise by the round, and sorts by rank. Players without
-/// a rank come last; in the lobby nobody has a rank.
-fn ranked(mut snapshots: Vec<PlayerSnapshot>, phase: &Phase) -> Vec<PlayerSnapshot> {
-    let playing = snapshots.iter().filter(|snapshot| snapshot.plays);
-    let ranks = match phase {
-        Phase::Lobby | Phase::Unknown => return snapshots,
-        Phase::Podium { .. } => {
-            let standing = |snapshot: &PlayerSnapshot| Standing {
-                points: snapshot.points,
-                balanced: snapshot.total_balanced,
-                presses: snapshot.total_presses,
-            };
-            rules::match_ranks(&playing.map(standing).collect::<Vec<_>>())
+/// The two teams with their scores: those of the whole match on the podium, and otherwise those of the round. `None` in
+/// a match without teams.
+fn team_snapshots(
+    phase: &Phase,
+    round: &RoundResult,
+    result: &MatchResult,
+    members: &[(PlayerId, Team)],
+) -> Option<[TeamSnapshot; 2]> {
+    let of_match = result.teams?;
+    let shown = if matches!(phase, Phase::Podium { .. }) { of_match } else { round.teams? };
+    Some(Team::ALL.map(|team| {
+        let index = team as usize;
+        TeamSnapshot {
+            members: members.iter().filter(|(_, other)| *other == team).count(),
+            balanced: shown[index].balanced,
+            per_head: shown[index].per_head,
+            match_per_head: of_match[index].per_head,
+            won: shown[index].has_won,
         }
-        _ => {
-            let tally = |snapshot: &PlayerSnapshot| Tally {
-                positive: snapshot.positive,
-                negative: snapshot.negative,
-            };
-            rules::ranks(&playing.map(tally).collect::<Vec<_>>())
-        }
-    };
-
-    let playing = snapshots.iter_mut().filter(|snapshot| snapshot.plays);
-    for (snapshot, rank) in playing.zip(ranks) {
-        snapshot.rank = rank;
-    }
-    order::sort_by_key(&mut snapshots, |snapshot| (snapshot.rank == 0, snapshot.rank));
-    snapshots
+    }))
 }

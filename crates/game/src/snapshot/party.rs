@@ -8,7 +8,6 @@ use seesaw_protocol::profile::Participation;
 
 use super::{Phase, PlayerSnapshot, Snapshot};
 use crate::party::{self, RoundKind};
-use crate::rules::{self, Tally};
 use crate::team::Team;
 
 /// The players who start a round later than the others, because they lead the match.
@@ -63,26 +62,6 @@ impl Snapshot {
             return None;
         }
         Some(LateStart { players, by, left })
-    }
-
-    /// The points that each of [`players`](Self::players) gets for the round that is shown, in the same order. During
-    /// the round, the points that each would get if it ended now. Works for both the Party and the classic rules.
-    #[must_use]
-    pub fn shares(&self) -> Vec<u64> {
-        let tally = |player: &PlayerSnapshot| Tally {
-            positive: player.positive,
-            negative: player.negative,
-        };
-        if self.settings.party() {
-            let tallies: Vec<Tally> = self.players.iter().map(tally).collect();
-            return party::sharing(self.settings)(&tallies, self.pot);
-        }
-        let winners =
-            rules::outcome_of(self.players.iter().map(|player| (player.id, tally(player)))).winners;
-        self.players
-            .iter()
-            .map(|player| if winners.contains(&player.id) { self.pot } else { 0 })
-            .collect()
     }
 
     /// Whether the match is over and was one-sided: one player took all the points, and scored a tenth more than

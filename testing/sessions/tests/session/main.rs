@@ -19,6 +19,7 @@ mod live_delivery;
 mod live_pace;
 mod meetings;
 mod one_code;
+mod one_result;
 mod partitioned_groups;
 mod party;
 mod party_balance;

@@ -48,6 +48,12 @@ fn pass_until_light(clients: &mut Clients, light: Light) {
     clients.pass_until("the light", 5 * SECOND, shows);
 }
 
+/// The points that the shown round has brought, from the first place to the last.
+fn shares(snapshot: &game::Snapshot) -> Vec<u64> {
+    let round = snapshot.round_result().expect("the round is over");
+    snapshot.players.iter().filter_map(|it| round.player(it.id)).map(|it| it.points).collect()
+}
+
 /// The points of all players, as the last client shows them.
 fn points(clients: &Clients) -> Vec<u64> {
     let snapshot = clients.snapshot(clients.count() - 1);
@@ -62,7 +68,7 @@ fn a_match_escalates_and_every_place_earns_a_share() {
     finish(&mut clients);
     let result = clients.snapshot(2);
     assert_eq!(points(&clients), [20, 10, 5]);
-    assert_eq!(result.shares(), [20, 10, 5]);
+    assert_eq!(shares(&result), [20, 10, 5]);
     assert_eq!(result.next_round_kind(), Some(RoundKind::LeaderLate));
     let late = LateStart { players: vec![player(0)], by: 2 * SECOND, left: 2 * SECOND };
     assert_eq!(result.late_start(), Some(late.clone()));
@@ -103,7 +109,7 @@ fn thirty_players_get_different_points() {
     finish(&mut clients);
     let points = points(&clients);
     assert!(points.is_sorted_by(|better, worse| better > worse), "{points:?}");
-    assert_eq!(clients.snapshot(7).shares(), points);
+    assert_eq!(shares(&clients.snapshot(7)), points);
 }
 
 #[test]
@@ -169,7 +175,7 @@ fn a_reload_and_a_change_of_host_keep_the_rules() {
     let again = clients.reload(0, Opening::Create, Duration::ZERO);
     assert_eq!(clients.snapshot(again).settings, party(2), "from what it has saved");
     clients.pass(5 * SECOND);
-    assert_eq!(clients.snapshot(again).shares(), [20, 10, 5]);
+    assert_eq!(shares(&clients.snapshot(again)), [20, 10, 5]);
 }
 
 #[test]
@@ -179,7 +185,7 @@ fn a_classic_match_is_one_sided_if_one_player_takes_all_by_a_wide_margin() {
         score(&mut clients, &scores);
         finish(&mut clients);
         assert!(!clients.snapshot(1).was_one_sided(), "it is not over");
-        assert_eq!(clients.snapshot(1).shares(), points(&clients));
+        assert_eq!(shares(&clients.snapshot(1)), points(&clients));
 
         clients.control(0, Control::Next);
         assert_eq!(clients.snapshot(1).was_one_sided(), is_one_sided, "{scores:?}");

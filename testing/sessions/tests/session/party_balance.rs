@@ -5,8 +5,9 @@
 use std::time::Duration;
 
 use game::Direction;
-use game::party::{self, RoundKind};
-use game::rules::{self, Tally};
+use game::party;
+use game::result::MatchResult;
+use game::rules::Tally;
 use game::settings::{Settings, Twist};
 use game::stage::RoundId;
 use game::twist::{Press, Referee, Rule};
@@ -50,26 +51,19 @@ fn speed(seed: u64) -> u64 {
 fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
     let mut players =
         seeds.map(|it| (PlayerId::from_random(it), User::new(it), Attention::new(!it)));
-    let mut standings = [].into_iter().collect();
-    let mut largest = 0;
+    let mut rounds = Vec::new();
     for round_no in 1..=settings.rounds() {
         let round = RoundId { match_no: 1, round_no };
         let rule = Rule::of(RoomId::from_random(seeds[0]), settings, round);
-        let leaders = rules::leaders(&standings);
+        let leaders = MatchResult::new(settings, &[], rounds.clone()).winners;
         let late = party::late_start(settings, round_no);
         let tallies = players.iter_mut().map(|(id, user, attention)| {
             let late = if leaders == [*id] { late } else { Duration::ZERO };
             (*id, play(user, attention, late, rule))
         });
-        let tallies = tallies.collect();
-        let kind = RoundKind::of(settings, round_no);
-        let outcome = match settings.party() {
-            true => party::score(&mut standings, &tallies, kind, largest),
-            false => rules::score(&mut standings, &tallies),
-        };
-        largest = largest.max(outcome.pot);
+        rounds.push((round, tallies.collect()));
     }
-    rules::leaders(&standings)
+    MatchResult::new(settings, &[], rounds).winners
 }
 
 fn percent_won_by_the_fastest(settings: Settings) -> u64 {

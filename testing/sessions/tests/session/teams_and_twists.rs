@@ -60,10 +60,10 @@ fn the_smaller_team_wins_with_more_per_head() {
             assert!(right.won, "client {client}, {stage}");
             assert!(!left.won, "client {client}, {stage}");
         }
-        let won = vec![player(0)];
+        let won = vec![player(1)];
         match clients.snapshot(1).phase {
             Phase::Result { winners, .. } | Phase::Podium { winners } => {
-                assert_eq!(winners, won, "the individual score stays");
+                assert_eq!(winners, won, "the best player is in the other team");
             }
             other => panic!("{other:?}"),
         }

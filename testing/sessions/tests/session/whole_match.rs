@@ -352,10 +352,8 @@ fn a_snapshot_contains_the_outcomes_of_the_match_so_far() {
     let outcomes = |clients: &Clients, client: usize| -> Vec<(u8, Vec<usize>, u64)> {
         let snapshot = clients.snapshot(client);
         let winners = |ids: &[_]| (0..2).filter(|&of| ids.contains(&player(of))).collect();
-        let outcomes = snapshot.outcomes.iter();
-        outcomes
-            .map(|(id, outcome)| (id.round_no, winners(&outcome.winners), outcome.pot))
-            .collect()
+        let outcomes = snapshot.result.rounds.iter();
+        outcomes.map(|it| (it.id.round_no, winners(&it.outcome.winners), it.outcome.pot)).collect()
     };
     clients.control(0, Control::Settings(Settings::new(2, 5).unwrap()));
     clients.control(0, Control::Start);
@@ -378,5 +376,5 @@ fn a_snapshot_contains_the_outcomes_of_the_match_so_far() {
     clients.control(0, Control::ToLobby);
     let again = clients.snapshot(1);
     assert_eq!(again.match_no, first + 1);
-    assert_eq!(again.outcomes, []);
+    assert_eq!(again.result.rounds, []);
 }

@@ -279,6 +279,8 @@ struct Scores {
     points: BTreeMap<PlayerId, u64>,
     /// The sums of the teams' scores per head.
     teams: [f64; 2],
+    /// The players and their teams; `None` in a match without teams.
+    members: Option<Vec<(PlayerId, Team)>>,
     largest_pot: u64,
 }
 
@@ -289,6 +291,9 @@ impl Scores {
         let Some(record) = state.stage() else { return scores };
         let Stage::Podium { last } = record.stage else { return scores };
         let is_scored = |player| !(state.is_removed(player) && record.excluded.contains(&player));
+        let members = record.teams.iter().copied();
+        let members = members.filter(|&(player, _)| state.remembers(player) && is_scored(player));
+        scores.members = record.settings.teams().then(|| members.collect());
         let counts = |round: &RoundId| round.match_no == match_no && round.round_no <= last;
         for round in state.rounds().filter(counts) {
             let mut sums = BTreeMap::<PlayerId, (u64, u64)>::new();
@@ -357,19 +362,29 @@ impl Scores {
         }
     }
 
-    /// Whether a page shows these points, the players with the most points as the winners, and the
-    /// scores of the teams. A player who is alone at the end may be in the lobby.
+    /// The players with the most points, or the members of the team with the highest score.
+    fn winners(&self) -> BTreeSet<PlayerId> {
+        if let Some(members) = &self.members {
+            // The sums of tied teams may differ by an error of rounding.
+            let best = self.teams[0].max(self.teams[1]) - 1e-9;
+            let has_won = |team: Team| best > 0.0 && self.teams[team as usize] >= best;
+            return members.iter().filter(|it| has_won(it.1)).map(|it| it.0).collect();
+        }
+        let max_points = self.points.values().copied().max().unwrap_or(0);
+        let leaders = self.points.iter().filter(|&(_, &points)| points > 0 && points == max_points);
+        leaders.map(|(&player, _)| player).collect()
+    }
+
+    /// Whether a page shows these points, their winners, and the scores of the teams.
+    /// A player who is alone at the end may be in the lobby.
     fn are_shown(&self, snapshot: &Snapshot) -> bool {
         let Shown::Podium { winners } = &snapshot.phase else {
             return snapshot.phase == Shown::Lobby;
         };
-        let max_points = self.points.values().copied().max().unwrap_or(0);
-        let leads =
-            |player: &PlayerId| max_points > 0 && self.points.get(player) == Some(&max_points);
-        let right = self.points.keys().filter(|player| leads(player)).count() == winners.len();
+        let expected = self.winners();
         let of = |player: PlayerId| self.points.get(&player).copied().unwrap_or(0);
-        right
-            && winners.iter().all(leads)
+        winners.len() == expected.len()
+            && winners.iter().all(|winner| expected.contains(winner))
             && snapshot.players.iter().all(|player| player.points == of(player.id))
             && snapshot.teams.is_none_or(|teams| self.is_of(&teams))
     }

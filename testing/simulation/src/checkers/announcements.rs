@@ -138,7 +138,7 @@ impl Announcement {
         Self {
             points: scorers.map(|player| (player.id, player.points)).collect(),
             teams: snapshot.teams.map(|teams| teams.map(|team| team.match_per_head)),
-            outcomes: snapshot.outcomes,
+            outcomes: snapshot.result.rounds.into_iter().map(|it| (it.id, it.outcome)).collect(),
             basis,
         }
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use game::commitment::SealHash;
 use game::message::{self, Message};
+use game::result::MatchResult;
 use game::rules::Outcome;
 use game::stage::{RoundId, Stage, StageRecord};
 use game::{Session, limits};
@@ -77,7 +78,8 @@ impl ResultChecker {
             return Ok(());
         }
 
-        let outcomes = session.snapshot(page.local(now)).outcomes;
+        let rounds = MatchResult::of(state).rounds;
+        let outcomes = rounds.into_iter().map(|round| (round.id, round.outcome)).collect();
         if self.declared.contains(&outcomes) {
             return Ok(());
         }

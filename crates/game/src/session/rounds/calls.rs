@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 
 use seesaw_protocol::id::PlayerId;
 
-use super::scores::Scores;
 use super::{Context, Event, Rounds, stages};
 use crate::action::Control;
 use crate::message::Vote;
+use crate::result::MatchResult;
 use crate::stage::{Stage, StageRecord};
 use crate::state::Span;
 use crate::{limits, party};
@@ -162,11 +162,11 @@ impl Rounds {
 
         // The scores can have fewer presses than the current stage announced, if a player has since been removed or has
         // contradicted itself.
-        let scored_before = Scores::at(state, current).presses();
+        let scored_before = MatchResult::at(state, current).presses();
         let announced = current.presses.min(scored_before);
 
         // Only a round that gets its result with this call adds presses. Late presses of earlier rounds stay late.
-        let added = Scores::at(state, record).presses().saturating_sub(scored_before);
+        let added = MatchResult::at(state, record).presses().saturating_sub(scored_before);
         let late = self.late_presses(state, record.round, context.me());
         announced + added.saturating_sub(late)
     }

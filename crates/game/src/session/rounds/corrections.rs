@@ -2,36 +2,24 @@
 
 use alloc::vec::Vec;
 
-use litemap::LiteMap;
-use seesaw_protocol::id::PlayerId;
 use seesaw_protocol::time::Instant;
 
-use super::scores::Scores;
+use crate::commitment::SealHash;
 use crate::limits;
-use crate::rules::{Outcome, Tally, TeamScore};
+use crate::result::{MatchResult, RoundResult};
+use crate::rules::Outcome;
 use crate::stage::RoundId;
 use crate::state::GameState;
 
 /// The final results of a match, as this page has last shown them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Corrections {
-    shown: Vec<RoundResult>,
+    shown: Vec<(RoundId, SealHash)>,
     /// The last round that had a result. A round without any entries is not among those `shown`.
     last_round: Option<RoundId>,
     corrected: Vec<(RoundId, Outcome)>,
     /// Since when the page shows the `corrected` rounds. `None` while it shows no result.
     told_since: Option<Instant>,
-}
-
-/// All that decides the points and the teams' scores of a round.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct RoundResult {
-    round: RoundId,
-    tallies: LiteMap<PlayerId, Tally>,
-    outcome: Outcome,
-    teams: [TeamScore; 2],
-    /// Whether the Party rules apply, and graded shares. A partitioned group may have played by other rules.
-    sharing: (bool, bool),
 }
 
 impl Corrections {
@@ -44,16 +32,12 @@ impl Corrections {
         state: &GameState,
     ) -> Vec<RoundId> {
         let mut changed = Vec::new();
-        let Some(record) = state.stage() else { return changed };
-        let sharing = (record.settings.party(), record.settings.graded());
-        let scores = Scores::of(state);
         let before = core::mem::take(self);
         self.last_round = last_round;
         self.told_since = Some(now);
 
-        for ((round, outcome), teams) in scores.outcomes.into_iter().zip(scores.teams) {
-            let result =
-                RoundResult { round, tallies: state.tallies(round), outcome, teams, sharing };
+        for result in MatchResult::of(state).rounds {
+            let round = result.id;
             let has_changed = before.is_contradicted_by(&result);
             if has_changed {
                 changed.push(round);
@@ -62,19 +46,20 @@ impl Corrections {
             if has_changed || was_corrected {
                 self.corrected.push((round, result.outcome.clone()));
             }
-            self.shown.push(result);
+            self.shown.push((round, result.scores_hash()));
         }
         changed
     }
 
     fn is_contradicted_by(&self, result: &RoundResult) -> bool {
-        if let Some(shown) = self.shown.iter().find(|shown| shown.round == result.round) {
-            return shown != result;
+        if let Some((_, shown)) = self.shown.iter().find(|(round, _)| *round == result.id) {
+            return *shown != result.scores_hash();
         }
         // All presses of a round arrive late if only a partitioned group has played it.
         let includes_round =
-            |last: RoundId| last.match_no == result.round.match_no && last >= result.round;
-        !result.tallies.is_empty() && self.last_round.is_some_and(includes_round)
+            |last: RoundId| last.match_no == result.id.match_no && last >= result.id;
+        let has_presses = result.players.iter().any(|player| player.tally.presses() > 0);
+        has_presses && self.last_round.is_some_and(includes_round)
     }
 
     /// Called while the match goes on. Forgets the corrections, unless the player has had no time to read them.

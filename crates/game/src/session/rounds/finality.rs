@@ -22,11 +22,11 @@ use serde::{Deserialize, Serialize};
 use super::corrections::Corrections;
 use super::gaps::Gaps;
 use super::log::MatchLog;
-use super::scores::Scores;
 use super::{Context, Event};
 use crate::commitment::SealHash;
 use crate::limits;
 use crate::message::Message;
+use crate::result::MatchResult;
 use crate::snapshot::Caveats;
 use crate::stage::{RoundId, Stage, StageRecord};
 use seesaw_room::Outbox;
@@ -229,13 +229,12 @@ impl Finality {
                 && last_round.is_some_and(|round| !state.is_sealed(round, player))
         };
 
-        let scores = Scores::of(state);
+        let scores = MatchResult::of(state);
         let standings: Vec<_> = scores
             .standings
             .iter()
-            .map(|(player, standing)| {
-                (player, standing.points, standing.balanced, standing.presses)
-            })
+            .filter(|it| it.standing.presses > 0)
+            .map(|it| (it.id, it.standing.points, it.standing.balanced, it.standing.presses))
             .collect();
         ShownScores {
             version: context.replication.version(),

@@ -14,8 +14,8 @@ use seesaw_protocol::limits::PLAYERS;
 use seesaw_protocol::profile::Profile;
 use seesaw_protocol::time::RoomTime;
 
-use super::scores::Scores;
 use crate::profile::GameProfile;
+use crate::result::MatchResult;
 use crate::settings::Settings;
 use crate::snapshot::StartGate;
 use crate::stage::{RoundId, Stage, StageRecord};
@@ -169,12 +169,12 @@ pub(crate) fn assign_teams(
         return first_teams(state, &record.teams, roster);
     }
 
-    let scores = Scores::of(state);
+    let scores = MatchResult::of(state);
     let current_team =
         |player| record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
     let deal_entry = |&player: &PlayerId| {
         let wanted_team = current_team(player).or(chosen_team(state, player));
-        (player, wanted_team, scores.strength(player))
+        (player, wanted_team, scores.standing(player).balanced)
     };
     let mut players: Vec<_> = roster.iter().map(deal_entry).collect();
     if all_want_one_team(&players) {
@@ -234,13 +234,13 @@ fn all_want_one_team(players: &[(PlayerId, Option<Team>, u64)]) -> bool {
 /// Proposes evenly matched teams for the next match from the scores of this one. The strongest player is listed first.
 fn proposed_teams<'a>(
     state: &GameState,
-    scores: &Scores,
+    scores: &MatchResult,
     players: impl Iterator<Item = &'a PlayerId>,
 ) -> Vec<(PlayerId, Team)> {
     let deal_entry =
-        |&player: &PlayerId| (player, chosen_team(state, player), scores.strength(player));
+        |&player: &PlayerId| (player, chosen_team(state, player), scores.standing(player).balanced);
     let mut teams = rules::deal(&players.map(deal_entry).collect::<Vec<_>>());
-    order::sort_by_key(&mut teams, |&(player, _)| Reverse(scores.strength(player)));
+    order::sort_by_key(&mut teams, |&(player, _)| Reverse(scores.standing(player).balanced));
     teams.truncate(PLAYERS);
     teams
 }
@@ -286,10 +286,11 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
         return None;
     }
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
-    let scores = Scores::of(state);
+    let scores = MatchResult::of(state);
+    let pressed = scores.standings.iter().filter(|player| player.standing.presses > 0);
     Some(StageRecord {
         round,
-        teams: proposed_teams(state, &scores, scores.standings.keys()),
+        teams: proposed_teams(state, &scores, pressed.map(|player| &player.id)),
         idle: Vec::new(),
         excluded: Vec::new(),
         wins: wins(record, &scores),
@@ -307,18 +308,19 @@ pub(super) fn rematch(
     now: RoomTime,
 ) -> Option<StageRecord> {
     // Nobody sees this lobby and could even the teams out, so the proposal is for those who are present now.
-    let teams = proposed_teams(state, &Scores::of(state), present_players(state, presence).iter());
+    let teams =
+        proposed_teams(state, &MatchResult::of(state), present_players(state, presence).iter());
     let lobby = StageRecord { settings, teams, ..next_match(state)? };
     next_round(state, presence, &lobby, now)
 }
 
 /// How many matches each player has won, in descending order. On the podium, includes the finished match.
-pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)> {
+pub(crate) fn wins(record: &StageRecord, scores: &MatchResult) -> Vec<(PlayerId, u8)> {
     let mut wins = record.wins.clone();
     if !matches!(record.stage, Stage::Podium { .. }) {
         return wins;
     }
-    for winner in scores.leaders(record) {
+    for &winner in &scores.winners {
         match wins.iter_mut().find(|(player, _)| *player == winner) {
             Some((_, win_count)) => *win_count = win_count.saturating_add(1),
             None => wins.push((winner, 1)),
@@ -331,13 +333,12 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
 
 /// Whether a player alone leads among the players of the running round, or its team does. `scores` are those of the
 /// rounds before.
-pub(crate) fn leads_alone(state: &GameState, scores: &Scores, player: PlayerId) -> bool {
-    let Some(record) = state.stage() else { return false };
-    if record.settings.teams() {
-        let is_tied = rules::teams_won(scores.per_head()) == [true, true];
-        return !is_tied && scores.leaders(record).contains(&player);
+pub(crate) fn leads_alone(state: &GameState, scores: &MatchResult, player: PlayerId) -> bool {
+    if let Some(teams) = scores.teams {
+        let is_tied = teams.iter().all(|team| team.has_won);
+        return !is_tied && scores.winners.contains(&player);
     }
-    let points = |player| scores.standings.get(&player).map_or(0, |standing| standing.points);
+    let points = |player| scores.standing(player).points;
     let mut others = state.roster().iter().filter(|&&other| other != player);
     points(player) > 0 && others.all(|&other| points(other) < points(player))
 }

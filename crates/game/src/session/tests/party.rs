@@ -3,8 +3,9 @@
 use litemap::LiteMap;
 use seesaw_protocol::handshake::Side;
 
-use super::{Play, Script, hello, player};
-use crate::party::{self, CROWD, RoundKind};
+use super::{Play, ROUND, Script, hello, player};
+use crate::party::CROWD;
+use crate::result::RoundResult;
 use crate::rules::Tally;
 use crate::settings::Settings;
 use crate::{Control, Direction, Phase, limits};
@@ -37,7 +38,7 @@ fn a_round_without_graded_shares_is_scored_by_places() {
     let tally = |count| Tally { positive: count, negative: count };
     let tallies = LiteMap::from_iter([(player(0), tally(10)), (player(1), tally(20))]);
 
-    let outcome = party::score(&mut LiteMap::new(), &tallies, RoundKind::Plain, 0);
+    let outcome = RoundResult::new(party(), &[], ROUND, &tallies, &[]).outcome;
 
     assert_eq!(outcome.winners, [player(1)]);
     assert_eq!(outcome.pot, 30);

@@ -2,7 +2,6 @@
 
 use core::time::Duration;
 
-use litemap::LiteMap;
 use seesaw_protocol::handshake::Side;
 use seesaw_protocol::id::Replica;
 use seesaw_protocol::peer::Hello;
@@ -14,10 +13,9 @@ use super::{
 };
 use crate::gesture::{Gesture, Reaction};
 use crate::message::{Message, Vote};
-use crate::rules::{self, Tally};
-use crate::session::rounds::{scores, stages};
+use crate::session::rounds::stages;
 use crate::settings::Settings;
-use crate::stage::{RoundId, Stage, StageRecord};
+use crate::stage::{Stage, StageRecord};
 use crate::team::Team;
 use crate::{Action, Control, Direction, Phase, TeamSnapshot, limits};
 use seesaw_room::Connection;
@@ -160,17 +158,19 @@ fn one_team(stage: Stage) -> StageRecord {
 #[test]
 fn a_team_counts_those_who_pressed_and_in_the_running_round_its_whole_roster() {
     let mut script = Script::guest(1, 3);
-    script.report_presence(&[0, 1]);
-    let Script { session, .. } = script.in_round();
-    let tally = Tally { positive: 6, negative: 6 };
-    let tallies = LiteMap::from_iter([(player(2), tally)]);
-    let scores =
-        |round| scores::team_scores(session.state(), &one_team(Stage::Result), round, &tallies);
-    let of =
-        |tallies: &[Tally]| rules::team_scores(tallies.iter().map(|&tally| (Team::Left, tally)));
+    let starts_at = script.session.room_time(script.now);
+    let roster = [player(0), player(1)].into();
+    script.merge(&calling(one_team(Stage::Round { starts_at, roster })));
+    let mut outsider = writer(replica(2), 2);
+    for direction in [Direction::Left, Direction::Right].repeat(6) {
+        outsider.press(direction);
+    }
+    script.merge(&outsider.entries());
+    let per_head = |script: &Script| script.snapshot().teams.unwrap()[0].per_head;
+    assert_eq!(per_head(&script), 2_000_000);
 
-    assert_eq!(scores(ROUND), of(&[Tally::default(), Tally::default(), tally]));
-    assert_eq!(scores(RoundId { round_no: 2, ..ROUND }), of(&[tally]));
+    script.merge(&calling(StageRecord { step: 99, ..one_team(Stage::Result) }));
+    assert_eq!(per_head(&script), 6_000_000, "this stage calls nobody idle");
 }
 
 #[test]
