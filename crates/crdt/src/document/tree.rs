@@ -1,6 +1,7 @@
 //! The lattice beneath every document: a dot store (Almeida et al.) whose nodes form a tree.
 
 mod encoding;
+mod split;
 mod summary;
 
 use alloc::vec::Vec;

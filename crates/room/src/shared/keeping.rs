@@ -1,12 +1,21 @@
 //! Keeps a room's state on the device and on the server, so that it outlives its pages.
 //!
 //! Both are stores of pieces, and each has a [`client`]. The shell carries out their [`StoreRequest`]s.
+//!
+//! Several pages use a store at once, without a lock, and any of them may die between two requests. No data is lost,
+//! because a page deletes a piece only in two cases:
+//!
+//! - All its live data is in pieces that the page has added since it saw that piece, the last of them in the same request.
+//! - It is oversized, and the rest of its live data is in pieces that are not. Those go only by the first rule, so two
+//!   pages never each delete a piece for the sake of the other.
 
 mod client;
 mod index;
 mod piece;
 mod purge;
+mod rewrite;
 mod schedule;
+mod unsent;
 mod upload;
 
 use alloc::collections::VecDeque;
@@ -95,9 +104,9 @@ pub(super) struct Keeping<D> {
 }
 
 impl<D: State> Keeping<D> {
-    pub(super) fn new(keep: Keep, seed: &Secret, now: Instant) -> Self {
+    pub(super) fn new<V: Value<Delta = D>>(keep: Keep, seed: &Secret, now: Instant) -> Self {
         let client =
-            |key, pacing| StoreClient::new(PieceCipher::new(key, seed.clone()), pacing, now);
+            |key, pacing| StoreClient::new::<V>(PieceCipher::new(key, seed.clone()), pacing, now);
         let device = (Store::Device, client(None, DEVICE_PACING));
         let clients = match keep {
             Keep::No => Vec::new(),

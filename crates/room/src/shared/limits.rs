@@ -87,14 +87,23 @@ pub(super) const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 /// How often an idle page reads a store. That finds a store that has lost its data, and keeps a room from expiring.
 pub(super) const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 
-/// With this many pieces in a store, the next write joins the small ones. Each request lists every piece's 16-byte id.
+/// The size of the pieces into which a state is split. A removal rewrites one of them, which takes half a second at
+/// 256 kbit/s, while each request lists every piece's 16-byte id. All pages of a room must use the same number, because
+/// they [delete larger pieces by another rule](super::keeping).
+pub(super) const SMALL_PIECE_BYTES: usize = 16_000;
+
+/// How much live data a write takes over from pieces that hold removed data, to replace them at once. The headers of
+/// another request would cost as much.
+pub(super) const TAKE_OVER_BYTES: usize = 500;
+
+/// With this many pieces that are less than half full, the next write joins the smallest.
 pub(super) const LOOSE_PIECES: usize = 32;
 
 /// By how much the pieces may exceed twice the state before they are all replaced, so that a small state is not
 /// written whole at every change.
 pub(super) const SLACK_BYTES: usize = 16_000;
 
-/// Up to this size of the state, the write of a removal also purges the removed data. A browser still sends a request
+/// Up to this size of the state, a purge follows the write of a removal at once. A browser still sends a request
 /// with such a state when its page closes.
 pub(super) const SMALL_STATE_BYTES: usize = 8_000;
 

@@ -189,7 +189,7 @@ impl<T: State, M: EphemeralMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 (Opening::Join, _) => Origin::Searching,
             },
             logical_clock: LogicalClock::new(now, wall_time.max(FIRST_TIME), clock_source),
-            keeping: Keeping::new(setup.keep.clone(), &config.secret, now),
+            keeping: Keeping::new::<V>(setup.keep.clone(), &config.secret, now),
             errors: ErrorQueue::default(),
             links: LiteMap::new(),
             inbox: VecDeque::new(),

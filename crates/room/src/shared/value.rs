@@ -109,6 +109,34 @@ pub trait Value: Default {
     /// The [weight](Self::weigh) of the state.
     fn weight(&self) -> usize;
 
+    /// Whether a state can be stored in small pieces. Only then are the next four methods used, which are those of
+    /// [`Tree`](document::Tree).
+    const CAN_SPLIT: bool = false;
+
+    /// Whether a piece holds data that the state has removed.
+    fn outdates(&self, _: &Self::Delta) -> bool {
+        true
+    }
+
+    /// A piece without the data that the state has removed, if that is at most `limit` long.
+    fn prune(&self, _: &Self::Delta, _limit: usize) -> Option<Self::Delta> {
+        None
+    }
+
+    /// Whether a piece is worth splitting.
+    fn is_oversized(_: &Self::Delta) -> bool {
+        false
+    }
+
+    /// Small pieces to store in this order, each with the indices of the `old` pieces that can go then.
+    fn split(
+        &self,
+        _old: &[&Self::Delta],
+        _staying: &[&Self::Delta],
+    ) -> Vec<(Self::Delta, Vec<usize>)> {
+        Vec::new()
+    }
+
     /// The hash that a page sends when it subscribes, so that a peer with the same state need not send that state.
     fn hash(&mut self) -> u64;
 

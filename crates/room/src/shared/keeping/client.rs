@@ -1,38 +1,46 @@
 //! Keeps the state in one store, as pieces that never change.
 //!
-//! A store supports one request: add a piece, then delete some, and list the pieces that are new or gone. Several pages
-//! may use a store at once without a lock, because a page deletes only pieces whose content is in the piece that it
-//! adds.
+//! A store supports one request: add a piece, then delete some, and list the pieces that are new or gone. A write has all
+//! unsent changes in one piece, so a store never has half an edit.
 //!
 //! The client's invariant: all of the page's state is in the pieces of its index, in the request under way, or unsent.
-//! So the content of a piece that has left the store becomes unsent again, unless a new piece includes it. This refills
+//! So the content of a piece that has left the store becomes unsent again, unless other pieces include it. This refills
 //! a store that has lost its data.
 
 use alloc::vec::Vec;
 use core::mem::take;
+use core::time::Duration;
 
 use seesaw_protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use seesaw_protocol::time::{Instant, RoomTime};
 
-use super::index::{Content, PieceIndex};
+use super::index::{Content, Merged, PieceIndex};
 use super::piece::{self, PieceCipher};
 use super::purge::Purges;
+use super::rewrite::{Rewrite, Rewrites};
 use super::schedule::Schedule;
+use super::unsent::Unsent;
 use crate::shared::error::Error;
-use crate::shared::limits::{MERGED_BYTES, Pacing, SMALL_STATE_BYTES};
+use crate::shared::limits::{IDLE_INTERVAL, MERGED_BYTES, PURGE_DELAY, Pacing, SMALL_STATE_BYTES};
 use crate::shared::value::{State, Value};
 
 #[derive(Debug)]
 pub(super) struct StoreClient<D> {
     cipher: PieceCipher,
-    index: PieceIndex,
+    index: PieceIndex<D>,
     schedule: Schedule,
     purges: Purges,
+    rewrites: Rewrites<D>,
+    /// Whether the last request was a rewrite. Rewrites and changes take turns, so that neither waits for long.
+    has_just_rewritten: bool,
     unsent: Unsent<D>,
     in_flight: Option<InFlight<D>>,
     pub(super) best_outcome: Outcome,
     /// Whether the store has refused the last write because the room was full.
     is_full: bool,
+    /// Whether the state is stored in small pieces. Otherwise a purge replaces all pieces with one. That also works in a
+    /// store without space to spare, whereas a split adds pieces before it deletes any.
+    splits: bool,
 }
 
 /// The best outcome of any request so far. The variants are ordered from worst to best.
@@ -55,22 +63,14 @@ enum InFlight<D> {
     Write(Write<D>),
 }
 
-/// The join of changes that the store may lack.
-#[derive(Debug, Default)]
-struct Unsent<D> {
-    delta: Option<D>,
-    /// Whether this page is responsible for storing some of the changes, because no other page can be expected to.
-    is_own: bool,
-}
-
 /// A piece that is being added to the store.
 #[derive(Debug)]
 struct Write<D> {
     id: PieceId,
-    content: Content,
+    piece: Merged<D>,
     /// The new changes in the piece, which become unsent again if the write fails.
     changes: Unsent<D>,
-    /// The pieces that were compacted into this one, and that the request deletes.
+    /// The pieces that the request deletes.
     replaced: Vec<PieceId>,
     is_purge: bool,
 }
@@ -82,36 +82,33 @@ pub(in crate::shared) struct StoreUpdate<D> {
     pub(in crate::shared) delta: Option<D>,
     /// The total length of the new pieces.
     pub(in crate::shared) bytes: usize,
-    /// The highest timestamp of the application's clock in the new pieces.
+    /// The highest stamp in the new pieces.
     pub(in crate::shared) timestamp: RoomTime,
     pub(super) errors: Vec<Error>,
-    /// Whether the store has lost data: pieces are gone, and no new piece includes their content.
+    /// Whether the store has lost data: pieces are gone, and no other piece includes their content.
     pub(super) has_lost_data: bool,
     /// Whether the store has confirmed a write.
     pub(super) has_written: bool,
 }
 
-impl<D: State> Unsent<D> {
-    fn add(&mut self, delta: &D, is_own: bool) {
-        self.is_own |= is_own;
-        match &mut self.delta {
-            Some(unsent) => _ = unsent.merge(delta),
-            None => self.delta = Some(delta.clone()),
-        }
-    }
-}
-
 impl<D: State> StoreClient<D> {
-    pub(super) fn new(cipher: PieceCipher, pacing: Pacing, now: Instant) -> Self {
+    pub(super) fn new<V: Value<Delta = D>>(
+        cipher: PieceCipher,
+        pacing: Pacing,
+        now: Instant,
+    ) -> Self {
         Self {
             cipher,
             index: PieceIndex::default(),
             schedule: Schedule::new(pacing, now),
             purges: Purges::default(),
+            rewrites: Rewrites::default(),
+            has_just_rewritten: false,
             unsent: Unsent::default(),
             in_flight: None,
             best_outcome: Outcome::Pending,
             is_full: false,
+            splits: V::CAN_SPLIT,
         }
     }
 
@@ -122,10 +119,15 @@ impl<D: State> StoreClient<D> {
     }
 
     pub(super) const fn has_unsent(&self) -> bool {
-        self.unsent.delta.is_some()
+        self.unsent.delta().is_some()
+    }
+
+    pub(super) fn has_rewrites(&self) -> bool {
+        !self.rewrites.is_empty()
     }
 
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool) {
+        let is_own = is_own || !self.schedule.waits_for_others();
         self.unsent.add(delta, is_own);
         self.schedule.record_change(now, is_own);
     }
@@ -134,10 +136,10 @@ impl<D: State> StoreClient<D> {
         self.schedule.refresh(now);
     }
 
-    /// Cancels the planned purge if the store has no removed data. `value` must have merged the last response.
+    /// Cancels the planned purge if it has nothing to do. `value` must have merged the last response.
     pub(super) fn review_purge<V: Value<Delta = D>>(&mut self, value: &V) {
         let may_cancel = self.purges.due().is_some() && self.in_flight.is_none();
-        if may_cancel && !self.needs_purge(self.unsent.delta.as_ref(), value) {
+        if may_cancel && !self.needs_purge(self.unsent.delta(), value) && !self.needs_split() {
             self.purges.cancel();
         }
     }
@@ -147,45 +149,56 @@ impl<D: State> StoreClient<D> {
         if self.in_flight.is_some() {
             return None;
         }
-        Some(self.schedule.next_request_at(self.purges.due()))
+        if self.has_rewrites() {
+            return Some(Instant::default());
+        }
+        Some(self.schedule.next_request_at(self.purge_due()))
     }
 
-    /// Starts the next request. Every request reads the pieces that this page lacks. If the schedule allows a write,
-    /// it also adds one piece with the unsent changes, which may replace older pieces.
+    /// Starts the next request. Every request reads the pieces that this page lacks. It may also add one piece, which
+    /// has the unsent changes or is a rewrite, and may replace older pieces.
     pub(super) fn start_request<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
         timestamp: RoomTime,
         value: &V,
     ) -> Request {
-        let is_purge_due = self.purges.due().is_some_and(|due| due <= now);
-        let has_work = self.has_unsent() || is_purge_due;
-        let is_write = has_work && self.schedule.may_write(self.unsent.is_own || is_purge_due);
-
-        let mut request = Request { known: self.index.ids(), ..Request::default() };
-        let mut in_flight = InFlight::Read;
-        if is_write {
-            let changes = take(&mut self.unsent);
-            let is_cheap = value.size() <= SMALL_STATE_BYTES && self.purges.allowed_at() <= now;
-            let is_purge =
-                (is_purge_due || is_cheap) && self.needs_purge(changes.delta.as_ref(), value);
-            let replaced = self.index.to_compact(value.size(), self.is_full || is_purge);
-            let joined = self.join(&replaced, changes.delta.as_ref());
-
-            let bytes = piece::encode(timestamp, &joined);
-            if is_purge {
-                self.purges.record(now, bytes.len());
-            }
-            let piece = self.cipher.seal(&bytes);
-            let content = Content::Merged { bytes, weight: V::weigh(&joined) };
-            request.delete.clone_from(&replaced);
-            in_flight =
-                InFlight::Write(Write { id: piece.id, content, changes, replaced, is_purge });
-            request.add = Some(piece);
+        let must_yield = self.has_just_rewritten && self.schedule.next_request_at(None) <= now;
+        let rewrite = if must_yield { None } else { self.rewrites.pop() };
+        self.has_just_rewritten = rewrite.is_some();
+        if let Some(rewrite) = rewrite {
+            return self.start_write::<V>(now, timestamp, rewrite, Unsent::default());
         }
 
+        let is_purge_due = !self.has_rewrites() && self.purge_due().is_some_and(|due| due <= now);
+        let has_work = self.has_unsent() || (is_purge_due && !self.splits);
+        let is_write = has_work && self.schedule.may_write(self.unsent.is_own() || is_purge_due);
+        let is_cheap = value.size() <= SMALL_STATE_BYTES && self.purges.allowed_at() <= now;
+        let wants_purge = (is_purge_due || (is_write && is_cheap))
+            && self.needs_purge(self.unsent.delta(), value);
+
+        let request = if is_write {
+            let changes = take(&mut self.unsent);
+            let content = if self.splits {
+                self.join_small_pieces(changes.delta(), value)
+            } else {
+                self.compact(changes.delta(), value, wants_purge)
+            };
+            self.start_write::<V>(now, timestamp, content, changes)
+        } else {
+            self.in_flight = Some(InFlight::Read);
+            Request { known: self.index.ids(), ..Request::default() }
+        };
         self.schedule.record_request(now, is_write, self.has_unsent());
-        self.in_flight = Some(in_flight);
+
+        let may_plan = self.splits && !self.has_unsent() && !self.has_rewrites();
+        if may_plan && (is_purge_due || wants_purge) {
+            let may_purge = self.purges.allowed_at() <= now;
+            self.rewrites = Rewrites::plan(&self.index, &request.delete, value, may_purge);
+            if may_purge {
+                self.purges.cancel();
+            }
+        }
         request
     }
 
@@ -204,12 +217,13 @@ impl<D: State> StoreClient<D> {
         }
 
         let mut unconfirmed = Unsent::default();
-        for delta in self.changes_in_flight().into_iter().chain(&self.unsent.delta) {
+        for delta in self.changes_in_flight().into_iter().chain(self.unsent.delta()) {
             unconfirmed.add(delta, true);
         }
-        let changes = unconfirmed.delta.as_ref();
+        let changes = unconfirmed.delta();
 
-        let is_responsible = changes.is_some() || self.purges.due().is_some();
+        let is_responsible =
+            changes.is_some() || self.purges.due().is_some() || self.has_rewrites();
         let is_purge =
             is_responsible && value.size() <= SMALL_STATE_BYTES && self.needs_purge(changes, value);
         if changes.is_none() && !is_purge {
@@ -217,8 +231,7 @@ impl<D: State> StoreClient<D> {
         }
 
         let delete = if is_purge { self.index.to_compact(value.size(), true) } else { Vec::new() };
-        let joined = self.join(&delete, changes);
-        let piece = self.cipher.seal(&piece::encode(timestamp, &joined));
+        let piece = self.cipher.seal(&piece::encode(timestamp, &self.join(&delete, changes)));
         Some(Request { known: self.index.ids(), add: Some(piece), delete })
     }
 
@@ -242,23 +255,19 @@ impl<D: State> StoreClient<D> {
         let response =
             response.filter(|response| response.pieces.len().max(response.gone.len()) <= PIECES);
         let has_succeeded = response.as_ref().is_some_and(|response| response.refusal.is_none());
+        let mut rewritten = None;
         match in_flight {
-            InFlight::Write(Write { id, content, replaced, is_purge, .. }) if has_succeeded => {
-                for old_id in replaced {
-                    self.index.remove(old_id);
+            InFlight::Write(write) if has_succeeded => {
+                if self.has_just_rewritten {
+                    rewritten = Some(write.piece.delta.clone());
                 }
-                self.index.insert(id, content);
-                self.is_full = false;
-                // Two pages that have purged at once would otherwise go on replacing each other's pieces.
-                if !is_purge {
-                    self.purges.plan(now);
-                }
+                self.confirm(now, write);
                 update.has_written = true;
             }
             InFlight::Write(Write { changes, .. }) => {
                 // The write is not confirmed, so its changes are unsent again.
-                if let Some(delta) = &changes.delta {
-                    self.unsent.add(delta, changes.is_own);
+                if let Some(delta) = changes.delta() {
+                    self.unsent.add(delta, changes.is_own());
                 }
             }
             InFlight::Read => {}
@@ -266,24 +275,31 @@ impl<D: State> StoreClient<D> {
 
         if let Some(Response { pieces, gone, refusal }) = response {
             if let Some(refusal) = refusal {
-                if refusal == Refusal::RoomFull {
-                    self.is_full = true;
-                }
-                update.errors.push(Error::NotKept(refusal));
+                update.errors.extend(self.handle_refusal(now, refusal));
             }
-            self.update_index::<V>(now, pieces, &gone, &mut update);
+            self.add_new_pieces::<V>(pieces, &gone, &mut update);
+            let has_rival = gone.iter().any(|&id| self.rewrites.replaces(id))
+                || rewritten.is_some_and(|it| not_in::<V>(&mut update.delta, it).is_none());
+            self.unsent.keep_lacking(|delta| not_in::<V>(&mut update.delta, delta));
+            self.remove_gone_pieces::<V>(now, &gone, &mut update);
+            if has_rival || update.has_lost_data {
+                // Another page replaces the same pieces, or those that the rewrites rely on are gone.
+                self.postpone_rewrites(now, PURGE_DELAY);
+            }
         }
 
         if has_succeeded {
-            if self.best_outcome != Outcome::Read {
-                // An earlier page may have closed before its purge.
-                self.purges.plan(now);
-            }
-            self.best_outcome = Outcome::Read;
-            self.schedule.record_success(now, self.has_unsent(), update.has_written);
+            self.record_success::<V>(now, update.has_written);
         } else {
+            if self.has_just_rewritten {
+                // The store may refuse only writes, and a successful read ends the backoff.
+                self.purges.plan(now, IDLE_INTERVAL);
+                self.rewrites = Rewrites::default();
+            }
+            self.postpone_rewrites(now, PURGE_DELAY);
             self.schedule.record_failure(now);
         }
+        self.unsent.renew_oldest();
         update
     }
 
@@ -298,72 +314,172 @@ impl<D: State> StoreClient<D> {
     /// The changes in the write that is under way.
     const fn changes_in_flight(&self) -> Option<&D> {
         match &self.in_flight {
-            Some(InFlight::Write(write)) => write.changes.delta.as_ref(),
+            Some(InFlight::Write(write)) => write.changes.delta(),
             Some(InFlight::Read) | None => None,
         }
     }
 
-    /// Whether the store may hold removed data once it has these `changes`, and one piece could replace all.
+    /// Whether the store may hold removed or repeated data once it has these `changes`, and a purge could replace it.
     fn needs_purge<V: Value<Delta = D>>(&self, changes: Option<&D>, value: &V) -> bool {
-        let stored_weight = self.index.weight() + changes.map_or(0, V::weigh);
-        stored_weight > value.weight() && value.size() <= MERGED_BYTES
+        let has_excess = self.index.weight() + changes.map_or(0, V::weigh) > value.weight();
+        if self.splits {
+            has_excess || self.index.is_bloated(value.size())
+        } else {
+            has_excess && value.size() <= MERGED_BYTES
+        }
     }
 
-    /// The content of a new piece, which must contain everything in the pieces that it replaces.
-    fn join(&self, replaced: &[PieceId], changes: Option<&D>) -> D {
-        // The first piece is the largest, so starting from it saves the most work.
-        let mut pieces = replaced.iter().filter_map(|&id| self.index.delta::<D>(id));
-        let mut joined = pieces.next().unwrap_or_default();
-        for piece in pieces {
-            joined.merge(&piece);
+    fn needs_split(&self) -> bool {
+        self.splits && self.index.merged().any(|(_, piece)| piece.awaits_split)
+    }
+
+    /// When the planned purge is due. A split need not wait for the rate of purges.
+    fn purge_due(&self) -> Option<Instant> {
+        if self.needs_split() { self.purges.wanted_at() } else { self.purges.due() }
+    }
+
+    /// The next piece of a state that is split.
+    fn join_small_pieces<V: Value<Delta = D>>(&self, changes: Option<&D>, value: &V) -> Rewrite<D> {
+        let is_free = |id| !self.rewrites.replaces(id);
+        let replaced = self.index.to_take_over(value, changes.map_or(0, V::weigh), is_free);
+        let mut delta = changes.cloned().unwrap_or_default();
+        for piece in self.index.deltas(&replaced) {
+            delta.merge(value.prune(piece, usize::MAX).as_ref().unwrap_or(piece));
         }
+        Rewrite { delta, replaced, is_purge: false }
+    }
+
+    /// The next piece of a state that is not split.
+    fn compact<V>(&mut self, changes: Option<&D>, value: &V, is_purge: bool) -> Rewrite<D>
+    where
+        V: Value<Delta = D>,
+    {
+        if is_purge {
+            self.purges.cancel();
+        }
+        let replaced = self.index.to_compact(value.size(), self.is_full || is_purge);
+        Rewrite { delta: self.join(&replaced, changes), replaced, is_purge }
+    }
+
+    /// The content of a new piece that has everything in the pieces that it replaces.
+    fn join(&self, replaced: &[PieceId], changes: Option<&D>) -> D {
+        let mut joined = self.index.join(replaced);
         if let Some(changes) = changes {
             joined.merge(changes);
         }
         joined
     }
 
-    /// Updates the index with the `pieces` that are new in the store and with those that are `gone`. Then works out
-    /// which changes the store still lacks.
-    fn update_index<V: Value<Delta = D>>(
+    /// Makes the request that adds a piece. `changes` are the unsent changes in that piece.
+    fn start_write<V: Value<Delta = D>>(
         &mut self,
         now: Instant,
+        timestamp: RoomTime,
+        Rewrite { delta, replaced, is_purge }: Rewrite<D>,
+        changes: Unsent<D>,
+    ) -> Request {
+        let bytes = piece::encode(timestamp, &delta);
+        if is_purge {
+            self.purges.record(now, bytes.len());
+        }
+        let sealed = self.cipher.seal(&bytes);
+        let piece = Merged::new::<V>(delta, bytes.len(), true);
+        let delete = replaced.clone();
+        self.in_flight =
+            Some(InFlight::Write(Write { id: sealed.id, piece, changes, replaced, is_purge }));
+        Request { known: self.index.ids(), add: Some(sealed), delete }
+    }
+
+    fn confirm(&mut self, now: Instant, Write { id, piece, replaced, is_purge, .. }: Write<D>) {
+        for old_id in replaced {
+            self.index.remove(old_id);
+        }
+        self.index.insert(id, Content::Merged(piece));
+        self.is_full = false;
+        // Two pages that have purged at once would otherwise go on replacing each other's pieces.
+        if !is_purge && !self.has_just_rewritten {
+            self.purges.plan(now, PURGE_DELAY);
+        }
+    }
+
+    /// Returns the error for the application, unless the refusal holds back no change.
+    fn handle_refusal(&mut self, now: Instant, refusal: Refusal) -> Option<Error> {
+        let lacks_space =
+            matches!(refusal, Refusal::RoomFull | Refusal::StoreFull | Refusal::TooManyRooms);
+        if lacks_space && self.has_just_rewritten {
+            self.splits = false;
+            self.purges.plan(now, PURGE_DELAY);
+            return None;
+        }
+        if refusal == Refusal::RoomFull {
+            self.splits = false;
+            self.is_full = true;
+        }
+        Some(Error::NotKept(refusal))
+    }
+
+    /// Drops the remaining rewrites, to plan them again from what the store has by then.
+    fn postpone_rewrites(&mut self, now: Instant, delay: Duration) {
+        if self.has_rewrites() {
+            self.rewrites = Rewrites::default();
+            self.purges.plan(now, delay);
+        }
+    }
+
+    fn record_success<V: Value<Delta = D>>(&mut self, now: Instant, was_write: bool) {
+        if self.best_outcome != Outcome::Read {
+            // An earlier page may have closed before its purge.
+            self.purges.plan(now, PURGE_DELAY);
+        }
+        self.best_outcome = Outcome::Read;
+
+        if !was_write && self.schedule.is_write_planned() && !self.unsent.is_own() {
+            if self.unsent.has_oldest() {
+                // The new pieces lack these changes, but the earlier ones may have them.
+                let mut stored = self.index.join(&self.index.ids());
+                self.unsent.keep_lacking(|delta| V::absorb(&mut stored, delta));
+            }
+            if !self.unsent.has_oldest() {
+                self.schedule.cancel_write(now, self.has_unsent());
+            }
+        }
+        self.schedule.record_success(self.has_unsent(), was_write);
+    }
+
+    fn add_new_pieces<V: Value<Delta = D>>(
+        &mut self,
         pieces: Vec<Piece>,
+        gone: &[PieceId],
+        update: &mut StoreUpdate<D>,
+    ) {
+        // A store holds at most `PIECES` pieces. Ignore any more, so that a faulty store can't grow the index for ever.
+        let staying = self.index.ids().iter().filter(|id| !gone.contains(id)).count();
+        for piece in pieces.into_iter().take(PIECES.saturating_sub(staying)) {
+            self.receive_piece::<V>(piece, update);
+        }
+    }
+
+    /// When another page replaces pieces, their content reappears in other pieces. Content that has not reappeared was
+    /// lost by the store, so this page writes it again.
+    fn remove_gone_pieces<V: Value<Delta = D>>(
+        &mut self,
+        now: Instant,
         gone: &[PieceId],
         update: &mut StoreUpdate<D>,
     ) {
         let mut vanished = Unsent::default();
         for &id in gone {
-            if let Some(delta) = self.index.delta(id) {
+            if let Some(delta) = self.index.remove(id) {
                 vanished.add(&delta, true);
             }
-            self.index.remove(id);
         }
 
-        // A store holds at most `PIECES` pieces. Ignore any more, so that a faulty store can't grow the index for ever.
-        let capacity = PIECES.saturating_sub(self.index.ids().len());
-        for piece in pieces.into_iter().take(capacity) {
-            self.receive_piece::<V>(piece, update);
-        }
-
-        // Returns the part of a delta that the new pieces lack. As a side effect, `absorb` joins the delta into
-        // `update.delta`. That is harmless, because the page's state already contains every delta passed here.
-        let mut not_in_new_pieces = |delta| match &mut update.delta {
-            Some(arrived) => V::absorb(arrived, delta),
-            None => Some(delta),
-        };
-        // Another page may have stored some of the unsent changes.
-        self.unsent.delta = self.unsent.delta.take().and_then(&mut not_in_new_pieces);
-        if self.unsent.delta.is_none() {
-            self.unsent.is_own = false;
-        }
-
-        // When another page compacts pieces, their content reappears in a new piece. Content that has not reappeared
-        // was lost by the store, so this page writes it again.
-        let lost = vanished.delta.and_then(not_in_new_pieces);
-        if let Some(lost) = lost {
+        vanished.keep_lacking(|delta| not_in::<V>(&mut update.delta, delta));
+        // The first parts of a split piece have arrived earlier.
+        vanished.keep_lacking(|delta| V::absorb(&mut self.index.join(&self.index.ids()), delta));
+        if let Some(lost) = vanished.delta() {
             update.has_lost_data = true;
-            self.queue(now, &lost, true);
+            self.queue(now, lost, true);
         }
     }
 
@@ -384,11 +500,19 @@ impl<D: State> StoreClient<D> {
 
         update.timestamp = update.timestamp.max(timestamp);
         update.bytes += plaintext.len();
-        let weight = V::weigh(&delta);
         match &mut update.delta {
             Some(arrived) => _ = arrived.merge(&delta),
-            None => update.delta = Some(delta),
+            None => update.delta = Some(delta.clone()),
         }
-        self.index.insert(id, Content::Merged { bytes: plaintext, weight });
+        self.index.insert(id, Content::Merged(Merged::new::<V>(delta, plaintext.len(), false)));
+    }
+}
+
+/// Returns the part of a delta that the pieces which have just `arrived` lack. As a side effect, it joins the delta into
+/// them. That is harmless, because the page's state contains every delta that is passed here.
+fn not_in<V: Value>(arrived: &mut Option<V::Delta>, delta: V::Delta) -> Option<V::Delta> {
+    match arrived {
+        Some(arrived) => V::absorb(arrived, delta),
+        None => Some(delta),
     }
 }

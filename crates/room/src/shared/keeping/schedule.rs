@@ -46,6 +46,16 @@ impl Schedule {
         due.max(self.not_before)
     }
 
+    /// Whether another page can be expected to store its changes here. That is not so on the device.
+    pub(super) const fn waits_for_others(&self) -> bool {
+        !self.pacing.peer_timeout.is_zero()
+    }
+
+    /// Whether the request under way only reads, to find out whether a write is needed.
+    pub(super) fn is_write_planned(&self) -> bool {
+        self.next_request == NextRequest::WriteAll
+    }
+
     /// Schedules a request for a change. Another page's change waits, because that page will probably store it.
     pub(super) fn record_change(&mut self, now: Instant, is_own: bool) {
         let store_at = if is_own { now } else { now + self.pacing.peer_timeout };
@@ -64,8 +74,7 @@ impl Schedule {
     pub(super) const fn may_write(&self, has_own_changes: bool) -> bool {
         match self.next_request {
             NextRequest::ReadOnly => false,
-            // A store without a timeout, which is the device, never waits for other pages to write their changes.
-            NextRequest::WriteOwn => has_own_changes || self.pacing.peer_timeout.is_zero(),
+            NextRequest::WriteOwn => has_own_changes,
             NextRequest::WriteAll => true,
         }
     }
@@ -86,17 +95,19 @@ impl Schedule {
     }
 
     /// Records that a request has succeeded. `has_unsent` says that the store still lacks changes.
-    pub(super) fn record_success(&mut self, now: Instant, has_unsent: bool, was_write: bool) {
+    pub(super) const fn record_success(&mut self, has_unsent: bool, was_write: bool) {
         // Every failure is followed by a read. If that read reset the backoff, a store that refuses only writes would
         // be retried at the shortest interval for ever.
         if was_write || !has_unsent {
             self.backoff = INITIAL_BACKOFF;
         }
-        if self.next_request == NextRequest::WriteAll && !has_unsent {
-            // The store turns out to have all changes already, so the planned write is not needed.
-            self.due = now + IDLE_INTERVAL;
-            self.next_request = NextRequest::WriteOwn;
-        }
+    }
+
+    /// Cancels the planned write, because a read has shown that other pages store their changes. `has_unsent` says that
+    /// the store still lacks their latest ones.
+    pub(super) fn cancel_write(&mut self, now: Instant, has_unsent: bool) {
+        self.due = now + if has_unsent { self.pacing.peer_timeout } else { IDLE_INTERVAL };
+        self.next_request = NextRequest::WriteOwn;
     }
 
     /// Backs off after a failed request. The store may have carried it out anyway, so the next request only reads.

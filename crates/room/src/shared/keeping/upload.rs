@@ -34,7 +34,7 @@ impl<V: Value> Upload<V> {
     #[must_use]
     pub fn new(key: Secret, seed: &Secret, now: Instant) -> Self {
         let client =
-            |key, pacing| StoreClient::new(PieceCipher::new(key, seed.clone()), pacing, now);
+            |key, pacing| StoreClient::new::<V>(PieceCipher::new(key, seed.clone()), pacing, now);
         Self {
             value: V::default(),
             timestamp: RoomTime::default(),
@@ -52,7 +52,7 @@ impl<V: Value> Upload<V> {
                 self.device.start_request(now, self.timestamp, &self.value),
             ));
         }
-        if !self.server.has_unsent() {
+        if !self.server.has_unsent() && !self.server.has_rewrites() {
             return None;
         }
         Some((Store::Server, self.server.start_request(now, self.timestamp, &self.value)))

@@ -19,18 +19,28 @@ pub(super) const HOUR_MS: u64 = 3_600_000;
 pub(super) struct MemoryStore {
     pub(super) pieces: BTreeMap<PieceId, Vec<u8>>,
     pub(super) refusal: Option<Refusal>,
+    /// The most bytes that the store holds, and its answer to a request for more.
+    pub(super) limit: Option<(usize, Refusal)>,
     pub(super) is_down: bool,
     pub(super) written: usize,
+    /// The bytes of all requests.
+    pub(super) uploaded: usize,
     requests: usize,
 }
 
 impl MemoryStore {
-    pub(super) fn answer(&mut self, Request { known, add, delete }: Request) -> Option<Response> {
+    pub(super) fn answer(&mut self, request: Request) -> Option<Response> {
+        self.uploaded += request.encode(&[0; 32]).len();
+        let Request { known, add, delete } = request;
         self.requests += 1;
         if self.is_down {
             return None;
         }
         let refusal = self.refusal.filter(|it| add.is_some() || *it == Refusal::Off);
+        let staying = self.pieces.iter().filter(|(id, _)| !delete.contains(id));
+        let new_bytes = add.as_ref().map_or(0, |piece| piece.bytes.len());
+        let bytes = staying.map(|(_, bytes)| bytes.len()).sum::<usize>() + new_bytes;
+        let refusal = refusal.or(self.limit.filter(|(limit, _)| bytes > *limit).map(|it| it.1));
         let added = add.as_ref().map(|piece| piece.id);
         if let (Some(Piece { id, bytes }), None) = (add, refusal) {
             self.written += bytes.len();

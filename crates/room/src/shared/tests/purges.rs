@@ -23,10 +23,15 @@ fn has_secret(store: &MemoryStore, other_bytes: u32) -> bool {
     store.bytes() > other_bytes as usize + secret().len()
 }
 
+/// Adds the secret in one piece with a text of this length, which a purge has to write again.
+fn add_secret_beside(bytes: u32, tab: &mut Tab, server: &mut MemoryStore) {
+    tab.edit(|words| words.extend(["x".repeat(bytes as usize).into(), secret().into()]));
+    tab.pass(SECOND, server);
+}
+
 fn large_room(server: &mut MemoryStore) -> Tab {
     let mut ana = Tab::new(1, server);
-    ana.add(&"x".repeat(LARGE_BYTES as usize), server);
-    ana.add(&secret(), server);
+    add_secret_beside(LARGE_BYTES, &mut ana, server);
     ana
 }
 
@@ -88,7 +93,7 @@ fn a_large_room_saves_a_removal_first_and_waits_between_two_purges() {
         ana.pass(in_time, server);
         assert!(!has_secret(server, LARGE_BYTES));
         assert!(!has_secret(&ana.device, LARGE_BYTES));
-        ana.add(&secret(), server);
+        add_secret_beside(1_000, &mut ana, server);
     }
 }
 

@@ -19,6 +19,12 @@ const FROM_OPEN_TAB: &str = include_str!("released/open-tab-pieces-0.1.14.txt");
 /// The saved session of a list of words that is not kept.
 const WORDS_SESSION: &str = include_str!("released/words-session-0.1.14.txt");
 
+/// A list of 0.1.15 with 400 rows in one piece, of which the eighth is removed, and with "tea" in another piece.
+const LONG_LIST: &str = include_str!("released/long-list-on-server-0.1.15.txt");
+
+/// What the tab that made that list wrote next: it changed a row to "mate", and added "jam".
+const LONG_LIST_EDIT: &str = include_str!("released/open-tab-on-server-0.1.15.txt");
+
 fn store_with(pieces: &str) -> MemoryStore {
     let mut memory = MemoryStore::default();
     for line in lines(pieces) {
@@ -109,4 +115,48 @@ fn the_edits_of_a_released_tab_that_stayed_open_join_those_of_new_pages() {
     assert_eq!(reloaded.errors(), []);
     assert_eq!(reloaded.words(), ["mate", "olive oil", "jam"]);
     assert_eq!(Tab::new(4, server).words(), ["mate", "olive oil", "jam"]);
+}
+
+fn long_list() -> Vec<String> {
+    let rows = (0..400).filter(|&number| number != 7);
+    let rows = rows.map(|number| alloc::format!("{number:03} {}", "word ".repeat(12)));
+    rows.chain(["tea".into()]).collect()
+}
+
+#[test]
+fn a_long_released_list_opens_whole_and_is_split_only_when_it_holds_removed_data() {
+    let server = &mut store_with(LONG_LIST);
+    let mut ben: Tab = Tab::new(2, server);
+    ben.pass(9 * SECOND, server);
+    assert_eq!(ben.words(), long_list());
+    assert_eq!(server.written, 0);
+
+    ben.edit(|words| words.retain(|word| !word.get().starts_with("000")));
+    ben.pass(9 * SECOND, server);
+
+    assert!(server.pieces.values().all(|bytes| bytes.len() <= limits::SMALL_PIECE_BYTES));
+    assert_eq!(Tab::new(3, server).words(), long_list()[1..]);
+}
+
+#[test]
+fn a_released_tab_that_stays_open_while_its_list_is_split_loses_nothing() {
+    // The tab misses its large piece, and may store it again.
+    for again in ["", LONG_LIST] {
+        let server = &mut store_with(LONG_LIST);
+        let mut ben: Tab = Tab::new(2, server);
+        ben.edit(|words| words.retain(|word| !word.get().starts_with("000")));
+        ben.pass(9 * SECOND, server);
+
+        server.pieces.extend(store_with(again).pieces);
+        server.pieces.extend(store_with(LONG_LIST_EDIT).pieces);
+        let mut cat: Tab = Tab::new(3, server);
+        cat.pass(9 * SECOND, server);
+
+        let mut expected = long_list();
+        expected[300] = "mate".into();
+        expected.push("jam".into());
+        assert_eq!(cat.errors(), []);
+        assert_eq!(Tab::new(4, server).words(), expected[1..]);
+        assert!(server.bytes() < store_with(LONG_LIST).bytes() + 1_000, "{}", server.bytes());
+    }
 }

@@ -26,7 +26,7 @@ impl Visit {
         let mut script = Script::host(1);
         let keep = Keep::Everywhere(Secret([7; 32]));
         script.session.parts_mut().0.keeping =
-            Keeping::new(keep, &Secret([number; 32]), script.now);
+            Keeping::new::<Plain<Board>>(keep, &Secret([number; 32]), script.now);
         script.input(Input::Tick);
         Self { script, device: MemoryStore::default(), server }
     }
@@ -182,6 +182,25 @@ fn a_friends_change_goes_to_the_server_only_if_the_friend_has_not_stored_it() {
     ana.write(&note(1, 3), 0);
     ana.hear(3, &note(2, 3));
     assert_eq!(ana.pass(9), [(0, WRITE), (5_000, READ), (5_000, WRITE)]);
+}
+
+#[test]
+fn a_page_that_watches_a_friend_type_only_reads() {
+    let mut ana = visit();
+    let mut ben = Visit::new(2, MemoryStore::default());
+    let link = ana.script.connect_guest(2);
+
+    for letters in 1..30 {
+        // The server always lacks the last letter that Ana has.
+        ana.script.delta(link, &note(0, letters));
+        assert!(ana.pass(1).iter().all(|(_, is_write)| !is_write));
+        ben.write(&note(0, letters), 1);
+        ana.server = ben.server.clone();
+    }
+    ana.script.delta(link, &note(0, 30));
+
+    assert!(ana.pass(11).iter().any(|(_, is_write)| *is_write), "Ben has not stored this one");
+    assert_eq!(ana.script.session.kept(), Kept::OnServer);
 }
 
 #[test]

@@ -130,6 +130,24 @@ impl<T: Shared> Value for Edited<T> {
         Self::weigh(self.document.tree())
     }
 
+    const CAN_SPLIT: bool = true;
+
+    fn outdates(&self, piece: &Tree) -> bool {
+        self.document.tree().outdates(piece)
+    }
+
+    fn prune(&self, piece: &Tree, limit: usize) -> Option<Tree> {
+        self.document.tree().prune(piece, limit)
+    }
+
+    fn is_oversized(piece: &Tree) -> bool {
+        piece.is_oversized(limits::SMALL_PIECE_BYTES)
+    }
+
+    fn split(&self, old: &[&Tree], staying: &[&Tree]) -> Vec<(Tree, Vec<usize>)> {
+        self.document.tree().split(old, staying, limits::SMALL_PIECE_BYTES)
+    }
+
     /// A constant, because these pages compare their states by exchanging summaries, and ignore the hash.
     fn hash(&mut self) -> u64 {
         0
