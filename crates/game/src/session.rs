@@ -167,6 +167,12 @@ impl Session {
         self.room().view().clock.shared(now)
     }
 
+    /// When the [game's time](Self::room_time) is `room_time`, on this page's clock.
+    #[must_use]
+    pub fn local_time(&self, room_time: RoomTime) -> Instant {
+        self.room().view().clock.local(room_time)
+    }
+
     /// Whether this player hosts.
     #[must_use]
     pub fn is_host(&self) -> bool {

@@ -10,7 +10,7 @@ use seesaw_proof::key::{PublicKey, Secret};
 use seesaw_protocol::id::RoomId;
 use seesaw_protocol::invitation::Invitation;
 use seesaw_protocol::profile::Profile;
-use seesaw_protocol::time::Instant;
+use seesaw_protocol::time::{Instant, RoomTime};
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Config, Input, Opening};
 
@@ -30,7 +30,11 @@ pub(crate) struct Bot {
     attention: Attention,
     /// The latest round that `hands` was started for.
     round: Option<RoundId>,
-    press_at: Option<Instant>,
+    /// When the next press is due. This is on the room's clock, as the round's start and end are, because the session
+    /// keeps correcting its estimate of that clock.
+    press_at: Option<RoomTime>,
+    /// The latest time that the session was given.
+    now: Instant,
 }
 
 impl Bot {
@@ -73,6 +77,7 @@ impl Bot {
             attention,
             round: None,
             press_at: None,
+            now,
         }
     }
 
@@ -88,14 +93,18 @@ impl Bot {
         self.key
     }
 
-    /// Passes the input on to the session, and presses a key if one is due.
+    /// Makes the presses that are due, and passes the input on to the session.
     pub(crate) fn handle_input(&mut self, now: Instant, input: Input) {
+        // The presses come first, because a session that is woken after the round's end closes its count.
+        self.play(now);
+        self.now = now;
         self.session.handle_input(now, input);
         self.play(now);
     }
 
     /// Passes on a press of the person at the bot's keys.
     pub(crate) fn press(&mut self, now: Instant, direction: Direction, at: Instant) {
+        self.now = now;
         self.session.act(now, Action::Press { direction, at });
     }
 
@@ -107,7 +116,8 @@ impl Bot {
     /// When the bot next wants an [`Input::Tick`].
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
-        [self.session.next_wake(), self.press_at].into_iter().flatten().min()
+        let press_at = self.press_at.map(|at| self.session.local_time(at));
+        [self.session.next_wake(), press_at].into_iter().flatten().min()
     }
 
     /// Makes all presses that are due at `now`, and schedules the next one.
@@ -122,21 +132,20 @@ impl Bot {
         let ends_at = starts_at + settings.round_length();
         if self.round != Some(round) {
             self.round = Some(round);
-            let starts = now + starts_at.saturating_since(self.session.room_time(now));
-            self.press_at = self.hands.start_round().map(|wait| starts + wait);
+            self.press_at = self.hands.start_round().map(|wait| starts_at + wait);
             if let Some(pacer) = &mut self.pacer {
                 pacer.start_round();
             }
         }
 
         // Each press keeps its scheduled time, so a shell that wakes the bot late does not slow it down.
-        while let Some(at) = self.press_at.filter(|&at| at <= now) {
-            let since_start = self.session.room_time(at).saturating_since(starts_at);
+        while let Some(at) = self.press_at.filter(|&at| at <= self.session.room_time(now)) {
+            let since_start = at.saturating_since(starts_at);
             if let Some(wait) = self.attention.wait(self.session.rule(), since_start) {
                 self.press_at = Some(at + wait);
                 continue;
             }
-            if self.session.room_time(at) >= ends_at {
+            if at >= ends_at {
                 self.press_at = None;
                 return;
             }
@@ -144,7 +153,9 @@ impl Bot {
                 self.press_at = None;
                 return;
             };
-            self.press(now, direction, at);
+            // Until the last press is made, the session must not learn that the round is over.
+            let session_time = now.min(self.session.local_time(ends_at)).max(self.now);
+            self.press(session_time, direction, self.session.local_time(at));
             self.press_at = self.paced(round, since_start).or(pause).map(|pause| at + pause);
         }
     }

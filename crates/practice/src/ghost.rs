@@ -5,6 +5,7 @@
 use core::time::Duration;
 
 use game::Direction;
+use game::rules::Tally;
 use game::settings::Settings;
 use seesaw_protocol::profile::{Colour, Profile};
 
@@ -17,6 +18,10 @@ const VERSION: u8 = 1;
 
 /// The resolution of the presses' times, in milliseconds: half a frame.
 const TICK_MS: u64 = 8;
+
+/// A replay makes each press in the last millisecond of its tick. No press is then earlier than the person's was, so
+/// the limit on the pace refuses none that it has let pass.
+pub(crate) const REPLAY_DELAY: Duration = Duration::from_millis(TICK_MS - 1);
 
 /// One byte holds a gap of fewer ticks than this, followed by a press. The value itself encodes a wait of this many
 /// ticks without a press.
@@ -109,11 +114,17 @@ impl Ghost {
         self.round_secs
     }
 
+    /// The counts of the round.
+    #[must_use]
+    pub fn tally(&self) -> Tally {
+        let left = self.presses.iter().filter(|press| press.direction == Direction::Left).count();
+        Tally { positive: (self.presses.len() - left) as u64, negative: left as u64 }
+    }
+
     /// The balanced count of the round.
     #[must_use]
     pub fn balanced(&self) -> u64 {
-        let left = self.presses.iter().filter(|press| press.direction == Direction::Left).count();
-        left.min(self.presses.len() - left) as u64
+        self.tally().balanced()
     }
 
     /// The press with this index, and its time since the round began; `None` after the last.

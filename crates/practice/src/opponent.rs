@@ -5,7 +5,7 @@ use core::time::Duration;
 use game::Direction;
 use seesaw_protocol::profile::Profile;
 
-use crate::ghost::Ghost;
+use crate::ghost::{Ghost, REPLAY_DELAY};
 use crate::user::User;
 
 /// An opponent in a practice.
@@ -47,7 +47,7 @@ impl Hands {
             Self::Simulated(user) => Some(user.start_round()),
             Self::Recorded { ghost, next } => {
                 *next = 0;
-                ghost.press(0).map(|(at, _)| at)
+                ghost.press(0).map(|(at, _)| at + REPLAY_DELAY)
             }
             Self::Person => None,
         }

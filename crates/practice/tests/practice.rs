@@ -6,15 +6,22 @@ use game::settings::Settings;
 use game::{Action, Control, Direction, Phase, Session, Snapshot, StartGate};
 use practice::clients::{GAME, config, key};
 use practice::{Ghost, Opponent, Practice};
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use seesaw_protocol::time::Instant;
 use seesaw_room::engine::{Driven, Task};
 use seesaw_room::{Input, Opening};
+
+const COUNTDOWN: Duration = Duration::from_millis(3_400);
 
 /// A player's tab: a session in a practice, driven as the app's driver does it.
 struct Tab {
     session: Session,
     practice: Practice,
     now: Instant,
+    /// The times that the next inputs take, in microseconds. They make the bots' clocks differ from the player's.
+    work: Vec<u64>,
 }
 
 impl Tab {
@@ -29,8 +36,12 @@ impl Tab {
     fn of(practice: impl FnOnce(Instant) -> Practice) -> Self {
         let now = Instant::from_micros(1_000_000);
         let practice = practice(now);
-        let mut tab =
-            Self { session: Session::new(config(0, Opening::Create), now), practice, now };
+        let mut tab = Self {
+            session: Session::new(config(0, Opening::Create), now),
+            practice,
+            now,
+            work: Vec::new(),
+        };
         tab.settle();
         tab
     }
@@ -42,6 +53,7 @@ impl Tab {
                     self.practice.carry_out(command);
                 }
             }
+            self.now = self.now + Duration::from_micros(self.work.pop().unwrap_or(0));
             let Some(input) = self.practice.poll_input(self.now) else { return };
             self.session.handle_input(self.now, input);
         }
@@ -63,17 +75,32 @@ impl Tab {
 
     fn pass(&mut self, span: Duration) {
         let end = self.now + span;
+        let is_slow = !self.work.is_empty();
         let next_wake = |tab: &Self| {
             let wakes = [tab.session.next_wake(), tab.practice.next_wake()];
             wakes.into_iter().flatten().min()
         };
         while let Some(at) = next_wake(self).filter(|&at| at <= end) {
-            assert!(at >= self.now, "a wake-up in the past");
-            self.now = at;
+            assert!(at >= self.now || is_slow, "a wake-up in the past");
+            self.now = self.now.max(at);
             self.practice.tick(self.now);
             self.input(Input::Tick);
         }
-        self.now = end;
+        self.now = self.now.max(end);
+    }
+
+    /// Lets time pass in which the tab does nothing.
+    fn stall(&mut self, span: Duration) {
+        self.now = self.now + span;
+        self.practice.tick(self.now);
+        self.input(Input::Tick);
+    }
+
+    /// Starts a match of one round of five seconds. The round begins after [`COUNTDOWN`].
+    fn start_short_round(&mut self) {
+        let settings = Settings::default().with_rounds(1).with_round_secs(5).with_pause_secs(None);
+        self.control(Control::Settings(settings));
+        self.control(Control::Start);
     }
 
     fn snapshot(&self) -> Snapshot {
@@ -236,5 +263,78 @@ fn a_ghost_presses_in_every_round_as_the_person_did() {
         assert_eq!(count(&tab), Some((2, 3)));
         tab.pass(Duration::from_secs(16));
         assert_eq!(count(&tab), Some((20, 40)));
+    }
+}
+
+/// The ghost of a round of five seconds, in which a person presses at these times in microseconds. It has the presses
+/// that her page has counted.
+fn record(presses: &[(u64, Direction)]) -> Ghost {
+    let mut tab = Tab::new(1);
+    tab.start_short_round();
+    let start = tab.now + COUNTDOWN;
+    let mut counted = Vec::new();
+    for &(micros, direction) in presses {
+        let since_start = Duration::from_micros(micros);
+        tab.pass((start + since_start).saturating_since(tab.now));
+        tab.act(Action::Press { direction, at: tab.now });
+        let snapshot = tab.snapshot();
+        let me = snapshot.player(snapshot.me).expect("she plays");
+        if me.positive + me.negative > counted.len() as u64 {
+            counted.push((since_start, direction));
+        }
+    }
+    Ghost::new(seesaw_room::profile("Ana", 1).expect("a name"), 5, counted).expect("she played it")
+}
+
+/// The ghost's counts in a replay, during which the friend's tab stalls `after` the countdown began.
+fn replay(ghost: &Ghost, work: Vec<u64>, after: Duration, stall: Duration) -> game::rules::Tally {
+    let mut tab = Tab::against([Opponent::Recorded(ghost.clone())]);
+    tab.work = work;
+    tab.start_short_round();
+    tab.pass(after);
+    tab.stall(stall);
+    tab.pass(Duration::from_secs(10));
+
+    let snapshot = tab.snapshot();
+    let round = snapshot.round_result().expect("the round is over");
+    round.players.iter().find(|it| it.id != snapshot.me).map(|it| it.tally).unwrap_or_default()
+}
+
+#[test]
+fn a_stall_across_the_end_of_a_round_costs_a_ghost_no_press() {
+    let sides = [Direction::Left, Direction::Right].into_iter().cycle();
+    let ghost = record(&(0..5_000_000).step_by(50_000).zip(sides).collect::<Vec<_>>());
+    let before_the_end = COUNTDOWN + Duration::from_millis(4_870);
+
+    let tally = replay(&ghost, Vec::new(), before_the_end, Duration::from_millis(250));
+
+    assert_eq!((tally.negative, tally.positive), (50, 50));
+}
+
+/// Presses of a round of five seconds, often in its first and last 8 ms, and up to twice as many as count.
+fn presses() -> impl Strategy<Value = Vec<(u64, Direction)>> {
+    let time =
+        prop_oneof![1 => 0..8_000_u64, 1 => 4_992_000..5_000_000_u64, 30 => 0..5_000_000_u64];
+    let side = prop::sample::select(vec![Direction::Left, Direction::Right]);
+    vec((time, side), 0..550).prop_map(|mut presses| {
+        presses.sort_by_key(|&(time, _)| time);
+        presses
+    })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+    #[test]
+    fn a_replay_gives_the_recorded_counts(
+        presses in presses(),
+        work in vec(0..3_000_u64, 0..400),
+        stall_after_ms in 0..8_500_u64,
+        stall_ms in prop_oneof![0..1_000_u64, 0..60_000_u64],
+    ) {
+        let ghost = record(&presses);
+        let [after, stall] = [stall_after_ms, stall_ms].map(Duration::from_millis);
+
+        prop_assert_eq!(replay(&ghost, work, after, stall), ghost.tally());
     }
 }
