@@ -1,5 +1,6 @@
 //! Ghosts of recorded rounds: a challenge's ghost, from the page's address, and the ghost of the person's best round.
 
+use game::Snapshot;
 use game::settings::Settings;
 use practice::{Ghost, GhostError, Opponent};
 use seesaw_protocol::profile::{Colour, Profile};
@@ -37,9 +38,7 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
         bots::profiles(bot_count, seed, me.colour).map(Opponent::Simulated).collect();
 
     let best_round = Scores::of(&me.name).best_round(settings.round_length().as_secs());
-    if let Some(encoded) = best_round
-        && let Ok(ghost) = Ghost::decode(&encoded)
-    {
+    if let Some(ghost) = decode(best_round) {
         // The bots have the colours that follow the player's, and the ghost gets the next one.
         let colour = Colour::from(u8::from(me.colour).wrapping_add(bot_count + 1));
         opponents.push(Opponent::Recorded(ghost.renamed(words.your_ghost(), colour)));
@@ -64,43 +63,80 @@ pub(super) fn best_round(round: &FinishedRound) -> Option<Ghost> {
     let scores = Scores::of(&me.name);
     let of_this_length = scores.best_round(round.snapshot.round_length().as_secs());
     let of_usual_length = || scores.best_round(Settings::default().round_length().as_secs());
-    let best = best_of([of_this_length, round.challenge.clone()])
-        .or_else(|| best_of([of_usual_length()]))?;
+    let best = best_of([of_this_length, round.challenge.clone()].into_iter().filter_map(decode))
+        .or_else(|| decode(of_usual_length()))?;
     // The stored round may have been played under a suggested name.
     Some(best.renamed(me.name.as_str(), me.colour))
 }
 
-/// The encoded round with the highest score, if any can be read.
-pub(super) fn best_of(rounds: impl IntoIterator<Item = Option<String>>) -> Option<Ghost> {
-    let ghosts = rounds.into_iter().flatten().filter_map(|encoded| Ghost::decode(&encoded).ok());
-    ghosts.max_by_key(Ghost::balanced)
+/// The best of this player's recorded rounds that the result of the match confirms. It lacks a round that was cut short.
+pub(super) fn best_of_match(
+    snapshot: &Snapshot,
+    recorded: impl IntoIterator<Item = Ghost>,
+) -> Option<Ghost> {
+    let is_in_result = |ghost: &Ghost| {
+        let mut own = snapshot.result.rounds.iter().filter_map(|round| round.player(snapshot.me));
+        ghost.round_secs() == snapshot.settings.round_secs()
+            && own.any(|own| own.tally == ghost.tally())
+    };
+    best_of(recorded.into_iter().filter(is_in_result))
 }
 
-/// A played round, encoded as a ghost for a URL or for storage. `None` if it has too many presses.
+/// The round that would win against the others, by the game's rules. Of equal rounds, the first.
+pub(super) fn best_of(rounds: impl IntoIterator<Item = Ghost>) -> Option<Ghost> {
+    rounds.into_iter().min_by_key(|ghost| ghost.tally().rank_key())
+}
+
+/// A stored round, if there is one and it can be read.
+pub(super) fn decode(stored: Option<String>) -> Option<Ghost> {
+    Ghost::decode(&stored?).ok()
+}
+
+/// A played round as a ghost. `None` if it has too many presses.
 #[must_use]
-pub(super) fn encode_round(round: &PlayedRound, me: &Profile) -> Option<String> {
+pub(super) fn ghost_of(round: &PlayedRound, me: &Profile) -> Option<Ghost> {
     let secs = u8::try_from(round.secs).ok()?;
-    let ghost = Ghost::new(me.clone(), secs, round.presses.iter().copied()).ok()?;
-    Some(ghost.encode())
+    Ghost::new(me.clone(), secs, round.presses.iter().copied()).ok()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view_model::tests::{podium_after, snapshot};
     use core::time::Duration;
     use game::Direction;
 
     fn ghost(colour: u8) -> Ghost {
         let round = PlayedRound {
             secs: 20,
-            balanced: 1,
             presses: vec![
                 (Duration::from_millis(400), Direction::Left),
                 (Duration::from_millis(480), Direction::Right),
             ],
         };
-        let encoded = encode_round(&round, &seesaw_room::profile("Ana", colour).unwrap()).unwrap();
-        Ghost::decode(&encoded).unwrap()
+        ghost_of(&round, &seesaw_room::profile("Ana", colour).unwrap()).unwrap()
+    }
+
+    /// A round with so many ← and → presses.
+    fn pressing(left: usize, right: usize) -> Ghost {
+        let sides = [vec![Direction::Left; left], vec![Direction::Right; right]].concat();
+        let presses = sides.into_iter().map(|side| (Duration::from_secs(9), side));
+        Ghost::new(seesaw_room::profile("Ana", 0).unwrap(), 15, presses).unwrap()
+    }
+
+    #[test]
+    fn of_two_rounds_with_one_score_the_more_even_is_the_better() {
+        assert_eq!(best_of([pressing(15, 15), pressing(15, 22)]), Some(pressing(15, 15)));
+        assert_eq!(best_of([pressing(15, 22), pressing(15, 15)]), Some(pressing(15, 15)));
+        assert_eq!(best_of([pressing(15, 15), pressing(16, 40)]), Some(pressing(16, 40)));
+    }
+
+    #[test]
+    fn a_round_that_was_cut_short_is_no_challenge() {
+        let podium = podium_after(snapshot(&[("Ana", 0), ("Ben", 0)]), &[&[3, 20]]);
+        let recorded = [pressing(3, 3), pressing(20, 20)];
+        assert_eq!(best_of_match(&podium, recorded), Some(pressing(3, 3)));
+        assert_eq!(best_of_match(&podium, [pressing(20, 20)]), None);
     }
 
     #[test]

@@ -181,7 +181,9 @@ impl Playing {
         {
             self.records.compare_with_earlier(score, &self.identity.profile);
         }
-        self.records.record(score, &self.identity.profile);
+        if let Some(snapshot) = self.shown.snapshot() {
+            self.records.record(score, snapshot, &self.identity.profile);
+        }
         self.keep_best_round();
     }
 
@@ -198,9 +200,12 @@ impl Playing {
     /// This player's best round of the match, for a challenge.
     pub(super) fn challenge(&self) -> Option<Ghost> {
         let snapshot = self.shown.snapshot()?;
-        let before_reload = best_round::kept(snapshot.me, snapshot.match_no);
-        let since_reload = self.records.challenge(&self.identity.profile);
-        challenge::best_of([before_reload, since_reload])
+        let before_reload = challenge::decode(best_round::kept(snapshot.me, snapshot.match_no));
+        let since_reload = self.records.best_of_match().cloned();
+        let best =
+            challenge::best_of_match(snapshot, before_reload.into_iter().chain(since_reload))?;
+        // The player may have changed its name since.
+        Some(best.renamed(self.profile().name.as_str(), self.profile().colour))
     }
 
     /// The practice round that has just ended, if the page is showing its result.
@@ -212,7 +217,7 @@ impl Playing {
         Some(FinishedRound {
             snapshot: Rc::clone(snapshot),
             progress: self.records.progress().clone(),
-            challenge: self.records.challenge(&self.identity.profile),
+            challenge: self.records.last_round().map(Ghost::encode),
         })
     }
 

@@ -16,6 +16,10 @@ pub(super) struct Records {
     presses: PressLog,
     best: Option<Best>,
     progress: Progress,
+    /// This player's latest round that has a result, if this page has seen it whole.
+    last_round: Option<Ghost>,
+    /// The best of such rounds in the match.
+    best_of_match: Option<Ghost>,
 }
 
 impl Records {
@@ -33,7 +37,7 @@ impl Records {
         scores.remember_recent(secs, &recent);
 
         let best_before = scores.best(secs).unwrap_or(0);
-        let ghost = scores.best_round(secs).and_then(|encoded| Ghost::decode(&encoded).ok());
+        let ghost = challenge::decode(scores.best_round(secs));
         // A best score may have been stored without its round. The ghost is then an older round, and is not shown.
         let best_ghost = ghost.filter(|ghost| ghost.balanced() == best_before);
         let best_paces = best_ghost.map(|ghost| {
@@ -56,17 +60,25 @@ impl Records {
         &self.progress
     }
 
-    /// Updates the person's best score with the `score` of a round, which is `None` if this player did not play. If the
-    /// round sets or equals the best score, its presses are stored too, to be replayed as a ghost.
-    pub(super) fn record(&mut self, score: Option<Score>, me: &Profile) {
+    /// Updates the person's best score with the `score` of the round whose result `snapshot` shows. `None` stands for a
+    /// round that is no candidate. The best round's presses are stored too, to be replayed as a ghost.
+    pub(super) fn record(&mut self, score: Option<Score>, snapshot: &Snapshot, me: &Profile) {
         let scores = Scores::of(&me.name);
         self.best = score.and_then(|Score { secs, balanced }| scores.record(secs, balanced));
-        if let Some(best) = self.best
-            && let Some(round) = self.presses.last()
-            && round.balanced == best.balanced
-            && let Some(encoded) = challenge::encode_round(round, me)
+
+        let played = self.presses.last().filter(|_| score.is_some());
+        self.last_round = played.and_then(|round| challenge::ghost_of(round, me));
+        let Some(round) = &self.last_round else { return };
+        let candidates = self.best_of_match.take().into_iter().chain([round.clone()]);
+        self.best_of_match = challenge::best_of_match(snapshot, candidates);
+
+        let secs = round.round_secs().into();
+        let stored = challenge::decode(scores.best_round(secs));
+        let has_best_score = self.best.is_some_and(|best| best.balanced == round.balanced());
+        if has_best_score
+            && let Some(best) = challenge::best_of(stored.into_iter().chain([round.clone()]))
         {
-            scores.remember_best_round(round.secs, &encoded);
+            scores.remember_best_round(secs, &best.encode());
         }
     }
 
@@ -79,8 +91,13 @@ impl Records {
         self.best
     }
 
-    /// This player's best round of the match, encoded for the URL of a challenge.
-    pub(super) fn challenge(&self, me: &Profile) -> Option<String> {
-        challenge::encode_round(self.presses.best()?, me)
+    /// This player's latest round that has a result.
+    pub(super) const fn last_round(&self) -> Option<&Ghost> {
+        self.last_round.as_ref()
+    }
+
+    /// This player's best round of the match, of those that this page has seen whole.
+    pub(super) const fn best_of_match(&self) -> Option<&Ghost> {
+        self.best_of_match.as_ref()
     }
 }

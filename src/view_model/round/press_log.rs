@@ -3,6 +3,7 @@
 
 use core::time::Duration;
 
+use game::rules::Tally;
 use game::stage::RoundId;
 use game::{Direction, Phase, Snapshot};
 
@@ -11,21 +12,18 @@ use game::{Direction, Phase, Snapshot};
 pub(crate) struct PlayedRound {
     /// The length of the round in seconds.
     pub(crate) secs: u64,
-    /// The smaller of the two counts.
-    pub(crate) balanced: u64,
     /// The presses in order, each with its time since the round began. The limit on the pace of presses bounds the
     /// length.
     pub(crate) presses: Vec<(Duration, Direction)>,
 }
 
-/// The presses of the current round, and the best round of the match before it.
+/// The presses of the latest round.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PressLog {
     round: Option<RoundId>,
-    /// The counts of ← and → so far; `None` if this page did not see the round begin, as after a reload.
-    counts: Option<[u64; 2]>,
+    /// The counts so far; `None` if this page did not see the round begin, as after a reload.
+    counts: Option<Tally>,
     current: PlayedRound,
-    best: Option<PlayedRound>,
 }
 
 impl PressLog {
@@ -42,41 +40,33 @@ impl PressLog {
             _ => return,
         };
         let Some(me) = snapshot.player(snapshot.me).filter(|me| me.plays) else { return };
-        let now = [me.negative, me.positive];
-        let round = snapshot.round_id();
-        if self.round != Some(round) {
-            self.begin(round, length.as_secs());
-            self.counts = (now == [0; 2] && at < length).then_some(now);
+        let now = Tally { positive: me.positive, negative: me.negative };
+        if self.round != Some(snapshot.round_id()) {
+            self.round = Some(snapshot.round_id());
+            self.counts = (now.presses() == 0 && at < length).then_some(now);
+            self.current = PlayedRound { secs: length.as_secs(), presses: Vec::new() };
         }
-        let Some(before) = self.counts.as_mut() else { return };
-        for (direction, (now, before)) in
-            [Direction::Left, Direction::Right].into_iter().zip(now.into_iter().zip(*before))
-        {
-            for _ in before..now {
-                self.current.presses.push((at, direction));
-            }
+        let Some(before) = self.counts else { return };
+
+        // The order of the presses in one frame is not known. Those that raise the score are put last, because at the
+        // limit of the pace no others count.
+        let mut sides = [
+            (Direction::Left, before.negative..now.negative),
+            (Direction::Right, before.positive..now.positive),
+        ];
+        if now.positive > now.negative {
+            sides.reverse();
         }
-        *before = now;
-        self.current.balanced = me.balanced;
+        for (direction, presses) in sides {
+            self.current.presses.extend(presses.map(|_| (at, direction)));
+        }
+        self.counts = Some(now);
     }
 
-    /// The last round of the match, if it has presses and was seen whole.
+    /// The latest round, if it has a score and was seen whole.
     #[must_use]
     pub(crate) fn last(&self) -> Option<&PlayedRound> {
-        Some(&self.current).filter(|round| round.balanced > 0)
-    }
-
-    /// The round of the match with the most balanced presses, of those that were seen whole.
-    #[must_use]
-    pub(crate) fn best(&self) -> Option<&PlayedRound> {
-        self.best.iter().chain(self.last()).max_by_key(|round| round.balanced)
-    }
-
-    fn begin(&mut self, round: RoundId, secs: u64) {
-        let same_match = self.round.is_some_and(|before| before.match_no == round.match_no);
-        self.best = if same_match { self.best().cloned() } else { None };
-        self.current = PlayedRound { secs, ..PlayedRound::default() };
-        self.round = Some(round);
+        self.counts.filter(|counts| counts.balanced() > 0).map(|_| &self.current)
     }
 }
 
@@ -119,7 +109,6 @@ mod tests {
         let round = log.last().unwrap();
         assert_eq!(round.presses, expected.map(|(at, side)| (Duration::from_millis(at), side)));
         assert_eq!(round.secs, 15);
-        assert_eq!(round.balanced, 2);
     }
 
     #[test]
@@ -131,15 +120,9 @@ mod tests {
     }
 
     #[test]
-    fn the_best_round_of_the_match_is_kept() {
-        let rounds = [(1, 5), (2, 9), (3, 7)];
-        let mut snapshots: Vec<Snapshot> = Vec::new();
-        for (round, count) in rounds {
-            snapshots.extend([playing(round, 0, [0, 0]), playing(round, 99, [count, count])]);
-        }
-        let best = |snapshots: &[Snapshot]| log(snapshots).best().map(|round| round.balanced);
-        assert_eq!(best(&snapshots), Some(9));
-        snapshots.push(Snapshot { match_no: 2, ..playing(1, 0, [0, 0]) });
-        assert_eq!(best(&snapshots), None, "a new match has begun");
+    fn of_the_presses_in_one_frame_those_that_raise_the_score_come_last() {
+        let log = log(&[playing(1, 0, [0, 0]), playing(1, 10, [0, 1]), playing(1, 20, [1, 2])]);
+        let sides = log.last().unwrap().presses.iter().map(|&(_, side)| side);
+        assert_eq!(sides.collect::<Vec<_>>(), [Right, Right, Left]);
     }
 }
