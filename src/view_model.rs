@@ -30,7 +30,7 @@ pub(crate) use lobby::route::{
 pub(crate) use redundant_toasts::is_redundant;
 pub(crate) use results::awards::{Award, Deed, awards};
 pub(crate) use results::chart;
-pub(crate) use results::early_end::follow_up;
+pub(crate) use results::early_end::skips_podium;
 pub(crate) use results::facts::Best;
 pub(crate) use results::facts::{
     even_permille, fastest, is_faster_than_hands, most_even, pace_tenths,

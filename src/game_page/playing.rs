@@ -241,13 +241,9 @@ impl Playing {
             match_settings::remember(settings);
         }
 
-        // Ending a match in its first round takes a second control, which skips the empty podium.
-        let follow_up =
-            self.shown.snapshot().and_then(|snapshot| view_model::follow_up(&control, snapshot));
-        self.driver.control(control);
-        if let Some(follow_up) = follow_up {
-            self.driver.control(follow_up);
-        }
+        let skips_podium =
+            self.shown.snapshot().is_some_and(|it| view_model::skips_podium(&control, it));
+        self.driver.control(if skips_podium { Control::ToLobby } else { control });
     }
 
     /// Gives the lobby the settings that this person last chose as a host.

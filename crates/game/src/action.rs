@@ -55,8 +55,8 @@ pub enum Control {
     /// As the host, on the podium: play another match with these settings at once. If nobody is there to play
     /// against, this leads to the lobby.
     Rematch(Settings),
-    /// As the host: after a result or the podium, return to the lobby for a new match with the same
-    /// players.
+    /// As the host: return to the lobby for a new match with the same players. Of the rounds that run, only a
+    /// match's first can be left so.
     ToLobby,
     /// As the host: end the match now, with the podium. A round that runs does not count.
     EndMatch,

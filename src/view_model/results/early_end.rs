@@ -25,10 +25,9 @@ pub(crate) fn was_ended_early(before: &Snapshot, after: &Snapshot) -> bool {
         }
 }
 
-/// The control that must follow another. A match that ends in its first round leads on to the lobby, because the podium
-/// would be empty.
-pub(crate) fn follow_up(control: &Control, snapshot: &Snapshot) -> Option<Control> {
-    (*control == Control::EndMatch && is_first_round(snapshot)).then_some(Control::ToLobby)
+/// Whether a control ends the match in its first round. The podium would be empty, so the host calls the lobby instead.
+pub(crate) fn skips_podium(control: &Control, snapshot: &Snapshot) -> bool {
+    *control == Control::EndMatch && is_first_round(snapshot)
 }
 
 fn is_first_round(snapshot: &Snapshot) -> bool {
@@ -73,7 +72,7 @@ mod tests {
     fn only_the_end_of_a_first_round_leads_to_the_lobby() {
         let result = Phase::Result { winners: Vec::new(), last: false };
         let snapshots = [at(PLAYING, 1, 0), at(result, 1, 1), at(PLAYING, 2, 1)];
-        let follow_ups = snapshots.map(|it| follow_up(&Control::EndMatch, &it));
-        assert_eq!(follow_ups, [Some(Control::ToLobby), None, None]);
+        let skips = snapshots.map(|it| skips_podium(&Control::EndMatch, &it));
+        assert_eq!(skips, [true, false, false]);
     }
 }

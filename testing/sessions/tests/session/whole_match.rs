@@ -160,8 +160,24 @@ fn a_guest_cannot_do_what_only_the_host_may_do() {
 }
 
 #[test]
-fn a_round_that_runs_keeps_its_settings_and_its_match() {
+fn a_match_that_is_given_up_in_its_first_round_has_no_podium() {
     let mut clients = started(2, 4_000);
+    clients.press(1, Direction::Left, 2);
+
+    clients.control(0, Control::ToLobby);
+
+    for snapshot in [0, 1].map(|client| clients.snapshot(client)) {
+        assert_eq!(snapshot.phase, Phase::Lobby);
+        assert_eq!(snapshot.match_no, 2);
+        assert_eq!(snapshot.wins, []);
+    }
+}
+
+#[test]
+fn a_round_that_runs_keeps_its_settings_and_its_match() {
+    let mut clients = crate::at_result(2);
+    clients.control(0, Control::Next);
+    clients.pass(4 * SECOND);
     let before = clients.session(1).state().clone();
 
     for control in [

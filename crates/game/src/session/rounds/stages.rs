@@ -279,10 +279,16 @@ pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
     }
 }
 
-/// The lobby of a new match with the same players. `None` except at a result or on the podium.
+/// The lobby of a new match with the same players. `None` in a lobby, and while a round other than the first runs,
+/// because a match that has results ends with its podium.
 pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     let record = state.stage()?;
-    if !matches!(record.stage, Stage::Result | Stage::Podium { .. }) {
+    let can_end = match record.stage {
+        Stage::Lobby => false,
+        Stage::Round { .. } => record.round.round_no == 1,
+        Stage::Result | Stage::Podium { .. } => true,
+    };
+    if !can_end {
         return None;
     }
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
