@@ -48,7 +48,8 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let own = editable_profile.map(|profile| {
         let entries = html! {
             <div class="preferences">
-                if page == Page::Lobby {
+                // "Play again" skips the lobby.
+                if matches!(page, Page::Lobby | Page::Podium) {
                     <Sheet name={words.change_profile()}>
                         // If the player had to take another colour, the form starts again.
                         <NameForm key={u8::from(profile.colour)} suggestion={profile.clone()} label={words.save()}
