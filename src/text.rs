@@ -64,7 +64,7 @@ pub(crate) use place::{
 };
 pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, draw, ended_by, excluded_presses,
-    in_words, new_best, pot_from_sums, why, won_alone,
+    in_words, new_best, pot_from_sums, pot_in_short, why, won_alone,
 };
 pub(crate) use scorecard::{Cell, ScorecardText};
 pub(crate) use seesaw_catalogue::{fill, fill_in};

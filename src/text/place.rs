@@ -170,8 +170,6 @@ pub(crate) struct Step {
     pub(crate) name: String,
     /// The player's points. For teams and after a single round, all steps have the score instead.
     pub(crate) number: String,
-    /// The player's score in the match, if that breaks a tie on points.
-    pub(crate) tie_break: Option<String>,
     /// The colour of the player, or those of the team's best players.
     pub(crate) colours: Vec<Colour>,
 }
@@ -192,7 +190,6 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Vec<Step> {
             place: if teams[team as usize].won { 1 } else { 2 },
             name: words.team_name(team).into(),
             number: fill(words.score_of(), &[&scores[team as usize]]),
-            tie_break: None,
             colours: members.take(BEST).map(|player| player.colour).collect(),
         }
     };
@@ -200,19 +197,14 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Vec<Step> {
 }
 
 fn step_of(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
-    let score = fill_in(words.score_of(), &[], &[player.total_balanced]);
-    let is_tied = |other: &PlayerSnapshot| {
-        other.points == player.points && other.rank > 0 && other.rank != player.rank
-    };
-    let (number, tie_break) = match snapshot.result.rounds.len() {
-        1 => (score, None),
-        _ => (points(words, player.points), snapshot.players.iter().any(is_tied).then_some(score)),
+    let number = match snapshot.result.rounds.len() {
+        1 => fill_in(words.score_of(), &[], &[player.total_balanced]),
+        _ => points(words, player.points),
     };
     Step {
         place: player.rank,
         name: name(words, snapshot, player),
         number,
-        tie_break,
         colours: Vec::from([player.colour]),
     }
 }
@@ -263,16 +255,15 @@ mod tests {
     }
 
     #[test]
-    fn a_podium_says_what_orders_players_without_points_and_all_steps_lead_with_points() {
+    fn a_podium_says_what_orders_players_without_points_and_each_step_has_one_number() {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
         snapshot.players[2].points = 313;
         snapshot.phase = Phase::Podium { winners: Vec::new() };
         assert_eq!(own(&snapshot), "3rd of 3 (Ana scored 107 in all, and you 86)");
         let steps = steps(words, &snapshot);
-        let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
-        let expected =
-            [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
+        let numbers = steps.iter().map(|step| step.number.as_str());
+        let expected = ["0 points", "0 points", "313 points"];
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
         assert_eq!(own(&snapshot), "3rd of 3 (level with Ana, who pressed more often)");

@@ -39,6 +39,15 @@ pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String
     Some(fill_in(template, &[], &[left, right, snapshot.pot, unweighted_pot]))
 }
 
+/// The line about the pot that a group can read during a pause. How a final's pot comes about is left to the details.
+#[must_use]
+pub(crate) fn pot_in_short(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    if snapshot.teams.is_none() && snapshot.round_kind().weight() > 1 {
+        return Some(fill_in(words.double_pot(), &[], &[snapshot.pot]));
+    }
+    pot_from_sums(words, snapshot)
+}
+
 /// A sentence for each player whose presses are excluded. `None` if there is none, as nearly always.
 #[must_use]
 pub(crate) fn excluded_presses(words: &Words, snapshot: &Snapshot) -> Option<String> {
@@ -351,7 +360,9 @@ mod tests {
             let line = pot_from_sums(&Words::english(), &snapshot).unwrap();
             assert_eq!(line, format!("Together ←\u{202f}8 and →\u{202f}7. {rule}"));
         }
+        assert_eq!(pot_in_short(&Words::english(), &snapshot).unwrap(), "Double pot: 60");
         snapshot.teams = Some(Default::default());
         assert_eq!(pot_from_sums(&Words::english(), &snapshot), None);
+        assert_eq!(pot_in_short(&Words::english(), &snapshot), None);
     }
 }

@@ -382,7 +382,9 @@ catalogue_with_groups! {
         everybody: "Together",
         /// 0 and 1 are the sums of ← and →, and 2 is the pot.
         sums_make_pot: "Together ←\u{202f}{0} and →\u{202f}{1}. The smaller sum is the pot: {2}.",
-        /// The same in a final; 3 is the pot of an earlier round.
+        /// The pot of a final, in short.
+        double_pot: "Double pot: {0}",
+        /// As `sums_make_pot`, in a final; 3 is the pot of an earlier round.
         sums_make_final_pot {
             final_doubles_sum: "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
             final_doubles_earlier_pot:
@@ -494,7 +496,8 @@ catalogue_with_groups! {
         /// 0 is a name.
         challenges_you: "{0} challenges you",
         start_challenge: "Start",
-        /// The name of an opponent that plays the person’s own best round again.
+        /// The name of an opponent that plays the person’s own best round again. It must fit wherever a name stands,
+        /// as in `behind` and `one_wins`.
         your_ghost: "Your best round",
         play_again: "Play again",
         /// Below the button that continues.

@@ -13,7 +13,7 @@ const STEPS: usize = 5;
 
 /// The players of the first three ranks, or the teams, each on a step; equal ranks are equally high.
 pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
-    let step = |Step { place, name, number, tie_break, colours }| {
+    let step = |Step { place, name, number, colours }| {
         let mood = if place == 1 { Mood::Glad } else { Mood::Calm };
         let fitted = |text: &str| format!("--word: {}", widest_word(text));
         html! {
@@ -23,20 +23,16 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
                 <span class="step">
                     <span>{ place }</span>
                     <b style={fitted(&number)}>{ &number }</b>
-                    if let Some(score) = tie_break {
-                        <small style={fitted(&score)}>{ &score }</small>
-                    }
                 </span>
             </li>
         }
     };
     let steps = text::steps(words, snapshot);
-    let tie_break = steps.iter().any(|step| step.tie_break.is_some()).then_some("");
     let steps = steps.into_iter().take(STEPS).map(step);
     let style = format!("--steps: {}", steps.len());
     let teams = snapshot.teams.map(|_| "");
     html! {
-        <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams} data-tie-break={tie_break} {style}>
+        <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams} {style}>
             { for steps }
         </ol>
     }

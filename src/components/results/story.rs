@@ -35,7 +35,7 @@ pub(crate) struct VerdictProps {
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, omits_pot, children }: &VerdictProps) -> Html {
     let words = use_words();
-    let pot_rule = if *omits_pot { None } else { text::pot_from_sums(words, snapshot) };
+    let pot_rule = if *omits_pot { None } else { text::pot_in_short(words, snapshot) };
     let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
     html! {
         <div class="verdict">
