@@ -22,6 +22,9 @@ const AWARDS: usize = 3;
 /// More players than fit get lower rows, so that one award always has its place.
 const LIST_ROWS: usize = 10;
 
+/// From this number of rounds on, the podium's table takes most of the screen, so that its type stays readable.
+const LONG_MATCH: usize = 6;
+
 /// From this number of players on, the invitation in the lobby is smaller, which leaves space for more rows of players.
 const CROWDED: usize = 7;
 
@@ -54,10 +57,13 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
         Page::Lobby if !can_be_joined(snapshot) => None,
         _ => text::status(words, snapshot),
     };
-    let has_wide_table =
-        !scorecard.is_empty() && ScorecardText { words, snapshot, card: scorecard }.has_totals();
+    let has_long_table = page == Page::Podium && scorecard.rounds().count() >= LONG_MATCH;
+    let has_wide_table = !has_long_table
+        && !scorecard.is_empty()
+        && ScorecardText { words, snapshot, card: scorecard }.has_totals();
     html! {
         <main key={page.name()} class="tv" data-shows={page.name()} data-wide-table={has_wide_table.then_some("")}
+            data-long-table={has_long_table.then_some("")}
             tabindex="-1" aria-labelledby="heading">
             { content }
             <footer>
