@@ -312,17 +312,16 @@ mod tests {
     #[test]
     fn a_screen_reader_says_who_won_and_the_own_score() {
         let words = &Words::english();
-        let mut snapshot = view_model::tests::snapshot(&[("Ana", 4), ("Ben", 2)]);
-        snapshot.players[0].points = 7;
-        let winners = vec![snapshot.me];
-        snapshot.phase = Phase::Result { winners: winners.clone(), last: false };
+        let players = view_model::tests::snapshot(&[("Ana", 4), ("Ben", 3)]);
+        let mut snapshot = view_model::tests::podium_after(players, &[&[4, 3]]);
+        snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
         let round = news(words, News::RoundOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(round, "Ana wins round 1. Your score is 4, place 1. Standings: Ana 7, Ben 0.");
         assert_eq!(pause_end(words, &snapshot).unwrap(), "Next round in 8 s.");
         snapshot.next_in = None;
         assert_eq!(pause_end(words, &snapshot), None);
-        snapshot.phase = Phase::Podium { winners };
+        let snapshot = view_model::tests::podium_after(snapshot, &[&[4, 3], &[0, 0]]);
         let over = news(words, News::MatchOver { won: true }, &snapshot, GameMode::Online);
         assert_eq!(
             over,

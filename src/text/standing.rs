@@ -205,10 +205,7 @@ mod tests {
         let mut level = result(0);
         set_points(&mut level, &[170, 170]);
         level.settings = level.settings.with_party(true);
-        assert!(
-            story(&level)
-                .ends_with("Ben and Ana are level. Next is the final. Double pot. Stop on red!")
-        );
+        assert!(story(&level).ends_with("Ben and Ana are level. Next is the final. Double pot."));
     }
 
     #[test]
