@@ -3,6 +3,7 @@
 //! Comparing their CBOR would not do, because `Some(None)` and `None` have the same bytes. The hash
 //! ignores order, because equal hash maps list their entries differently.
 
+use alloc::vec::Vec;
 use core::fmt;
 
 use serde::{Serialize, Serializer, ser};
@@ -11,12 +12,30 @@ use crate::document::dots::mix;
 
 /// Returns `None` if the value's `Serialize` fails.
 pub(super) fn digest<T: Serialize>(value: &T) -> Option<u64> {
-    let mut digest = Digest(0);
+    let mut digest = Digest { hash: 0, empties: None };
     value.serialize(&mut digest).ok()?;
-    Some(digest.0)
+    Some(digest.hash)
 }
 
-struct Digest(u64);
+/// What each empty array in the CBOR of the value stands for, in their order.
+pub(super) fn empties<T: Serialize>(value: &T) -> Option<Vec<Empty>> {
+    let mut digest = Digest { hash: 0, empties: Some(Vec::new()) };
+    value.serialize(&mut digest).ok()?;
+    digest.empties
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Empty {
+    Unit,
+    /// A sequence, tuple or struct without parts.
+    Other,
+}
+
+struct Digest {
+    hash: u64,
+    /// `None` unless they are asked for.
+    empties: Option<Vec<Empty>>,
+}
 
 type Outcome<T = ()> = Result<T, fmt::Error>;
 
@@ -24,8 +43,14 @@ impl Digest {
     /// Adds one part of the value. `kind` tells apart the parts that have the same bytes.
     fn add(&mut self, kind: u64, bytes: &[u8]) -> &mut Self {
         let hash = mix(kind, fold(bytes));
-        self.0 = self.0.wrapping_add(hash);
+        self.hash = self.hash.wrapping_add(hash);
         self
+    }
+
+    fn note_empty(&mut self, empty: Empty) {
+        if let Some(empties) = &mut self.empties {
+            empties.push(empty);
+        }
     }
 }
 
@@ -41,8 +66,9 @@ const fn fold(mut bytes: &[u8]) -> u64 {
 
 /// Implements methods that add a part without further parts inside it.
 macro_rules! leaves {
-    ($($method:ident($($name:tt: $type:ty),*) => $bytes:expr;)*) => {$(
+    ($($method:ident($($name:tt: $type:ty),*) => $bytes:expr $(, $empty:expr)?;)*) => {$(
         fn $method(self, $($name: $type),*) -> Outcome {
+            $(self.note_empty($empty);)?
             self.add(const { fold(stringify!($method).as_bytes()) }, $bytes);
             Ok(())
         }
@@ -51,8 +77,11 @@ macro_rules! leaves {
 
 /// Implements methods that begin a part with further parts inside it.
 macro_rules! compounds {
-    ($($method:ident($($name:tt: $type:ty),*) => $bytes:expr;)*) => {$(
+    ($($method:ident($($name:tt: $type:ty),*) => $bytes:expr $(, empty if $is_empty:expr)?;)*) => {$(
         fn $method(self, $($name: $type),*) -> Outcome<Self> {
+            $(if $is_empty {
+                self.note_empty(Empty::Other);
+            })?
             Ok(self.add(const { fold(stringify!($method).as_bytes()) }, $bytes))
         }
     )*};
@@ -105,16 +134,17 @@ impl Serializer for &mut Digest {
         serialize_str(value: &str) => value.as_bytes();
         serialize_bytes(value: &[u8]) => value;
         serialize_none() => &[];
-        serialize_unit() => &[];
-        serialize_unit_struct(_: &'static str) => &[];
+        serialize_unit() => &[], Empty::Unit;
+        serialize_unit_struct(_: &'static str) => &[], Empty::Other;
         serialize_unit_variant(_: &'static str, index: u32, _: &'static str) => &index.to_le_bytes();
     }
 
     compounds! {
-        serialize_seq(_: Option<usize>) => &[];
-        serialize_tuple(_: usize) => &[];
-        serialize_tuple_struct(_: &'static str, _: usize) => &[];
-        serialize_tuple_variant(_: &'static str, index: u32, _: &'static str, _: usize) => &index.to_le_bytes();
+        serialize_seq(length: Option<usize>) => &[], empty if length == Some(0);
+        serialize_tuple(length: usize) => &[], empty if length == 0;
+        serialize_tuple_struct(_: &'static str, length: usize) => &[], empty if length == 0;
+        serialize_tuple_variant(_: &'static str, index: u32, _: &'static str, length: usize)
+            => &index.to_le_bytes(), empty if length == 0;
         serialize_map(_: Option<usize>) => &[];
         serialize_struct(_: &'static str, _: usize) => &[];
         serialize_struct_variant(_: &'static str, index: u32, _: &'static str, _: usize) => &index.to_le_bytes();
