@@ -35,6 +35,7 @@ pub(crate) mod marks;
 pub(crate) mod nodes;
 pub(crate) mod position;
 pub(crate) mod reader;
+pub(crate) mod restore;
 mod root;
 mod tree;
 pub(crate) mod unknown;
@@ -52,15 +53,17 @@ pub use tree::{Summary, Tree};
 pub use visit::Visit;
 
 use self::{
+    backup::Backup,
     dots::Dot,
     history::{Direction, History, Record},
     nodes::{ByDot, ByParent, Form},
-    reader::{Reader, Scope},
+    reader::{Purpose, Reader, Scope},
+    restore::ReadAsState,
     tree::Diff,
     visit::{Kind, Shape, Shared, Step},
     writer::{Edit, Intent, Writer},
 };
-use crate::error::Error;
+use crate::{error::Error, lattice::Lattice};
 
 /// A replica of a `T`: a [`Tree`], and the `T` that the tree stands for.
 ///
@@ -86,6 +89,7 @@ struct Untyped {
     /// Whose runs of rows an edit continues, if not those of its writer.
     author: Option<u64>,
     is_outdated: bool,
+    id: Option<backup::Id>,
     history: History,
 }
 
@@ -135,10 +139,27 @@ impl<T: Shared> Document<T> {
     /// - [`Error::Gone`] if the closure indexed a list with a row that is not there.
     /// - [`Error::Encoding`] if a value or key can't be encoded and decoded again.
     /// - [`Error::Unreadable`] if the edit would replace a value that its register
-    ///   [can't read](crate::Register::is_readable).
+    ///   [can't read](crate::Register::is_readable), also by inserting its key again.
     /// - [`Error::Overflow`] if the writer's share of a counter leaves the range of `i64`, or the
     ///   writer has used up its 2³² writes (2³¹ for writer 0).
     pub fn edit<R, E: From<Error>>(
+        &mut self,
+        writer: u64,
+        limit: usize,
+        edit: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<(R, Tree), E> {
+        self.untyped.history.end_step();
+        self.amend(writer, limit, edit)
+    }
+
+    /// As [`edit`](Self::edit), but joins the last edit, so that one [undo](Self::undo) takes both back.
+    ///
+    /// Begin a drag or a typed sentence with `edit`, even one that changes nothing, and continue it
+    /// with `amend`. After an undo, a redo or a restore, this begins a new step.
+    ///
+    /// # Errors
+    /// As for [`edit`](Self::edit).
+    pub fn amend<R, E: From<Error>>(
         &mut self,
         writer: u64,
         limit: usize,
@@ -150,6 +171,7 @@ impl<T: Shared> Document<T> {
         let result = edit(state)?;
         let mut writer = Writer::new(&untyped.tree, &open.edit);
         writer.is_outdated = untyped.is_outdated;
+        writer.has_unreadable = untyped.unreadable.borrow().len() > 0;
         state.visit(Visit::root(Step::Write(&writer), false));
         unknown::write(state, &[Dot::ROOT], &writer);
         let (delta, intent) = writer.finish()?;
@@ -168,6 +190,7 @@ impl<T: Shared> Document<T> {
     /// - What several replicas restore shows once.
     ///
     /// The undo of a new row or key is a removal, so it wins over edits that have not arrived yet.
+    /// And a removed row returns without the edits that had not arrived when it was removed.
     ///
     /// A document remembers its last edit, and up to 1,000 edits within 4 MiB of memory. They are
     /// not part of its tree.
@@ -187,18 +210,30 @@ impl<T: Shared> Document<T> {
         self.untyped.revert(Direction::Redo, writer, limit, &mut |visit| self.state.visit(visit))
     }
 
+    /// Names the document in its [backups](Self::backup), so that it can tell them from others.
+    ///
+    /// Give all replicas of a document the same id, and give that id to no other document.
+    pub fn set_id(&mut self, id: [u8; 16]) {
+        self.untyped.id = Some(id);
+    }
+
     /// Returns the whole state as bytes, from which [`restore`](Self::restore) brings it back.
     ///
     /// Unlike an export through serde, a backup has the ids of the rows, and all that `T` can't read
     /// or has no field for. Later versions of `T` can restore it.
     pub fn backup(&self) -> Vec<u8> {
-        backup::encode(&self.untyped.tree)
+        backup::encode(self.untyped.id, &self.untyped.tree)
     }
 
     /// Replaces the state with a [backup](Self::backup) of any document, and returns the delta.
     ///
-    /// This is an edit, and can be undone. Rows keep their ids, and nothing is doubled if several
-    /// replicas restore the same backup.
+    /// This is an edit, so it removes only what this replica has seen, and concurrent additions to a
+    /// counter count on top of it. It is one step to undo, even if it changes nothing. Rows keep
+    /// their ids, and nothing is doubled if several replicas restore the same backup.
+    ///
+    /// A backup with this document's [id](Self::set_id) is first merged, like the state of any
+    /// replica, and an undo does not take that merge back. Any other backup is copied, so its rows
+    /// return even if a replica has removed them without this one knowing.
     ///
     /// # Errors
     /// [`Error::InvalidBackup`] if the bytes are damaged, or have data but none in a field of `T`.
@@ -206,7 +241,9 @@ impl<T: Shared> Document<T> {
     /// unchanged.
     pub fn restore(&mut self, writer: u64, limit: usize, backup: &[u8]) -> Result<Tree, Error> {
         let backup = backup::decode(backup, &unknown::labels::<T>()).ok_or(Error::InvalidBackup)?;
-        self.untyped.restore(&backup, writer, limit, &mut |visit| self.state.visit(visit))
+        let delta = self.untyped.restore(&backup, writer, limit, restore::read_as::<T>)?;
+        self.untyped.read(Scope::All, &mut |visit| self.state.visit(visit));
+        Ok(delta)
     }
 
     /// Returns whether the document remembers an edit. Others may have replaced that edit since.
@@ -305,12 +342,12 @@ impl Untyped {
 
     fn begin(&self, writer: u64) -> Arc<Edit> {
         let unspent = if self.unspent.writer == writer { self.unspent.number } else { 0 };
-        let next = self.tree.seen().next_number(writer).max(unspent);
+        let next = self.tree.next_number(writer).max(unspent);
         Edit::new(writer, self.author.unwrap_or(writer), next)
     }
 
     fn commit(&mut self, delta: &Tree, intent: Intent, limit: usize) -> Result<Tree, Error> {
-        let (diff, news) = self.apply_own(delta, limit)?;
+        let (diff, news) = self.apply_own(delta, limit, self.tree.node_bytes())?;
         if diff.is_news() {
             self.history.record_edit(Record::new(diff, intent, &self.tree));
         }
@@ -319,20 +356,46 @@ impl Untyped {
 
     fn restore(
         &mut self,
-        backup: &Tree,
+        backup: &Backup,
         writer: u64,
         limit: usize,
-        view: View<'_>,
+        read_as_state: ReadAsState,
     ) -> Result<Tree, Error> {
+        let before = self.tree.node_bytes();
+        // The writes of this document's own backup are its history. As copies, they would outlast
+        // the removals that other replicas have made since.
+        let is_own = backup.id.is_some() && backup.id == self.id;
+        let merged = if is_own { self.tree.apply(&backup.tree) } else { Diff::default() };
+        let mut news = self.tree.news(&merged);
+
+        let restored = self.write_restore(&backup.tree, writer, read_as_state);
+        let applied = restored.and_then(|(delta, intent)| {
+            let (diff, own_news) = self.apply_own(&delta, limit, before)?;
+            news.merge(&own_news);
+            self.history.record_alone(Record::of_restore(diff, intent, &self.tree, limit));
+            Ok(news)
+        });
+        if applied.is_ok() {
+            self.forget_unreadable(&merged);
+        } else {
+            self.tree.undo(&merged);
+        }
+        applied
+    }
+
+    fn write_restore(
+        &self,
+        backup: &Tree,
+        writer: u64,
+        read_as_state: ReadAsState,
+    ) -> Result<(Tree, Intent), Error> {
         // The backup may have writes of the same writer, and their dots must stay unique.
-        let next = self.begin(writer).close().number.max(backup.seen().next_number(writer));
+        let next = self.begin(writer).close().number.max(backup.next_number(writer));
         let edit = Edit::new(writer, writer, next);
-        let writer = Writer::new(&self.tree, &edit);
-        backup::write(backup, &writer);
-        let (delta, intent) = writer.finish()?;
-        let news = self.commit(&delta, intent, limit)?;
-        self.read(Scope::All, view);
-        Ok(news)
+        let mut writer = Writer::new(&self.tree, &edit);
+        writer.copied_clock = backup.nodes().iter().map(|node| node.clock).max().unwrap_or(0);
+        restore::write(backup, &writer, read_as_state);
+        writer.finish()
     }
 
     /// Takes back the last record.
@@ -344,18 +407,24 @@ impl Untyped {
         view: View<'_>,
     ) -> Result<Option<Tree>, Error> {
         let Some(record) = self.history.last(direction) else { return Ok(None) };
+        let limit = record.limit(limit);
         let edit = self.begin(writer);
         let writer = Writer::new(&self.tree, &edit);
         record.revert(&writer, limit);
         let (delta, _) = writer.finish()?;
-        let (diff, news) = self.apply_own(&delta, limit)?;
+        let (diff, news) = self.apply_own(&delta, limit, self.tree.node_bytes())?;
         self.read(Scope::Changed(&self.paths_to(&diff)), view);
         self.history.record_reversal(direction, diff, &self.tree);
         Ok(Some(news))
     }
 
-    fn apply_own(&mut self, delta: &Tree, limit: usize) -> Result<(Diff, Tree), Error> {
-        let before = self.tree.node_bytes();
+    /// A change beyond the limit is allowed if the nodes take no more bytes than they did `before`.
+    fn apply_own(
+        &mut self,
+        delta: &Tree,
+        limit: usize,
+        before: usize,
+    ) -> Result<(Diff, Tree), Error> {
         let diff = self.tree.apply(delta);
         let fits = self.tree.size() <= limit || self.tree.node_bytes() <= before;
         self.accept(&diff, fits).map(|news| (diff, news))
@@ -367,10 +436,14 @@ impl Untyped {
             self.tree.undo(diff);
             return Err(Error::TooLarge);
         }
+        self.forget_unreadable(diff);
+        Ok(self.tree.news(diff))
+    }
+
+    fn forget_unreadable(&mut self, diff: &Diff) {
         for node in &diff.removed {
             self.unreadable.get_mut().remove(node.dot);
         }
-        Ok(self.tree.news(diff))
     }
 
     /// The nodes that came or went, and all nodes above them.
@@ -388,8 +461,12 @@ impl Untyped {
     }
 
     fn read(&self, scope: Scope<'_>, view: View<'_>) {
-        let reader =
-            Reader { tree: &self.tree, scope, unreadable: &self.unreadable, unknown: None };
+        let reader = Reader {
+            tree: &self.tree,
+            scope,
+            unreadable: &self.unreadable,
+            purpose: Purpose::Show,
+        };
         view(Visit::root(Step::Read(&reader), matches!(scope, Scope::All)));
     }
 }

@@ -13,11 +13,13 @@ mod order;
 mod plain_rust;
 mod released;
 mod resets;
+mod restore_model;
 mod restored_rows;
 mod sizes;
 pub(crate) mod trees;
 mod undo;
 mod undo_conflicts;
+mod undo_groups;
 mod undo_model;
 mod unknown_fields;
 mod values;
@@ -64,6 +66,13 @@ impl<T: Shared> Page<T> {
         Self { document: Document::default(), writer, delta: Tree::default() }
     }
 
+    /// A page that has seen nothing yet of the document with this id.
+    fn in_room(room: u8, writer: u64) -> Self {
+        let mut page = Self::new(writer);
+        page.document.set_id([room; 16]);
+        page
+    }
+
     /// Another page, maybe of another type, that has loaded this page's state.
     fn fork<U: Shared>(&self, writer: u64) -> Page<U> {
         let mut page = Page::new(writer);
@@ -87,6 +96,13 @@ impl<T: Shared> Page<T> {
 
     fn edit<R>(&mut self, edit: impl FnOnce(&mut T) -> R) -> R {
         self.try_edit(NO_LIMIT, edit).expect("the edit is valid")
+    }
+
+    fn amend<R>(&mut self, edit: impl FnOnce(&mut T) -> R) -> R {
+        let amended = self.document.amend(self.writer, NO_LIMIT, |it| Ok::<_, Error>(edit(it)));
+        let (result, delta) = amended.expect("the edit is valid");
+        self.delta = delta;
+        result
     }
 
     fn undo(&mut self) -> bool {

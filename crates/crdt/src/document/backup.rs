@@ -1,69 +1,68 @@
-//! The bytes of a backup, and the edit that restores one.
+//! The bytes of a backup.
 //!
 //! ```text
-//! backup = SIGNATURE checksum:8 tree
+//! backup = SIGNATURE checksum:8 id tree
+//! id     = 0 | 1 bytes:16
 //! ```
+//!
+//! The backups of release 0.1.15 have another signature, and no id.
 
-use alloc::{vec, vec::Vec};
+use alloc::vec::Vec;
 
 use super::{
-    copy::{self, Identity},
-    dots::{Dot, Span, mix},
-    nodes::Node,
+    dots::{Dot, mix},
+    restore::content,
     tree::{Tree, decode_tree, encode_tree},
-    visit::Kind,
-    writer::Writer,
 };
 
-const SIGNATURE: &[u8] = b"delta-crdt backup\n";
+const SIGNATURE: &[u8] = b"delta-crdt backup 2\n";
 
-pub(super) fn encode(tree: &Tree) -> Vec<u8> {
-    let tree = encode_tree(tree);
-    [SIGNATURE, &checksum(&tree), &tree].concat()
+const SIGNATURE_WITHOUT_ID: &[u8] = b"delta-crdt backup\n";
+
+/// What all replicas of one document have in common, and no other document has.
+pub(super) type Id = [u8; 16];
+
+pub(super) struct Backup {
+    pub(super) id: Option<Id>,
+    pub(super) tree: Tree,
+}
+
+pub(super) fn encode(id: Option<Id>, tree: &Tree) -> Vec<u8> {
+    let mut body = Vec::from([u8::from(id.is_some())]);
+    if let Some(id) = id {
+        body.extend_from_slice(&id);
+    }
+    body.extend_from_slice(&encode_tree(tree));
+    [SIGNATURE, &checksum(&body), &body].concat()
 }
 
 /// Returns `None` if the bytes are damaged, or if they have data but none under one of the `labels`.
-pub(super) fn decode(bytes: &[u8], labels: &[u32]) -> Option<Tree> {
-    let (expected, bytes) = bytes.strip_prefix(SIGNATURE)?.split_first_chunk()?;
-    if checksum(bytes) != *expected {
-        return None;
-    }
+pub(super) fn decode(bytes: &[u8], labels: &[u32]) -> Option<Backup> {
+    let (id, bytes) = match bytes.strip_prefix(SIGNATURE_WITHOUT_ID) {
+        Some(rest) => (None, verify(rest)?),
+        None => split_id(verify(bytes.strip_prefix(SIGNATURE)?)?)?,
+    };
     // A merge builds the index of the children.
     let mut tree = Tree::default();
     tree.apply(&decode_tree(bytes)?);
 
     let is_empty = content(&tree, Dot::ROOT).next().is_none();
     let is_known = content(&tree, Dot::ROOT).any(|node| labels.contains(&node.label));
-    (is_empty || is_known).then_some(tree)
+    (is_empty || is_known).then_some(Backup { id, tree })
 }
 
-/// Makes the writer's tree show what the backup shows. Nodes that both have stay, and so do the
-/// concurrent edits of others below them.
-pub(super) fn write(backup: &Tree, writer: &Writer<'_>) {
-    let has = |tree: &Tree, node: &Node| tree.nodes().get(node.dot) == Some(node);
-    let mut common = vec![Dot::ROOT];
-    while let Some(parent) = common.pop() {
-        for node in content(writer.tree, parent).filter(|node| !has(backup, node)) {
-            writer.remove(node.dot);
-        }
-        for node in content(backup, parent) {
-            if has(writer.tree, node) {
-                common.push(node.dot);
-            } else {
-                copy::write(writer, node, backup.children(), parent, Identity::Same);
-            }
-        }
-    }
-
-    // The copies stand for these writes, so no new write may get one of their dots.
-    for span in backup.seen().without(writer.tree.seen()) {
-        writer.remove_span(span);
-    }
+/// Returns what follows the checksum, if that is right.
+fn verify(bytes: &[u8]) -> Option<&[u8]> {
+    let (expected, body) = bytes.split_first_chunk()?;
+    (checksum(body) == *expected).then_some(body)
 }
 
-/// The children of a node, without the note, which describes the replicas and not the state.
-fn content(tree: &Tree, parent: Dot) -> impl Iterator<Item = &Node> {
-    tree.children().below(Span::of(parent)).filter(|node| node.label != Kind::Note as u32)
+fn split_id(body: &[u8]) -> Option<(Option<Id>, &[u8])> {
+    match body.split_first()? {
+        (0, tree) => Some((None, tree)),
+        (1, rest) => rest.split_first_chunk().map(|(id, tree)| (Some(*id), tree)),
+        _ => None,
+    }
 }
 
 /// A tree that is cut off between two nodes would decode without an error.

@@ -26,6 +26,8 @@ pub(super) struct History {
     /// A stack for each direction, whose back is reverted next.
     stacks: [VecDeque<Record>; 2],
     bytes: usize,
+    /// Whether the next edit joins the last record.
+    is_step_open: bool,
 }
 
 impl History {
@@ -39,14 +41,32 @@ impl History {
         Some(record)
     }
 
-    pub(super) fn record_edit(&mut self, record: Record) {
+    /// Gives the next edit a record of its own.
+    pub(super) fn end_step(&mut self) {
+        self.is_step_open = false;
+    }
+
+    pub(super) fn record_edit(&mut self, mut record: Record) {
         // After a new edit, nothing can be redone.
         while self.pop(Direction::Redo).is_some() {}
+        let open = if self.is_step_open { self.pop(Direction::Undo) } else { None };
+        if let Some(earlier) = open {
+            record = earlier.join(record);
+        }
         self.push(Direction::Undo as usize, record);
+        self.is_step_open = true;
+    }
+
+    /// Records a change as a step that it shares with no edit.
+    pub(super) fn record_alone(&mut self, record: Record) {
+        self.end_step();
+        self.record_edit(record);
+        self.end_step();
     }
 
     /// The last record was reverted, and `diff` is what that did to `tree`.
     pub(super) fn record_reversal(&mut self, direction: Direction, diff: Diff, tree: &Tree) {
+        self.end_step();
         let Some(reverted) = self.pop(direction) else { return };
         // A reversal without an effect leaves nothing to take back.
         if diff.is_news() {

@@ -126,6 +126,12 @@ impl ByOrigin {
         tail.take_while(move |(other, _)| *other == origin).map(|(_, dot)| *dot)
     }
 
+    /// The number after the writer's greatest origin, or 0.
+    pub(crate) fn next_number(&self, writer: u64) -> u32 {
+        let last = self.0.before(self.seek(Dot { writer, number: u32::MAX }, Dot::ROOT));
+        last.filter(|(origin, _)| origin.writer == writer).map_or(0, |(it, _)| it.number + 1)
+    }
+
     /// Adds a node that is not there, if it is a copy.
     pub(crate) fn insert(&mut self, node: &Node) {
         if node.is_copy() {
@@ -156,6 +162,14 @@ impl ByParent {
 
     pub(crate) fn iter(&self) -> Tail<'_, Node> {
         self.0.tail(self.0.nth(0))
+    }
+
+    /// Whether there is a node with the same parent, label and dot.
+    pub(crate) fn contains(&self, node: &Node) -> bool {
+        let next = self.0.get(self.seek(node.parent, node.label, node.dot));
+        next.is_some_and(|it| {
+            it.dot == node.dot && it.parent == node.parent && it.label == node.label
+        })
     }
 
     /// The nodes of a parent, beginning with this label.

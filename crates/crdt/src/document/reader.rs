@@ -6,6 +6,7 @@ use core::cell::RefCell;
 use super::{
     Tree,
     nodes::{ByDot, ByParent, Node},
+    restore::Restore,
     writer::Edit,
 };
 
@@ -23,8 +24,20 @@ pub(crate) struct Reader<'a> {
     pub(crate) tree: &'a Tree,
     pub(crate) scope: Scope<'a>,
     pub(crate) unreadable: &'a RefCell<ByDot>,
-    /// Collects the nodes that the types of the rows and keys have no fields for.
-    pub(crate) unknown: Option<&'a RefCell<ByDot>>,
+    pub(crate) purpose: Purpose<'a>,
+}
+
+/// Why a tree is read.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose<'a> {
+    Show,
+    /// To collect the nodes that the types of the rows and keys have no fields for.
+    FindUnknown(&'a RefCell<ByDot>),
+    /// To collect the values of registers that have more fields than their types. Values that have
+    /// lost to concurrent ones are not read, since any write would drop them.
+    FindPartial(&'a RefCell<ByDot>),
+    /// To restore the counters of a backup.
+    Restore(&'a Restore<'a>),
 }
 
 impl Reader<'_> {

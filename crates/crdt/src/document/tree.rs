@@ -93,6 +93,12 @@ impl Tree {
         original.into_iter().chain(copies)
     }
 
+    /// The writer's first number that names no write. A copy from another document's backup stands
+    /// for a write that this tree has not seen.
+    pub(crate) fn next_number(&self, writer: u64) -> u32 {
+        self.seen.next_number(writer).max(self.copies.next_number(writer))
+    }
+
     /// The origin of the node with this dot, or else the dot itself.
     pub(crate) fn origin_of(&self, dot: Dot) -> Dot {
         if !self.has_copies() {

@@ -14,7 +14,7 @@ use super::{
     copy::{self, Identity},
     dots::{Dot, Span},
     nodes::{ByDot, ByParent, Node},
-    reader::{Reader, Scope},
+    reader::{Purpose, Reader, Scope},
     visit::{Kind, Shared, Step, Unknown, UnknownNodes, Visit},
     writer::Writer,
 };
@@ -30,7 +30,7 @@ pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<
     });
     let nodes = find(parents, &known.into_inner(), reader);
     if nodes.len() > 0 {
-        if let Some(all) = reader.unknown {
+        if let Purpose::FindUnknown(all) = reader.purpose {
             for node in nodes.iter() {
                 all.borrow_mut().insert(node.clone());
             }
@@ -76,20 +76,44 @@ fn copy_into(parent: Dot, nodes: &ByDot, writer: &Writer<'_>) {
 pub(crate) fn remove<T: Shared>(dot: Dot, visit: Visit<'_>, writer: &Writer<'_>) {
     writer.remove(dot);
     if writer.is_outdated {
-        let unknown = Some(&writer.unknown_removed);
         let reader = Reader {
             tree: writer.tree,
             scope: Scope::All,
             unreadable: &RefCell::default(),
-            unknown,
+            purpose: Purpose::FindUnknown(&writer.unknown_removed),
         };
-        let mut value = T::empty();
-        let parents = [dot];
-        let mut visit = visit;
-        visit.step = Step::Read(&reader);
-        value.visit(visit.enter(&parents, &parents, true));
-        attach(&mut value, &parents, &reader);
+        read::<T>(&[dot], visit, &reader);
     }
+}
+
+/// Refuses to replace the insertions of a key if that loses what their value, a `T`, does not show.
+/// The new value, whose nodes begin at the dot `first`, may have taken that along.
+pub(crate) fn guard_replacement<T: Shared>(
+    insertions: &[Dot],
+    first: Dot,
+    visit: Visit<'_>,
+    writer: &Writer<'_>,
+) {
+    let unreadable = RefCell::default();
+    let partial = RefCell::default();
+    let purpose = Purpose::FindPartial(&partial);
+    let reader = Reader { tree: writer.tree, scope: Scope::All, unreadable: &unreadable, purpose };
+    read::<T>(insertions, visit, &reader);
+
+    let is_lost = |node: &Node| !writer.has_rewritten(node, first);
+    if unreadable.borrow().iter().any(is_lost) {
+        writer.fail(Error::Unreadable);
+    } else if writer.is_outdated && partial.borrow().iter().any(is_lost) {
+        writer.fail(Error::Outdated);
+    }
+}
+
+/// Reads the value of a row or key for what the reader collects.
+fn read<'a, T: Shared>(parents: &[Dot], mut visit: Visit<'a>, reader: &'a Reader<'a>) {
+    let mut value = T::empty();
+    visit.step = Step::Read(reader);
+    value.visit(visit.enter(parents, parents, true));
+    attach(&mut value, parents, reader);
 }
 
 /// The root never moves, so its fields hold nothing, not even after an edit has taken them from a row.

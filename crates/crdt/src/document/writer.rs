@@ -69,6 +69,10 @@ pub(crate) struct Writer<'a> {
     pub(crate) edit: &'a Arc<Edit>,
     /// Whether the edit must not lose [unknown](super::unknown) nodes.
     pub(crate) is_outdated: bool,
+    /// Whether the tree has a node that the state can't read.
+    pub(crate) has_unreadable: bool,
+    /// The highest clock of the nodes that the edit copies from another tree.
+    pub(super) copied_clock: u32,
     /// The unknown nodes below the rows and keys that the edit removes, and those that it copies.
     pub(super) unknown_removed: RefCell<ByDot>,
     pub(super) unknown_copied: RefCell<ByDot>,
@@ -84,6 +88,8 @@ impl<'a> Writer<'a> {
             tree,
             edit,
             is_outdated: false,
+            has_unreadable: false,
+            copied_clock: 0,
             unknown_removed: RefCell::default(),
             unknown_copied: RefCell::default(),
             delta: RefCell::default(),
@@ -109,11 +115,7 @@ impl<'a> Writer<'a> {
     }
 
     pub(crate) fn remove(&self, dot: Dot) {
-        self.remove_span(Span::of(dot));
-    }
-
-    pub(super) fn remove_span(&self, span: Span) {
-        self.delta.borrow_mut().see(span);
+        self.delta.borrow_mut().see(Span::of(dot));
     }
 
     /// Removes a node in favour of the write `new`. An undo restores the node only if `new` still
@@ -133,6 +135,13 @@ impl<'a> Writer<'a> {
         self.delta.borrow().seen().contains(dot)
     }
 
+    /// Whether the delta has the value of this node in the same field, at `first` or a later dot.
+    pub(super) fn has_rewritten(&self, node: &Node, first: Dot) -> bool {
+        let since = Span { writer: first.writer, start: first.number, end: u32::MAX };
+        let delta = self.delta.borrow();
+        delta.nodes().within(since).any(|it| it.label == node.label && it.value == node.value)
+    }
+
     /// The size of the nodes that the delta adds.
     pub(super) fn added_bytes(&self) -> usize {
         self.delta.borrow().node_bytes()
@@ -144,7 +153,8 @@ impl<'a> Writer<'a> {
     /// one insertion of a key could leave the key's other insertion without a value.
     pub(crate) fn assign(&self, parents: &[Dot], label: u32, form: Form, value: &[u8]) {
         let origin = self.allocate();
-        let mut clock = u32::try_from(self.tree.seen().count()).unwrap_or(u32::MAX);
+        let seen = u32::try_from(self.tree.seen().count()).unwrap_or(u32::MAX);
+        let mut clock = seen.max(self.copied_clock);
         let mut homes = Vec::with_capacity(parents.len());
         for &parent in parents {
             for node in self.tree.children().field(parent, label) {

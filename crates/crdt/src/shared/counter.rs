@@ -1,6 +1,7 @@
 //! A number to which all replicas add.
 
 mod ledger;
+mod restore;
 
 use core::fmt::{self, Debug, Formatter};
 
@@ -8,6 +9,7 @@ use self::ledger::Ledger;
 use super::Shared;
 use crate::document::{
     Visit,
+    reader::Purpose,
     visit::{Kind, Step, Unknown},
     writer::Writer,
 };
@@ -64,13 +66,13 @@ impl Counter {
     }
 
     fn write(&self, visit: Visit<'_>, writer: &Writer<'_>) {
-        let ledger = Ledger::read(visit, writer.tree, &|_| {});
+        let ledger = Ledger::read(&visit.nodes(writer.tree.children()), &|_| {});
         let sum = ledger.sum();
         if sum == self.sum {
             return;
         }
         if self.is_number || sum != self.base {
-            ledger.assign(visit, writer, self.sum);
+            ledger.assign(visit.parents, visit.label, writer, self.sum);
         } else {
             ledger::add(visit, writer, self.sum - sum);
         }
@@ -88,8 +90,11 @@ impl Shared for Counter {
             Step::Stamp(_) => {}
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => {
-                let ledger =
-                    Ledger::read(visit, reader.tree, &|node| reader.report_unreadable(node));
+                if let Purpose::Restore(restore) = reader.purpose {
+                    return restore::write(visit, restore);
+                }
+                let nodes = visit.nodes(reader.tree.children());
+                let ledger = Ledger::read(&nodes, &|node| reader.report_unreadable(node));
                 self.sum = ledger.sum();
                 self.base = self.sum;
                 self.is_number = false;

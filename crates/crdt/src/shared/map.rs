@@ -145,6 +145,9 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     }
 
     /// Inserts a key afresh, and returns its earlier value. Concurrent edits of that value are lost.
+    ///
+    /// As with [`Register::set`](crate::Register::set), the edit fails if that would lose a stored
+    /// value that is not readable. To give such a value up, remove the key in an earlier edit.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let earlier = self.remove(&key);
         let (Ok(at) | Err(at)) = self.find(&key);

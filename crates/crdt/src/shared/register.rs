@@ -10,7 +10,7 @@ use crate::{
     document::{
         Visit,
         nodes::{Form, Node},
-        reader::Reader,
+        reader::{Purpose, Reader},
         visit::{Kind, Step, Unknown},
         writer::Writer,
     },
@@ -92,9 +92,15 @@ impl<T: Default + Serialize + DeserializeOwned> Register<T> {
             *self = Self::default();
             return;
         };
-        for node in &nodes {
-            if node.dot != winner.dot && value::decode::<T>(node).is_none() {
-                reader.report_unreadable(node);
+        if let Purpose::FindPartial(partial) = reader.purpose {
+            if value::decode::<T>(winner).is_some_and(|it| !value::is_whole(&it, winner)) {
+                partial.borrow_mut().insert(winner.clone());
+            }
+        } else {
+            for node in &nodes {
+                if node.dot != winner.dot && value::decode::<T>(node).is_none() {
+                    reader.report_unreadable(node);
+                }
             }
         }
 

@@ -1,7 +1,7 @@
 //! A state that another version of its type wrote.
 
 use delta_crdt::document::Document;
-use delta_crdt::{Counter, Error, List, Register, Set, Shared};
+use delta_crdt::{Counter, Error, List, Map, Register, Set, Shared};
 
 use super::{NO_LIMIT, Page, Shopping, item, shopping, texts};
 
@@ -107,6 +107,36 @@ fn a_value_of_another_type_is_reported_and_kept_until_it_is_overwritten() {
     old.edit(|it| it.field.set(1));
     assert_eq!(serde_json::to_string(&old.state().field).unwrap(), "1");
     assert!(!old.document.has_unreadable());
+}
+
+#[test]
+fn an_insertion_does_not_replace_a_value_of_another_type() {
+    let mut new = Page::<Map<u8, Register<u16>>>::new(1);
+    new.edit(|map| *map = Map::from_iter([(0, 1_000.into()), (1, 5.into())]));
+    let mut old: Page<Map<u8, Register<u8>>> = new.fork(2);
+
+    assert_eq!(old.try_edit(NO_LIMIT, |map| map.insert(0, 1.into())), Err(Error::Unreadable));
+    let import = Map::from_iter([(0, 1.into())]);
+    assert_eq!(old.try_edit(NO_LIMIT, |map| *map = import), Err(Error::Unreadable));
+
+    // These edits lose nothing.
+    old.edit(|map| map.insert(1, 6.into()));
+    old.edit(|map| map.insert(0, map.get(&0).unwrap().clone()));
+    new.pull(&old);
+    assert!(new.state().values().map(Register::get).eq(&[1_000, 6]));
+
+    old.edit(|map| map.remove(&0));
+    old.edit(|map| map.insert(0, 1.into()));
+    assert!(!old.document.has_unreadable());
+}
+
+#[test]
+fn an_insertion_does_not_replace_a_set_with_a_key_of_another_type() {
+    let mut new = Page::<Map<u8, Set<u16>>>::new(1);
+    new.edit(|map| map.entry(0).insert(1_000));
+    let mut old: Page<Map<u8, Set<u8>>> = new.fork(2);
+
+    assert_eq!(old.try_edit(NO_LIMIT, |map| map.insert(0, Set::new())), Err(Error::Unreadable));
 }
 
 #[test]

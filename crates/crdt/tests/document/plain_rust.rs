@@ -10,10 +10,10 @@ use super::{Dice, NO_LIMIT, Page};
 #[derive(Shared, Clone, Debug, Default, PartialEq)]
 pub(super) struct Folder {
     name: Register<usize>,
-    count: Counter,
+    pub(super) count: Counter,
     tags: Set<usize>,
     list: List<Folder>,
-    map: Map<usize, Folder>,
+    pub(super) map: Map<usize, Folder>,
 }
 
 /// The content without the ids of the rows.

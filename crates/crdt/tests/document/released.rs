@@ -1,4 +1,4 @@
-//! Documents that release 0.1.14 has stored, with what it showed of them.
+//! Documents that releases have stored, with what they showed of them.
 
 use delta_crdt::document::Tree;
 use delta_crdt::{Counter, List, Map, Register, RowId, Set, Shared};
@@ -15,6 +15,21 @@ const TRIP_DELTA: &str = include_str!("released/trip-delta-0.1.14.txt");
 
 /// Pairs of lines: the tree and the state after a random history of three writers, with undos.
 const FOLDERS: &str = include_str!("released/folders-0.1.14.txt");
+
+/// As [`TRIP`], in format 2, with an assignment, a move and restored rows.
+const TRIP_2: &str = include_str!("released/trip-0.1.15.txt");
+
+/// The bytes of that trip's backup as JSON.
+const TRIP_2_BACKUP: &str = include_str!("released/trip-backup-0.1.15.txt");
+
+/// One more edit by a writer of that trip, which continues two shares and replaces two values.
+const TRIP_2_DELTA: &str = include_str!("released/trip-delta-0.1.15.txt");
+
+/// Triples of lines: the tree, its backup and the state after a random history with restores.
+const FOLDERS_2: &str = include_str!("released/folders-0.1.15.txt");
+
+/// A register with units and empty arrays.
+const UNITS: &str = include_str!("released/units-0.1.15.txt");
 
 #[derive(Shared, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Trip {
@@ -51,20 +66,28 @@ fn open<T: Shared>(json: &str, writer: u64) -> Page<T> {
     page
 }
 
+fn bytes_of(json: &str) -> Vec<u8> {
+    serde_json::from_str(json).expect("it is a list of bytes")
+}
+
 fn trip_lines() -> [&'static str; 3] {
-    Vec::from_iter(TRIP.lines()).try_into().expect("the file has three lines")
+    lines_of(TRIP)
+}
+
+fn lines_of(trip: &str) -> [&str; 3] {
+    Vec::from_iter(trip.lines()).try_into().expect("the file has three lines")
 }
 
 #[test]
 fn a_released_document_opens_with_its_values_and_row_ids() {
-    let [tree, state, export] = trip_lines();
+    for [tree, state, export] in [TRIP, TRIP_2].map(lines_of) {
+        let page = open::<Trip>(tree, 9);
 
-    let page = open::<Trip>(tree, 9);
-
-    assert!(!page.document.has_unreadable());
-    assert_eq!(format!("{:?}", page.state()), state);
-    assert_eq!(serde_json::to_string(page.state()).unwrap(), export);
-    assert_eq!(page.fork::<Trip>(10).state(), page.state(), "it survives today's encoding");
+        assert!(!page.document.has_unreadable());
+        assert_eq!(format!("{:?}", page.state()), state);
+        assert_eq!(serde_json::to_string(page.state()).unwrap(), export);
+        assert_eq!(page.fork::<Trip>(10).state(), page.state(), "it survives today's encoding");
+    }
 }
 
 #[test]
@@ -131,4 +154,58 @@ fn a_key_of_today_equals_the_released_one() {
 
     page.edit(|trip| trip.votes.remove("tea"));
     assert!(page.fork::<Trip>(11).state().votes.is_empty());
+}
+
+#[test]
+fn released_backups_and_their_documents_open_whole() {
+    let lines = Vec::from_iter(FOLDERS_2.lines());
+    assert_eq!(lines.len(), 24);
+    // One page restores them all in turn, although their documents have the same writer ids.
+    let mut restorer = Page::<Folder>::in_room(1, 9);
+
+    for triple in lines.chunks(3) {
+        let page = open::<Folder>(triple[0], 9);
+        restorer.restore(&bytes_of(triple[1]));
+
+        assert!(!page.document.has_unreadable());
+        assert_eq!(format!("{:?}", page.state()), triple[2]);
+        assert_eq!(format!("{:?}", restorer.state()), triple[2]);
+    }
+}
+
+#[test]
+fn a_released_backup_spares_the_later_work_of_its_room() {
+    let [tree, state, _] = lines_of(TRIP_2);
+    let mut laptop = open::<Trip>(tree, 9);
+    laptop.merge(&serde_json::from_str(TRIP_2_DELTA).unwrap());
+    let later = laptop.state().clone();
+    let mut phone = Page::<Trip>::in_room(1, 10);
+
+    phone.restore(&bytes_of(TRIP_2_BACKUP));
+    assert_eq!(format!("{:?}", phone.state()), state);
+    phone.sync(&mut laptop);
+
+    assert_eq!(phone.state(), &later);
+    assert_eq!(later.title.get(), "Bergen");
+}
+
+#[test]
+fn the_additions_of_a_released_tab_count_on_top_of_an_assignment_of_today() {
+    let mut page = open::<Trip>(lines_of(TRIP_2)[0], 9);
+    page.edit(|trip| trip.visits = 100.into());
+
+    page.merge(&serde_json::from_str(TRIP_2_DELTA).unwrap());
+
+    assert_eq!(page.state().visits.value(), 101);
+    assert_eq!(page.state().votes.get("tea"), Some(&15.into()));
+}
+
+#[test]
+fn a_value_with_units_keeps_its_released_bytes() {
+    let json = serde_json::json!({ "a": [[], 1, -2.5, "x", true] });
+    let mut page = Page::<Register<_>>::new(1);
+
+    page.edit(|it| it.set(((), Vec::<u8>::new(), Some(()), None::<u8>, json)));
+
+    assert_eq!(serde_json::to_string(page.tree()).unwrap(), UNITS.trim_end());
 }

@@ -109,10 +109,9 @@ fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
         Old { title: card.title.get().clone().into(), tags: Set::new() }
     }
 
-    let edits: [fn(&mut Board<Old>); 10] = [
+    let edits: [fn(&mut Board<Old>); 9] = [
         |it| _ = it.done.push(rebuilt(&take(&mut it.open))),
         |it| it.open = it.open.iter().map(|(_, card)| rebuilt(card)).collect(),
-        |it| _ = it.named.insert(0, Old::default()),
         |it| it.named = Map::from_iter([(1, Old::default())]),
         |it| _ = it.archive.push(Archived { card: take(&mut it.open) }),
         |it| it.archive.extend(it.named.values().map(|card| Archived { card: card.clone() })),
@@ -137,6 +136,18 @@ fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
         assert_cards_are_whole(&old);
         old_page().edit(edit);
     }
+}
+
+#[test]
+fn an_insertion_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
+    let mut new = Page::<Map<u8, New>>::new(1);
+    new.edit(|it| it.entry(0).price.set(3));
+    let [mut old, mut outdated] = [2, 3].map(|writer| new.fork::<Map<u8, Old>>(writer));
+    outdated.document.mark_outdated();
+    let insert = |it: &mut Map<u8, Old>| _ = it.insert(0, Old::default());
+
+    assert_eq!(outdated.try_edit(NO_LIMIT, insert), Err(Error::Outdated));
+    assert_eq!(old.try_edit(NO_LIMIT, insert), Ok(()));
 }
 
 #[test]

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use delta_crdt::{Error, Register, Set};
+use delta_crdt::{Error, Map, Register, Set};
+use proptest::prelude::{any, proptest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::{NO_LIMIT, Page};
+use super::{Dice, NO_LIMIT, Page};
 
 trait Value: Default + Debug + PartialEq + Serialize + DeserializeOwned {}
 
@@ -95,6 +97,20 @@ fn an_outdated_page_does_not_drop_a_field_of_a_value() {
     assert_eq!(old.state().get().text, "!");
 }
 
+#[test]
+fn an_outdated_page_does_not_drop_a_field_of_a_value_by_inserting_its_key() {
+    let mut new = Page::<Map<u8, Register<DatedTask>>>::new(1);
+    new.edit(|map| map.insert(0, DatedTask { day: 3, text: "tea".into() }.into()));
+    let mut old = new.fork::<Map<u8, Register<Task>>>(2);
+    old.document.mark_outdated();
+    let insert = |key| move |map: &mut Map<_, _>| _ = map.insert(key, Task::default().into());
+
+    assert_eq!(old.try_edit(NO_LIMIT, insert(0)), Err(Error::Outdated));
+
+    old.edit(insert(1));
+    old.edit(insert(1));
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Flat<T> {
     #[serde(flatten)]
@@ -133,4 +149,59 @@ fn a_value_that_would_come_back_changed_is_refused() {
     let mut page = Page::<Set<Option<Option<u8>>>>::new(1);
     assert_eq!(page.try_edit(NO_LIMIT, |set| set.insert(Some(None))), Err(Error::Encoding));
     assert!(page.state().is_empty());
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(untagged)]
+enum Answer {
+    #[default]
+    Skipped,
+    Choices(Vec<u8>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Marker;
+
+#[test]
+fn an_untagged_unit_variant_is_stored_also_beside_other_units() {
+    let answers = vec![Answer::Skipped, Answer::Choices(vec![]), Answer::Choices(vec![0x80])];
+    let value = ((), answers.clone(), Marker, [0_u8; 0], json!(null), (), u128::MAX);
+    assert_eq!(read_as(value.clone()), Some(value));
+
+    let mut page = Page::<Set<Answer>>::new(1);
+    page.edit(|set| *set = answers.iter().cloned().collect());
+    assert!(page.fork::<Set<Answer>>(2).state().iter().eq(&answers));
+}
+
+#[test]
+fn an_outdated_page_can_replace_a_value_with_a_null() {
+    let mut page = Page::<Register<serde_json::Value>>::new(1);
+    page.document.mark_outdated();
+
+    page.edit(|it| it.set(json!({ "due": null })));
+    page.edit(|it| it.set(json!({ "due": 3 })));
+
+    assert_eq!(*page.state().get(), json!({ "due": 3 }));
+}
+
+/// Some of the numbers and texts contain the byte of an empty array.
+fn random_json(dice: &mut Dice, depth: usize) -> serde_json::Value {
+    match dice.below(if depth == 0 { 5 } else { 9 }) {
+        0 | 1 => json!(null),
+        2 => json!(0x80_u64 << (8 * dice.below(8))),
+        3 => json!("\u{80}".repeat(dice.below(200))),
+        4 => [json!(-0.0), json!(-129), json!(true)][dice.below(3)].clone(),
+        5 | 6 => (0..dice.below(4)).map(|_| random_json(dice, depth - 1)).collect(),
+        _ => {
+            (0..dice.below(4)).map(|key| (key.to_string(), random_json(dice, depth - 1))).collect()
+        }
+    }
+}
+
+proptest! {
+    #[test]
+    fn any_json_value_is_stored(seed in any::<u64>()) {
+        let value = random_json(&mut Dice(seed), 4);
+        assert_eq!(read_as(value.clone()), Some(value));
+    }
 }

@@ -3,8 +3,12 @@
 //! A record names writes by their origins. So it finds them again after any replica has removed and
 //! restored them.
 
+mod join;
+mod restored;
+
 use alloc::{boxed::Box, vec, vec::Vec};
 
+use self::restored::Restored;
 use crate::{
     document::{
         Tree,
@@ -28,6 +32,8 @@ pub(in crate::document) struct Record {
     /// With all that was below them.
     removed: Box<[Node]>,
     replacements: Vec<Replacement>,
+    /// Only the record of a restore has this, and the records of its undos and redos.
+    restored: Option<Box<Restored>>,
 }
 
 impl Record {
@@ -50,14 +56,39 @@ impl Record {
             };
         }
         let replacements = intent.replacements;
-        Self { added: diff.added.into(), removed: diff.removed.into(), replacements }
+        Self {
+            added: diff.added.into(),
+            removed: diff.removed.into(),
+            replacements,
+            restored: None,
+        }
+    }
+
+    /// As [`new`](Self::new), for a restore that had this size limit.
+    pub(in crate::document) fn of_restore(
+        diff: Diff,
+        intent: Intent,
+        tree: &Tree,
+        limit: usize,
+    ) -> Self {
+        let restored = Some(Box::new(Restored::new(&diff.added, tree, limit)));
+        Self { restored, ..Self::new(diff, intent, tree) }
+    }
+
+    /// The size limit for reverting this record, where edits have `limit`.
+    pub(in crate::document) fn limit(&self, limit: usize) -> usize {
+        self.restored.as_ref().map_or(limit, |restored| restored.limit.max(limit))
     }
 
     /// The record of the change that has reverted this one.
     pub(super) fn into_inverse(self, diff: Diff, tree: &Tree) -> Self {
         let reverse = |Replacement { old, new }| Replacement { old: new, new: old };
         let replacements = self.replacements.into_iter().map(reverse).collect();
-        Self::new(diff, Intent { replacements, ..Intent::default() }, tree)
+        let intent = Intent { replacements, ..Intent::default() };
+        match self.restored {
+            Some(restored) => Self::of_restore(diff, intent, tree, restored.limit),
+            None => Self::new(diff, intent, tree),
+        }
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -73,7 +104,13 @@ impl Record {
     /// Returns the origins of the nodes that it removes.
     fn remove_added(&self, writer: &Writer<'_>) -> Dots {
         let tree = writer.tree;
-        let added: Vec<_> = self.added.iter().flat_map(|node| instances(node, tree)).collect();
+        let mut added = Vec::new();
+        for node in &self.added {
+            match &self.restored {
+                Some(restored) => added.extend(restored.instances(node, tree)),
+                None => added.extend(instances(node, tree)),
+            }
+        }
         let kept = kept(&added, &origins(&self.added), tree);
         let mut vacated = Dots::default();
         for node in added.into_iter().filter(|node| kept.get(node.dot).is_none()) {

@@ -15,9 +15,9 @@ use alloc::vec::Vec;
 
 use crate::{
     document::{
-        Tree, Visit,
+        Visit,
         chunks::{Chunks, Cursor},
-        dots::{Dots, Span},
+        dots::{Dot, Dots, Span},
         nodes::{Form, Node},
         varint::{put, take, unzigzag, zigzag},
         writer::Writer,
@@ -53,8 +53,7 @@ struct Account {
 }
 
 impl Ledger {
-    pub(super) fn read(visit: Visit<'_>, tree: &Tree, report_unreadable: &dyn Fn(&Node)) -> Self {
-        let nodes = visit.nodes(tree.children());
+    pub(super) fn read(nodes: &[&Node], report_unreadable: &dyn Fn(&Node)) -> Self {
         let mut ledger = Self::default();
         let mut winner = None::<&Node>;
         let mut counted = Dots::default();
@@ -93,8 +92,15 @@ impl Ledger {
         i128::from(self.assignment.number) + self.accounts.0.iter().map(gain).sum::<i128>()
     }
 
+    /// Lets the next assignment also replace all that another ledger knows of.
+    pub(super) fn observe(&mut self, other: &Self) {
+        for &account in other.accounts.0.iter().chain(other.assignment.observed.0.iter()) {
+            self.assignment.observed.keep_latest(account);
+        }
+    }
+
     /// Replaces all that the ledger has with a number.
-    pub(super) fn assign(self, visit: Visit<'_>, writer: &Writer<'_>, number: i128) {
+    pub(super) fn assign(self, parents: &[Dot], label: u32, writer: &Writer<'_>, number: i128) {
         let Ok(number) = i64::try_from(number) else { return writer.fail(Error::Overflow) };
         // The earlier assignment may have seen shares that have not arrived here.
         let mut observed = self.assignment.observed;
@@ -102,7 +108,7 @@ impl Ledger {
             observed.keep_latest(account);
         }
         let bytes = Assignment { number, observed }.encode();
-        writer.assign(visit.parents, visit.label, Form::Assignment, &bytes);
+        writer.assign(parents, label, Form::Assignment, &bytes);
     }
 }
 

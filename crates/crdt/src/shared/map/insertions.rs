@@ -77,13 +77,38 @@ impl<'a, K: Ord> Removed<'a, K> {
         bytes: &[u8],
     ) {
         let mut node = Node::new(dot, visit.parents[0], visit.label, Form::Key, bytes.into());
-        if let Some((_, replaced)) = self.0.get(self.seek(key)).filter(|(other, _)| other == key) {
+        if let Some(replaced) = self.of(key) {
             node.clock = highest_clock(replaced).saturating_add(1);
             for old in replaced {
                 writer.replace(old, dot);
             }
         }
         writer.add(node);
+    }
+
+    /// Refuses the edit if the new value of a key, whose nodes begin at the dot `first`, replaces
+    /// what a `V` can't show.
+    pub(super) fn guard<V: Shared>(
+        &self,
+        visit: Visit<'_>,
+        writer: &Writer<'_>,
+        key: &K,
+        first: Dot,
+    ) {
+        if !writer.has_unreadable && !writer.is_outdated {
+            return;
+        }
+        let Some(replaced) = self.of(key) else { return };
+        let mut dots = Vec::<Dot>::new();
+        for node in replaced {
+            dots.insert(dots.partition_point(|dot| dot.is_before(node.dot)), node.dot);
+        }
+        unknown::guard_replacement::<V>(&shown(writer.tree, &dots), first, visit, writer);
+    }
+
+    fn of(&self, key: &K) -> Option<&[&'a Node]> {
+        let (other, insertions) = self.0.get(self.seek(key))?;
+        (other == key).then_some(insertions)
     }
 
     fn seek(&self, key: &K) -> Cursor {

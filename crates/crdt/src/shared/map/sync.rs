@@ -74,7 +74,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
             if visit.node(writer.tree, node.dot).is_none() {
                 removed.write_insertion(visit, writer, node.dot, &entry.key, &node.value);
             }
-            entry.write_value(visit, writer);
+            entry.write_value(visit, writer, &removed);
         }
     }
 
@@ -111,7 +111,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
                 dots.push(writer.allocate());
                 removed.write_insertion(visit, writer, dots[0], key, &bytes);
             }
-            entry.write_value(visit, writer);
+            entry.write_value(visit, writer, &removed);
         }
     }
 
@@ -194,10 +194,12 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     }
 }
 
-impl<K, V: Shared> Entry<K, V> {
-    fn write_value(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
+impl<K: Ord, V: Shared> Entry<K, V> {
+    fn write_value(&mut self, visit: Visit<'_>, writer: &Writer<'_>, removed: &Removed<'_, K>) {
+        let first = writer.edit.unspent();
         let parents = shown(writer.tree, &self.dots);
         unknown::write(&mut self.value, &parents, writer);
         self.value.visit(visit.enter(&self.dots, &parents, false));
+        removed.guard::<V>(visit, writer, &self.key, first);
     }
 }
