@@ -2,8 +2,15 @@
 
 use core::cell::RefCell;
 
+use seesaw_protocol::kept::Refusal;
 use seesaw_room::shared::Error;
 use yew::Callback;
+
+use crate::shell::web;
+
+/// A server without a store for rooms is the choice of the site's author, and no visitor can do anything about it.
+/// Visitors see that the room is saved on their device.
+const NO_STORE: Error = Error::NotKept(Refusal::Off);
 
 pub(super) struct Warnings {
     /// What the next frame reports, in order.
@@ -36,6 +43,10 @@ impl Warnings {
 
     /// Passes an error to the application at once, and remembers it so that it can be withdrawn.
     pub(super) fn report(&self, error: Error) {
+        if error == NO_STORE {
+            web::log(&format!("Room: {error}"));
+            return;
+        }
         if !self.shown.borrow().contains(&error) {
             self.shown.borrow_mut().push(error);
         }
@@ -51,6 +62,7 @@ impl Warnings {
         for notice in self.queued.take() {
             match notice {
                 Notice::Error(error) => self.report(error),
+                Notice::Recovery(NO_STORE) => {}
                 Notice::Recovery(error) => {
                     self.shown.borrow_mut().retain(|shown| *shown != error);
                     self.on_recovery.emit(error);

@@ -148,9 +148,11 @@ async fn serve(testbed: &Testbed) -> Result<Vec<Side>> {
     };
 
     let ours = example::dist()?;
+    let mut without_store = side(&*example::serve(testbed, &["--no-stun"]).await?);
+    without_store.home.push_str("?no-store");
     let mut sides = vec![
         with_store(&ours, "rooms.db").await?,
-        side(&*example::serve(testbed, &["--no-stun"]).await?),
+        without_store,
         side(&*yjs::serve(testbed).await?),
     ];
     if let Some(Build::Other(other)) = Comparison::from_arguments().builds.first() {

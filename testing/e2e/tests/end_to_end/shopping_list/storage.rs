@@ -7,7 +7,7 @@ use e2e::{
     wait::until_page,
 };
 
-use super::{serve, start};
+use super::{check_no_error, serve, start};
 
 /// What a browser does in which sites may store no data.
 const FORBID_STORAGE: &str =
@@ -20,6 +20,9 @@ const FORBID_STORAGE: &str =
 const DELAY_FRAMES: &str =
     "window.requestAnimationFrame = draw => setTimeout(() => draw(performance.now()), 40);
     window.cancelAnimationFrame = id => clearTimeout(id);";
+
+/// Collects what the library writes to the console.
+const RECORD_CONSOLE: &str = "window.lines = []; console.info = line => lines.push(String(line));";
 
 const STORAGE_FAILS: &str = "storage is full or forbidden, or was cleared";
 
@@ -71,12 +74,11 @@ fn storage_that_is_cleared_under_an_open_page_is_filled_again() -> Result<()> {
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
         ana.wait_for_status(ON_DEVICE).await?;
-        ana.wait_for_error("--keep-rooms").await?;
         ana.browser().clear_storage().await?;
         ana.add("jam").await?;
         ana.wait_for_status(ON_DEVICE).await?;
         // The warning about the storage goes as soon as the storage is filled.
-        ana.wait_for_error("--keep-rooms").await?;
+        until_page(&ana, "!document.querySelector('[role=alert]')").await?;
         ana.browser().kill()?;
 
         let ana = start(testbed, "Ana").await?;
@@ -109,16 +111,22 @@ fn ticks_that_are_shown_as_saved_survive_a_crash() -> Result<()> {
 }
 
 #[test]
-fn a_server_that_keeps_no_rooms_says_so_and_the_device_keeps_the_list() -> Result<()> {
+fn a_server_that_keeps_no_rooms_tells_only_the_console_and_the_device_keeps_the_list() -> Result<()>
+{
     run_test(async |testbed| {
         let server = shopping_list::serve(testbed, &[]).await?;
         let ana = start(testbed, "Ana").await?;
+        ana.browser().add_preload_script(RECORD_CONSOLE).await?;
         let link = ana.open(server.address()).await?;
-        ana.wait_for_error("start seesaw-server with --keep-rooms").await?;
-        ana.wait_for_error("seesaw-signalling meta tag").await?;
-        ana.inspect("shopping-list-not-kept").await?;
+        until_page(
+            &ana,
+            "lines.some(line => line.includes('start seesaw-server with --keep-rooms'))",
+        )
+        .await?;
         ana.add("tea").await?;
         ana.wait_for_status(ON_DEVICE).await?;
+        check_no_error(&ana).await?;
+        ana.inspect("shopping-list-not-kept").await?;
         ana.browser().quit().await?;
 
         let ben = start(testbed, "Ben").await?;
