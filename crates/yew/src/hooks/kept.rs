@@ -27,13 +27,20 @@ pub(super) use unsent::upload_other_rooms;
 /// [`Error::Storage`] if the browser's storage can't be read.
 #[doc(alias = "persisted_rooms")]
 pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
-    let mut records = database::records().await.map_err(database::report)?;
+    let records = records_of(application).await.map_err(database::report)?;
+    records.iter().map(|record| key_of(record).map_err(database::report)).collect()
+}
+
+/// The records of an application, beginning with the one that was opened last.
+async fn records_of(application: &str) -> Result<Vec<Record>, Failure> {
+    let mut records = database::records().await?;
     records.retain(|record| record.application == application);
     records.sort_by_key(|record| u64::MAX - record.opened_ms);
-    records
-        .iter()
-        .map(|record| record.key.parse().map_err(|_| database::report(Failure::Unreadable)))
-        .collect()
+    Ok(records)
+}
+
+fn key_of(record: &Record) -> Result<RoomKey, Failure> {
+    record.key.parse().map_err(|_| Failure::Unreadable)
 }
 
 /// Deletes all that this browser keeps of a room. Tabs that are in the room leave it. The other members and the server
@@ -58,10 +65,21 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
 /// The key of the room that was opened last. If the database fails, this falls back to a copy in `localStorage`; the
 /// page reports the failure once it has entered the room.
 pub(super) async fn last_room(application: &str) -> Option<RoomKey> {
-    match kept_rooms(application).await {
-        Ok(keys) => keys.first().copied(),
+    match last_found_room(application).await.map_err(database::report) {
+        Ok(key) => key,
         Err(_) => Memory::Person.load(&last_room_storage_key(application))?.parse().ok(),
     }
+}
+
+/// Skips each room that this browser has neither created nor received. Its link may be dead.
+async fn last_found_room(application: &str) -> Result<Option<RoomKey>, Failure> {
+    for record in records_of(application).await? {
+        let key = key_of(&record)?;
+        if record.is_creator || database::has_pieces(key.storage_id(application)).await? {
+            return Ok(Some(key));
+        }
+    }
+    Ok(None)
 }
 
 fn last_room_storage_key(application: &str) -> String {

@@ -75,6 +75,14 @@ pub(super) async fn records() -> Result<Vec<Record>, Failure> {
     await_request(rooms.get_all(None, None)?).await?.iter().map(decode_record).collect()
 }
 
+/// Whether the device has stored any of a room's state.
+pub(super) async fn has_pieces(room: RoomId) -> Result<bool, Failure> {
+    let (_, pieces) = begin_transaction(PIECES).await?;
+    let range = key_range((room, Store::Device))?;
+    let keys = await_request(pieces.get_all_keys(Some(range.into()), Some(1))?).await?;
+    Ok(!keys.is_empty())
+}
+
 /// Deletes a room's pieces, and then its record.
 pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
     let (transaction, pieces) = begin_transaction(PIECES).await?;
